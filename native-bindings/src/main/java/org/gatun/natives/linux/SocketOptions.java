@@ -44,6 +44,10 @@ public final class SocketOptions {
     public static final int TCP_INFO = 11;
     public static final int IPPROTO_UDP = 17;
     public static final int IPPROTO_IPV6 = 41;
+    /** Value: the type-of-service byte of outgoing IPv4 packets, such as {@link #IPTOS_LOWDELAY}. */
+    public static final int IP_TOS = 1;
+    /** The type of service "minimize delay" of RFC 1349, which switches read as DSCP 4. */
+    public static final int IPTOS_LOWDELAY = 0x10;
     public static final int IP_TTL = 2;
     /** Value: {@link #IP_PMTUDISC_PROBE}, and others. */
     public static final int IP_MTU_DISCOVER = 10;

@@ -87,6 +87,14 @@ public final class UdpSockets {
         Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PRIORITY, PRIORITY_INTERACTIVE);
     }
 
+    /**
+     * Marks outgoing IPv4 packets as low-delay, as libknet does, so that switches can prioritize them. C corosync marks
+     * neither IPv6 packets nor those of the udp and udpu transports.
+     */
+    public static void lowDelay(final int fd) {
+        Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_TOS, SocketOptions.IPTOS_LOWDELAY);
+    }
+
     /** Lets the kernel hand over several datagrams of one sender at once; without it they come one by one. */
     public static void coalesce(final int fd) {
         Sockets.setsockopt(fd, SocketOptions.IPPROTO_UDP, SocketOptions.UDP_GRO, 1);

@@ -60,6 +60,7 @@ final class LinkSocket {
         }
         UdpSockets.buffers(opened, BUFFER);
         UdpSockets.priority(opened);
+        UdpSockets.lowDelay(opened);
         UdpSockets.coalesce(opened);
         UdpSockets.wholePackets(opened, ipv6);
         UdpSockets.tellDrops(opened, ipv6);
