@@ -41,6 +41,8 @@
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.17</slf4j.version>
+    <!-- Tags of the tests that Surefire skips. Override with -DexcludedGroups= to run all tests. -->
+    <excludedGroups>full</excludedGroups>
     <!-- More options of the Java VMs that run tests. -->
     <tests.vm/>
     <xz.version>1.12</xz.version>
