@@ -26,7 +26,7 @@ final class Transports {
         if (settings.transport() == TransportKind.KNET) {
             return gatun.knet() == GatunSettings.Knet.JAVA || gatun.knet() == GatunSettings.Knet.AUTO
                 && !KnetTransport.lacks(settings)
-                ? new KnetTransport(settings, gatun.crypto(), gatun.failover())
+                ? new KnetTransport(settings, gatun.crypto())
                 : new LibknetTransport(settings, system.allowKnetHandleFallback());
         }
         final LinkSettings link = settings.links().getFirst();

@@ -176,7 +176,7 @@ final class FrameReceiver {
             return false;
         }
         final KnetPeer peer = link.peer;
-        if (!peer.answers()) {
+        if (!peer.isReachable()) {
             return true;
         }
         final long number = peer.onData(sequence);

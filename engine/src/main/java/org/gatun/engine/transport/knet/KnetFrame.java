@@ -54,10 +54,6 @@ final class KnetFrame {
     static final int TIME = 7;
     static final int PING_SEQUENCE = 23;
     static final int TIMED = 25;
-    /**
-     * In {@link #TIMED}, where libknet has 1 and takes all but 0 for that: the sender pings soon when it hears nothing.
-     */
-    static final int WATCHING = 2;
     static final int PING_LENGTH = 26;
 
     static final int PROBE_SIZE = 7;

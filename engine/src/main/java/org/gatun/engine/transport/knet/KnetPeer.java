@@ -1,7 +1,5 @@
 package org.gatun.engine.transport.knet;
 
-import org.gatun.engine.totem.PeerEvidence;
-
 /**
  * A node at the other end of up to eight links: which of its messages have come, and by which links it is reached. One
  * thread.
@@ -17,8 +15,6 @@ final class KnetPeer {
     int inUse;
     /** It has answered a ping that says that this node began anew. */
     boolean knowsThisNode;
-    /** What was last told of {@link #isReachable}. */
-    boolean toldReachable;
     /** What the log was last told of the links that are up: see {@link LinkKeeper}. */
     int toldLinks = -1;
     private int lastTimed;
@@ -26,9 +22,6 @@ final class KnetPeer {
     private boolean dataSinceTimed;
     private boolean dataSinceUntimed;
     private int turn;
-    private PeerEvidence lostBy = PeerEvidence.SILENT;
-    private boolean watching;
-    private boolean ended;
 
     KnetPeer(final int nodeId, final Reassembly reassembly) {
         this.nodeId = nodeId;
@@ -49,7 +42,6 @@ final class KnetPeer {
      */
     void onPing(final int sequence, final int timed) {
         if (timed != 0) {
-            watching = timed == KnetFrame.WATCHING;
             if (sequence == 0 && (lastTimed != 0 || dataSinceTimed)) {
                 window.restart();
             }
@@ -65,36 +57,18 @@ final class KnetPeer {
         }
     }
 
-    /** Whether it pings this node soon when it hears nothing. */
-    boolean isWatching() {
-        return watching;
-    }
-
-    /** A connection says that its engine has ended. */
-    void ended() {
-        ended = true;
-        for (final PeerLink link : links) {
-            if (link != null) {
-                link.ended();
-            }
-        }
-    }
-
-    /** It has answered. */
-    void isThere() {
-        ended = false;
-        // Its links may also go because another configuration has others.
-        lostBy = PeerEvidence.SILENT;
-    }
-
-    /** Whether a connection said that its engine has ended, and it has not answered since. */
-    boolean hasEnded() {
-        return ended;
-    }
-
     /** Whether any link is up. */
     boolean isReachable() {
         return linksUp() > 0;
+    }
+
+    private boolean hasLink(final LinkHealth.State state) {
+        for (final PeerLink link : links) {
+            if (link != null && link.health.state() == state) {
+                return true;
+            }
+        }
+        return false;
     }
 
     int linksUp() {
@@ -105,48 +79,18 @@ final class KnetPeer {
         return up;
     }
 
-    /** The link that was up last is down, by such evidence. */
-    void lost(final PeerEvidence kind) {
-        lostBy = kind;
-    }
-
-    /** By what the last link was lost. */
-    PeerEvidence lostBy() {
-        return lostBy;
-    }
-
-    /** Whether it hears this node by any link. */
-    boolean answers() {
-        for (final PeerLink link : links) {
-            if (link != null && link.health.answers()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Chooses the links for the next message: those that are up, and as long as none is, those that have answered, so
-     * that a node that has just started need not wait for all of its pings. Who hears nothing gets nothing, and is not
-     * listened to: it would only keep others from working.
-     */
+    /** Selects the links for the next message among those that are up. Overdue links are the last resort. */
     void choose(final LinkPolicy policy) {
         inUse = 0;
+        final boolean skipOverdue = policy != LinkPolicy.ACTIVE && hasLink(LinkHealth.State.UP);
         for (final PeerLink link : links) {
-            if (link != null && link.health.isUp()) {
+            if (link != null && (skipOverdue ? link.health.state() == LinkHealth.State.UP : link.health.isUp())) {
                 used[inUse++] = link;
             }
         }
         if (inUse == 0) {
-            for (final PeerLink link : links) {
-                if (link != null && link.health.answers()) {
-                    used[inUse++] = link;
-                }
-            }
-            if (inUse == 0) {
-                // When it is heard again, it may have sent as many messages as there are numbers.
-                window.restart();
-            }
+            // The sequence number may wrap before the peer is reachable again.
+            window.restart();
         } else if (policy == LinkPolicy.PASSIVE) {
             for (int i = 1; i < inUse; i++) {
                 if (used[i].priority() > used[0].priority()) {

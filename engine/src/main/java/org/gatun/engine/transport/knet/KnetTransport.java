@@ -40,10 +40,8 @@ public final class KnetTransport implements RingTransport {
     private final ReceiveBatch receiving = new ReceiveBatch(arena);
     private final MemorySegment token = arena.allocate(KnetFrame.MESSAGE_MAX, 64);
     private final int nodeId;
-    private final boolean isWatching;
     private final LinkTable table;
     private final FrameSealing sealing;
-    private final Lifelines lifelines;
     private final LinkKeeper keeper;
     private final Compression compression = new Compression();
     private final FrameSender sender;
@@ -65,14 +63,10 @@ public final class KnetTransport implements RingTransport {
      * Nothing is opened before {@link #start}.
      *
      * @param crypto who encrypts and hashes
-     * @param failover whether to ask neighbours that say nothing, so as to learn soon that one has ended; and their
-     *     hosts, too
      * @throws TransportFailedException if that one is not there, or cannot do what the settings say
      */
-    public KnetTransport(final TotemSettings settings, final GatunSettings.Crypto crypto,
-        final GatunSettings.Failover failover) {
+    public KnetTransport(final TotemSettings settings, final GatunSettings.Crypto crypto) {
         this.settings = Objects.requireNonNull(settings);
-        isWatching = failover != GatunSettings.Failover.TIMEOUTS;
         nodeId = settings.localNode().nodeId();
         table = new LinkTable(arena, nodeId);
         try {
@@ -82,9 +76,7 @@ public final class KnetTransport implements RingTransport {
                 "frames cannot be sealed as totem.crypto_cipher and totem.crypto_hash say: "
                 + e.getMessage());
         }
-        lifelines = new Lifelines(arena, table);
-        keeper = new LinkKeeper(arena, nodeId, table, sealing, lifelines, failover,
-            (peer, kind, seenNs) -> input.onPeerEvidence(peer, kind, seenNs));
+        keeper = new LinkKeeper(arena, nodeId, table, sealing);
         sender = new FrameSender(arena, nodeId, table, sealing, keeper, compression);
         device = new DeviceFrames(arena, nodeId, table, sender);
         nozzle = new Nozzle(device, nodeId);
@@ -101,9 +93,6 @@ public final class KnetTransport implements RingTransport {
         epollFd = epollDescriptor;
         epollData = data;
         device.register(epollDescriptor, data);
-        if (isWatching) {
-            lifelines.register(epollDescriptor, data | Lifelines.EVENT);
-        }
     }
 
     @Override
@@ -155,9 +144,6 @@ public final class KnetTransport implements RingTransport {
                 }
             }
         }
-        if (!lifelines.listen()) {
-            openAgainNs = nowNs + OPEN_AGAIN_NS;
-        }
         measureRoom();
     }
 
@@ -188,12 +174,6 @@ public final class KnetTransport implements RingTransport {
         nowNs = now;
         if (((int)data & DeviceFrames.EVENT) != 0) {
             device.take();
-            return 1;
-        }
-        if (((int)data & Lifelines.EVENT) != 0) {
-            if (!lifelines.take()) {
-                openAgainNs = now + OPEN_AGAIN_NS;
-            }
             return 1;
         }
         final LinkSocket socket = table.socket((int)data & KnetFrame.LINKS - 1);
@@ -368,7 +348,6 @@ public final class KnetTransport implements RingTransport {
     public void close() {
         sender.flush();
         nozzle.close();
-        lifelines.close();
         table.close();
         arena.close();
     }

@@ -3,13 +3,36 @@ package org.gatun.engine.transport.knet;
 import org.gatun.engine.config.LinkSettings;
 
 /**
- * Whether the other end of a link answers, and how quickly: by pings that it sends back. One thread.
+ * The state and round-trip time of one link, derived from pings and pongs. Not thread-safe.
  *
- * <p>The link is up when more pings than {@code knet_pong_count} have been answered, and down when none has been for
- * {@code knet_ping_timeout} and twice the usual latency. Only the answer to a ping that is younger than the last
- * answered one counts: a frame that somebody recorded and sends again tells nothing.
+ * <p>The rules are those of libknet 1.25 ({@code threads_heartbeat.c}, {@code threads_rx.c}). A link comes up after
+ * {@code knet_pong_count} + 1 pongs. It goes down when no pong has arrived for {@code knet_ping_timeout} times a
+ * backoff factor, plus twice the average round-trip time. The factor is 10 when the link is created or lost, and
+ * decreases by one per second to 1.
+ *
+ * <p>Unlike libknet, a pong counts only if it answers a later ping than the previous pong did, so replays are ignored;
+ * and a peer that has just started is pinged back to back, not once per interval.
  */
 final class LinkHealth {
+    /** Only a link that {@link #isUp} carries data. */
+    enum State {
+        /** Not up since this node or the peer started. Each pong triggers the next ping. */
+        STARTING,
+        UP,
+        /** Up, but without a pong for the plain timeout. Other links are preferred while the backoff runs out. */
+        OVERDUE,
+        /** Lost. Pongs are collected at the ping interval, so the link has to work for several intervals. */
+        DOWN;
+
+        boolean isUp() {
+            return this == UP || this == OVERDUE;
+        }
+    }
+
+    private static final int BACKOFF_MAX = 10;
+    private static final long BACKOFF_STEP_NS = 1_000_000_000L;
+    /** libknet checks for timeouts with this period, so it may keep a link up for this much longer. */
+    private static final long LIBKNET_TICK_NS = 200_000_000L;
     private static final long NANOS_PER_MS = 1_000_000;
     private static final long NANOS_PER_US = 1_000;
 
@@ -17,8 +40,8 @@ final class LinkHealth {
     private long timeoutNs;
     private int samplesMax;
     private int pongsBeforeUp;
-    private boolean up;
-    private boolean wasUp;
+    private State state = State.STARTING;
+    private long backoffStartNs;
     private int pongs;
     private int samples;
     private long latencyMinNs;
@@ -31,11 +54,15 @@ final class LinkHealth {
     private long pongNs;
     private long nextPingNs;
     private long heardNs;
-    private boolean hurries;
-    private boolean hurried;
+    /** For how long nothing had been received before the last datagram. */
+    private long silenceNs;
+    private boolean pingImmediately;
+    private boolean extraPingUsed;
 
     LinkHealth(final LinkSettings settings, final long nowNs) {
         nextPingNs = nowNs;
+        backoffStartNs = nowNs;
+        heardNs = nowNs;
         pingedNs = nowNs - 1;
         answeredPingNs = pingedNs;
         tune(settings);
@@ -55,12 +82,11 @@ final class LinkHealth {
     }
 
     boolean isUp() {
-        return up;
+        return state.isUp();
     }
 
-    /** Whether the other end hears this one, as far as is known: the link is up, or may soon be. */
-    boolean answers() {
-        return pongs > 0;
+    State state() {
+        return state;
     }
 
     /** A figure by libknet's name; latencies are those of pings, in microseconds. */
@@ -84,33 +110,18 @@ final class LinkHealth {
     }
 
     boolean isPingDue(final long nowNs) {
-        return hurries || nextPingNs - nowNs <= 0;
+        return pingImmediately || nextPingNs - nowNs <= 0;
     }
 
     /** A ping is sent; the time that tells it from all others. */
     long ping(final long nowNs) {
-        hurries = false;
+        pingImmediately = false;
         if (nextPingNs - nowNs <= 0) {
             nextPingNs = nowNs + intervalNs;
-            hurried = false;
+            extraPingUsed = false;
         }
         pingedNs = Math.max(nowNs, pingedNs + 1);
         return pingedNs;
-    }
-
-    /** When the last ping was sent. */
-    long pingedNs() {
-        return pingedNs;
-    }
-
-    /** When something was heard last. */
-    long heardNs() {
-        return heardNs;
-    }
-
-    /** When something was heard or asked last. */
-    long quietSinceNs() {
-        return Math.max(heardNs, pingedNs);
     }
 
     /** The host had no room for the ping: another is due then. */
@@ -118,85 +129,97 @@ final class LinkHealth {
         nextPingNs = atNs;
     }
 
-    /**
-     * The other end has sent something. Before the link has been up that is worth a ping at once, one for each that is
-     * due anyway: both ends may have started a moment ago.
-     */
-    void heard(final long nowNs) {
+    /** Records any datagram from the peer. A starting link sends one extra ping per interval in response. */
+    void onReceive(final long nowNs) {
+        silenceNs = nowNs - heardNs;
         heardNs = nowNs;
-        if (!wasUp && !hurried) {
-            hurried = true;
-            hurries = true;
+        if (state == State.STARTING) {
+            requestExtraPing();
         }
     }
 
     /**
-     * A ping has come back.
-     *
-     * @param sentNs when it was sent, as the frame says
-     * @return whether the link is up now and was not before
+     * Handles a ping in which the peer announces that it has just started; call after {@link #onReceive}. A lost link
+     * starts over only if it was completely silent before. A lossy peer does not send this announcement, and a
+     * duplicate of a running peer is not preceded by silence.
      */
-    boolean answered(final long sentNs, final long nowNs) {
+    void onPeerStart() {
+        if (state == State.DOWN && silenceNs >= timeoutNs) {
+            state = State.STARTING;
+        }
+        if (state != State.DOWN) {
+            requestExtraPing();
+        }
+    }
+
+    private void requestExtraPing() {
+        pingImmediately |= !extraPingUsed;
+        extraPingUsed = true;
+    }
+
+    /** @param sentNs the timestamp that the pong echoes */
+    void onPong(final long sentNs, final long nowNs) {
         if (sentNs - answeredPingNs <= 0 || sentNs - pingedNs > 0) {
-            return false;
+            return;
         }
         answeredPingNs = sentNs;
         pongNs = nowNs;
-        if (nowNs - sentNs > timeoutNs) {
-            // One end stood still: this says nothing about the link.
-            return false;
+        final long rttNs = nowNs - sentNs;
+        if (rttNs > timeoutNs) {
+            // One end was paused. As in libknet, this defers the timeout but is not counted.
+            return;
         }
         samples = Math.min(samples + 1, samplesMax);
-        latencyNs += (nowNs - sentNs - latencyNs) / samples;
-        latencyMinNs = samples == 1 ? nowNs - sentNs : Math.min(latencyMinNs, nowNs - sentNs);
-        latencyMaxNs = Math.max(latencyMaxNs, nowNs - sentNs);
-        if (up) {
-            return false;
-        }
-        up = pongs++ >= pongsBeforeUp;
-        // A new link need not wait for the intervals. One that was lost has to show that it lasts.
-        hurries = !up && !wasUp;
-        wasUp |= up;
-        ups += up ? 1 : 0;
-        return up;
-    }
-
-    /** Whether the other end has been silent for too long: it {@link #answers} no longer, and the link is down. */
-    boolean isLost(final long nowNs) {
-        final boolean lost = answers() && nowNs - pongNs > timeoutNs + 2 * latencyNs;
-        if (lost) {
-            fail();
-        }
-        return lost;
-    }
-
-    /** The link is down. */
-    private void fail() {
-        downs += up ? 1 : 0;
-        up = false;
-        pongs = 0;
-    }
-
-    /** Nobody listens at the other end any more. Who comes there next is somebody else. */
-    void end() {
-        fail();
-        wasUp = false;
-    }
-
-    /** The other end says that it began anew: if it was away, nothing has to last. */
-    void begins() {
-        if (!up && wasUp) {
-            wasUp = false;
-            hurries = true;
+        latencyNs += (rttNs - latencyNs) / samples;
+        latencyMinNs = samples == 1 ? rttNs : Math.min(latencyMinNs, rttNs);
+        latencyMaxNs = Math.max(latencyMaxNs, rttNs);
+        if (isUp()) {
+            state = State.UP;
+        } else if (pongs++ >= pongsBeforeUp) {
+            state = State.UP;
+            ups++;
+        } else if (state == State.STARTING) {
+            pingImmediately = true;
         }
     }
 
-    /** When a ping is due or the link may be lost, {@code nowNs} at the earliest. */
+    /** Applies the timeouts. Pongs that were counted towards bringing the link up expire too. */
+    void checkTimeout(final long nowNs) {
+        if (pongs > 0 && downNs(nowNs) - nowNs <= 0) {
+            downs += isUp() ? 1 : 0;
+            state = State.DOWN;
+            pongs = 0;
+            backoffStartNs = nowNs;
+        } else if (state == State.UP && overdueNs() - nowNs <= 0) {
+            state = State.OVERDUE;
+        }
+    }
+
+    private long overdueNs() {
+        return pongNs + timeoutNs + 2 * latencyNs;
+    }
+
+    /** Returns when the link goes down, at the backoff factor that applies now. */
+    private long downNs(final long nowNs) {
+        return overdueNs() + (backoff(nowNs) - 1) * timeoutNs + LIBKNET_TICK_NS;
+    }
+
+    private long backoff(final long nowNs) {
+        return Math.max(1, BACKOFF_MAX - (nowNs - backoffStartNs) / BACKOFF_STEP_NS);
+    }
+
+    /** Returns when a ping is due or {@link #checkTimeout} may change the state. */
     long nextDeadlineNs(final long nowNs) {
         if (isPingDue(nowNs)) {
             return nowNs;
         }
-        final long lostNs = pongNs + timeoutNs + 2 * latencyNs + 1;
-        return answers() && lostNs - nextPingNs < 0 ? lostNs : nextPingNs;
+        long delayNs = nextPingNs - nowNs;
+        if (pongs > 0) {
+            delayNs = Math.min(delayNs, (state == State.UP ? overdueNs() : downNs(nowNs)) - nowNs);
+            if (state != State.UP && backoff(nowNs) > 1) {
+                delayNs = Math.min(delayNs, BACKOFF_STEP_NS - (nowNs - backoffStartNs) % BACKOFF_STEP_NS);
+            }
+        }
+        return nowNs + Math.max(0, delayNs);
     }
 }

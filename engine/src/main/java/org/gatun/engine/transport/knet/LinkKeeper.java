@@ -6,9 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.net.Inet6Address;
 import java.util.Arrays;
 import java.util.List;
-import org.gatun.engine.config.GatunSettings;
 import org.gatun.engine.config.KnetSettings;
-import org.gatun.engine.totem.PeerEvidence;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.LinkCounters.Kind;
 import org.gatun.natives.linux.Errno;
@@ -22,50 +20,26 @@ import org.slf4j.LoggerFactory;
 final class LinkKeeper {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
     private static final long NANOS_PER_S = 1_000_000_000L;
-    /**
-     * For so long a neighbour may say nothing before it is asked. With the proof that the ring wants, another one
-     * follows within 100 ms.
-     */
-    private static final long WATCH_NS = 40_000_000L;
-    /** By so much a ping of libknet may be late: it looks every 200 ms for those that are due. */
-    private static final long LATE_NS = 240_000_000L;
-    /** Between two pings to one whose host says that nobody listens. */
-    private static final long DOUBT_NS = 10_000_000L;
     private static final int HEADERS_IPV4 = 28;
     private static final int HEADERS_IPV6 = 48;
-
-    /** Is told which nodes answer, and which no longer do. */
-    interface Listener {
-        void onPeerEvidence(int nodeId, PeerEvidence kind, long nowNs);
-    }
 
     private final int nodeId;
     private final LinkTable table;
     private final FrameSealing sealing;
-    private final Lifelines lifelines;
-    private final GatunSettings.Failover failover;
-    private final Listener listener;
     private final MemorySegment datagram;
     private final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
     private final byte[] sealed = new byte[KnetFrame.DATAGRAM_MAX + SealedFrames.ADDED_MAX];
-    private int sealedLength;
     private long searchIntervalNs;
     /** Of the last message that this node has sent. */
     private int sequence;
     private int toldMtu;
-    private final Neighbours neighbours;
     private long nowNs;
     private long nextNs;
 
-    LinkKeeper(final Arena arena, final int nodeId, final LinkTable table, final FrameSealing sealing,
-        final Lifelines lifelines, final GatunSettings.Failover failover, final Listener listener) {
+    LinkKeeper(final Arena arena, final int nodeId, final LinkTable table, final FrameSealing sealing) {
         this.nodeId = nodeId;
         this.table = table;
         this.sealing = sealing;
-        this.lifelines = lifelines;
-        this.neighbours = new Neighbours(nodeId);
-        this.failover = failover;
-        this.listener = listener;
         this.datagram = arena.allocate(KnetFrame.DATAGRAM_MAX, 64);
     }
 
@@ -81,7 +55,6 @@ final class LinkKeeper {
             }
         }
         table.choose();
-        chooseNeighbours();
         nextNs = nowNs;
     }
 
@@ -100,7 +73,7 @@ final class LinkKeeper {
     /** Sends what is due; whether anything was. */
     boolean doWork(final long now) {
         nowNs = now;
-        if (!table.takeDoubts() && nextNs - nowNs > 0) {
+        if (nextNs - nowNs > 0) {
             return false;
         }
         nextNs = nowNs + NANOS_PER_S;
@@ -112,14 +85,10 @@ final class LinkKeeper {
         for (int i = 0; i < peers.size(); i++) {
             tellOf(peers.get(i));
         }
-        final List<KnetPeer> watched = neighbours.all();
-        for (int i = 0; i < watched.size(); i++) {
-            watch(watched.get(i));
-        }
         return true;
     }
 
-    /** Tells when the first link of a node has come up, or its last has gone down, and the log which are in use. */
+    /** Logs which links of a peer are in use, if that has changed. */
     private void tellOf(final KnetPeer peer) {
         final int up = peer.linksUp();
         final boolean isPassive = table.policy() == LinkPolicy.PASSIVE;
@@ -135,96 +104,17 @@ final class LinkKeeper {
                 LOG.info("host: host: {} has {} active links", peer.nodeId, up);
             }
         }
-        final boolean reachable = up > 0;
-        if (reachable != peer.toldReachable) {
-            peer.toldReachable = reachable;
-            chooseNeighbours();
-            listener.onPeerEvidence(peer.nodeId, reachable ? PeerEvidence.ANSWERS : peer.lostBy(), nowNs);
-        }
-    }
-
-    private void chooseNeighbours() {
-        if (failover != GatunSettings.Failover.TIMEOUTS) {
-            neighbours.choose(table.peers());
-            lifelines.release(link -> !neighbours.all().contains(link.peer));
-        }
-    }
-
-    /**
-     * From when on something would have come if the other end were there, though its host says that nobody listens: a
-     * firewall that is loaded anew says so, too. Each node sends a ping each interval, or somewhat later. A connection
-     * that has ended, too, makes it certain. While one stands, it is a firewall.
-     */
-    private long silentFromNs(final PeerLink link) {
-        if (link.peer.hasEnded()) {
-            return nowNs;
-        }
-        if (lifelines.stands(link)) {
-            return nowNs + WATCH_NS;
-        }
-        final long intervalNs = link.health.intervalNs();
-        return link.health.heardNs() + intervalNs + Math.max(intervalNs / 2, LATE_NS);
-    }
-
-    /** Pings a node from which nothing has come for some time, so that its host can say that it has ended. */
-    private void watch(final KnetPeer peer) {
-        for (final PeerLink link : peer.links) {
-            if (link != null && link.health.isUp()) {
-                if (link.health.quietSinceNs() + WATCH_NS - nowNs <= 0) {
-                    ping(link, true);
-                }
-                planned(link.health.quietSinceNs() + WATCH_NS);
-                // Nor has the ping been answered.
-                final boolean isSilent = nowNs - link.health.heardNs() > 2 * WATCH_NS;
-                if (isSilent != link.isHostAsked && failover == GatunSettings.Failover.EAGER) {
-                    link.isHostAsked = isSilent;
-                    lifelines.ask(link, isSilent);
-                }
-                if (peer.isWatching() && link.connectNs - nowNs <= 0 && !lifelines.has(link)) {
-                    link.connectNs = nowNs + searchIntervalNs;
-                    lifelines.connect(link);
-                }
-            }
-        }
     }
 
     /** When {@link #doWork} has something to do, {@code nowNs} at the earliest. */
     long nextDeadlineNs() {
-        return table.isAnybodyDoubted() ? nowNs : nextNs;
+        return nextNs;
     }
 
     private void keep(final PeerLink link) {
-        final boolean wasUp = link.health.isUp();
-        if (link.health.isLost(nowNs)) {
-            if (wasUp) {
-                link.peer.lost(link.peer.hasEnded() ? PeerEvidence.ENDED
-                    : lifelines.isHostSilent(link) ? PeerEvidence.GONE : PeerEvidence.SILENT);
-                link.connectNs = nowNs;
-                lifelines.release(one -> one == link);
-                LOG.info("link: host: {} link: {} is down", link.peer.nodeId, link.number());
-            }
-            table.choose();
-        }
-        // Of the others their neighbours tell, who may have a connection.
-        final boolean isJudged = link.health.isUp() && neighbours.all().contains(link.peer);
-        if (isJudged && link.isClosed()) {
-            final long silentNs = silentFromNs(link);
-            if (silentNs - nowNs > 0) {
-                planned(silentNs);
-            } else {
-                link.health.end();
-                link.connectNs = nowNs;
-                link.peer.lost(link.peer.hasEnded() ? PeerEvidence.ENDED : PeerEvidence.CLOSED);
-                LOG.info("link: host: {} link: {} is down: nobody listens there", link.peer.nodeId, link.number());
-                table.choose();
-            }
-        } else if (isJudged && link.isDoubted()) {
-            if (link.health.pingedNs() + DOUBT_NS - nowNs <= 0) {
-                ping(link, true);
-            } else {
-                planned(link.health.pingedNs() + DOUBT_NS);
-            }
-        }
+        final LinkHealth.State before = link.health.state();
+        link.health.checkTimeout(nowNs);
+        onStateChange(link, before);
         if (link.owed != null) {
             final byte[] ping = link.owed;
             link.owed = null;
@@ -243,6 +133,19 @@ final class LinkKeeper {
         planned(link.health.nextDeadlineNs(nowNs));
     }
 
+    private void onStateChange(final PeerLink link, final LinkHealth.State before) {
+        if (link.health.state() == before) {
+            return;
+        }
+        if (link.health.isUp() && !before.isUp()) {
+            LOG.info("rx: host: {} link: {} is up", link.peer.nodeId, link.number());
+        } else if (!link.health.isUp() && before.isUp()) {
+            LOG.info("link: host: {} link: {} is down", link.peer.nodeId, link.number());
+            link.mtu.forget(nowNs);
+        }
+        table.choose();
+    }
+
     private void planned(final long deadlineNs) {
         if (deadlineNs != Long.MAX_VALUE && deadlineNs - nextNs < 0) {
             nextNs = deadlineNs;
@@ -258,11 +161,8 @@ final class LinkKeeper {
         KnetFrame.putLong(frame, KnetFrame.TIME + Long.BYTES, 0);
         // 0 says that this node began anew, until the other has heard it.
         KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, timed && !link.peer.knowsThisNode ? 0 : sequence);
-        // The other end connects to who watches it.
-        final boolean isWatching = neighbours.all().contains(link.peer) && lifelines.isListening(link.socket);
-        frame[KnetFrame.TIMED] = (byte)(!timed ? 0 : isWatching ? KnetFrame.WATCHING : 1);
+        frame[KnetFrame.TIMED] = (byte)(timed ? 1 : 0);
         final long sent = send(link, KnetFrame.PING_LENGTH);
-        link.pinged(sealed, sealedLength);
         link.counters.sent(Kind.PING, sent);
         if (!UdpSockets.isNoRoom(sent)) {
             link.pause.end();
@@ -327,7 +227,7 @@ final class LinkKeeper {
     }
 
     private long send(final PeerLink link, final int length) {
-        sealedLength = sealing.seal(frame, length, sealed);
+        final int sealedLength = sealing.seal(frame, length, sealed);
         MemorySegment.copy(sealed, 0, datagram, ValueLayout.JAVA_BYTE, 0, sealedLength);
         return link.send(datagram, sealedLength);
     }
@@ -335,7 +235,7 @@ final class LinkKeeper {
     /** Anything has come by a link. */
     void heard(final PeerLink link, final long now) {
         nowNs = now;
-        link.health.heard(now);
+        link.health.onReceive(now);
         if (link.health.isPingDue(nowNs)) {
             nextNs = nowNs;
         }
@@ -346,9 +246,7 @@ final class LinkKeeper {
         final int number = KnetFrame.getShort(ping, KnetFrame.PING_SEQUENCE);
         link.peer.onPing(number, ping[KnetFrame.TIMED]);
         if (number == 0 && ping[KnetFrame.TIMED] != 0) {
-            link.health.begins();
-            // What has ended was the engine before.
-            link.peer.isThere();
+            link.health.onPeerStart();
             nextNs = nowNs;
         }
         answer(link, ping);
@@ -379,19 +277,10 @@ final class LinkKeeper {
 
     void onPong(final PeerLink link, final byte[] pong) {
         link.peer.knowsThisNode = true;
-        link.answered();
         final long sentNs = KnetFrame.getLong(pong, KnetFrame.TIME);
-        final boolean answered = link.health.answers();
-        final boolean isNewlyUp = link.health.answered(sentNs, nowNs);
-        if (!answered && link.health.answers()) {
-            link.mtu.forget(nowNs);
-        }
-        if (isNewlyUp) {
-            LOG.info("rx: host: {} link: {} is up", link.peer.nodeId, link.number());
-        }
-        if (isNewlyUp || link.health.answers() != answered) {
-            table.choose();
-        }
+        final LinkHealth.State before = link.health.state();
+        link.health.onPong(sentNs, nowNs);
+        onStateChange(link, before);
         if (link.mtu.pingAnswered(sentNs)) {
             found(link);
         }

@@ -1,7 +1,6 @@
 package org.gatun.engine.transport.knet;
 
 import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,7 +31,6 @@ final class LinkTable {
     private volatile List<PeerLink> links = List.of();
     private LinkPolicy policy = LinkPolicy.PASSIVE;
     private final SocketErrors errors;
-    private boolean isAnybodyDoubted;
     private long unsent;
     private boolean isAnybodyThere;
     private int datagram = MtuSearch.DATAGRAM_MIN;
@@ -40,7 +38,7 @@ final class LinkTable {
     LinkTable(final Arena arena, final int ownId) {
         this.arena = arena;
         this.ownId = ownId;
-        this.errors = new SocketErrors(arena, this::onNobodyListens);
+        this.errors = new SocketErrors(arena, (names, name, quoted, length) -> { });
     }
 
     /** The other nodes. */
@@ -67,7 +65,7 @@ final class LinkTable {
         return policy;
     }
 
-    /** Bytes of the largest datagram that passes all links that answer. */
+    /** Bytes of the largest datagram that passes all links that are up. */
     int datagram() {
         return datagram;
     }
@@ -158,9 +156,8 @@ final class LinkTable {
             peer.choose(policy);
             // Of all that may be in use: a message may go by another than the last, and none takes a longer way than a
             // short one.
-            final boolean isUp = peer.isReachable();
             for (final PeerLink link : peer.links) {
-                if (link != null && (isUp ? link.health.isUp() : link.health.answers())) {
+                if (link != null && link.health.isUp()) {
                     isAnybodyThere = true;
                     datagram = Math.min(datagram, link.mtu.length());
                 }
@@ -172,33 +169,6 @@ final class LinkTable {
     /** Whether any other node hears this one. */
     boolean isAnybodyThere() {
         return isAnybodyThere;
-    }
-
-    private void onNobodyListens(final MemorySegment names, final long name, final MemorySegment quoted,
-        final int length) {
-        for (int i = 0; i < links.size(); i++) {
-            if (links.get(i).isAt(names, name)) {
-                links.get(i).refused(quoted, length);
-                isAnybodyDoubted = true;
-            }
-        }
-    }
-
-    /** A connection to the node by this link has ended in order, as when an engine ends. */
-    void onEnded(final PeerLink link) {
-        link.peer.ended();
-        isAnybodyDoubted = true;
-    }
-
-    /** Whether there has been a sign since the last call that somebody has ended. */
-    boolean takeDoubts() {
-        final boolean was = isAnybodyDoubted;
-        isAnybodyDoubted = false;
-        return was;
-    }
-
-    boolean isAnybodyDoubted() {
-        return isAnybodyDoubted;
     }
 
     private void countUnsent(final long address, final int errno) {

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import org.gatun.engine.LoggedLines;
-import org.gatun.engine.config.GatunSettings;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.gatun.natives.linux.SocketAddresses;
@@ -28,8 +27,7 @@ class FrameReceiverTest {
         final LinkTable table = new LinkTable(arena, 1);
         table.apply(settings, 0);
         final FrameSealing sealing = new FrameSealing(new JavaCrypto(null), settings.knet().crypto());
-        final LinkKeeper keeper = new LinkKeeper(arena, 1, table, sealing, new Lifelines(arena, table),
-            GatunSettings.Failover.EVIDENCE, (nodeId, kind, atNs) -> { });
+        final LinkKeeper keeper = new LinkKeeper(arena, 1, table, sealing);
         keeper.apply(settings.knet(), 0);
         final FrameReceiver receiver =
             new FrameReceiver(arena, table, sealing, keeper, new Compression(),

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.transport.knet.LinkHealth.State;
 import org.junit.jupiter.api.Test;
 
 class LinkHealthTest {
@@ -16,101 +17,132 @@ class LinkHealthTest {
         new LinkHealth(new LinkSettings(0, InetAddress.getLoopbackAddress(), null, false, 5405, 0, 1,
         false, 500, 1000, 2048, 2), 0);
 
-    private boolean answer(final long atMs) {
+    /** Sends a ping that is answered after 2 ms, and returns the resulting state. */
+    private State answer(final long atMs) {
         final long sentNs = health.ping(atMs * MS);
-        return health.answered(sentNs, atMs * MS + 2 * MS);
+        health.onReceive((atMs + 2) * MS);
+        health.onPong(sentNs, (atMs + 2) * MS);
+        return health.state();
+    }
+
+    private State stateAt(final long atMs) {
+        health.checkTimeout(atMs * MS);
+        return health.state();
+    }
+
+    private void bringUp() {
+        answer(0);
+        answer(2);
+        assertEquals(State.UP, answer(4));
+    }
+
+    private void loseAt20Seconds() {
+        bringUp();
+        assertEquals(State.DOWN, stateAt(20_000));
+        health.ping(20_000 * MS);
     }
 
     @Test
-    void shouldComeUpAtOnceAndGoDownForWantOfAnswers() {
+    void shouldPingBackToBackUntilANewLinkIsUp() {
         assertTrue(health.isPingDue(0));
-        assertFalse(answer(0));
+        assertEquals(State.STARTING, answer(0));
         assertTrue(health.isPingDue(2 * MS));
-        assertFalse(answer(2));
-        assertTrue(answer(4));
-        assertTrue(health.isUp());
+        assertEquals(State.STARTING, answer(2));
+        assertTrue(health.isPingDue(4 * MS));
+        assertEquals(State.UP, answer(4));
         assertEquals(2000, health.figure("latency_ave"));
         assertFalse(health.isPingDue(499 * MS));
         assertTrue(health.isPingDue(500 * MS));
-        assertFalse(health.isLost(1009 * MS));
-        assertTrue(health.isLost(1011 * MS));
-        assertFalse(health.isUp());
+    }
+
+    @Test
+    void shouldGoDownNoSoonerThanTheLastTickOfLibknet() {
+        bringUp();
+        answer(20_000);
+        assertEquals(State.UP, stateAt(21_005));
+        assertEquals(State.OVERDUE, stateAt(21_006));
+        assertEquals(State.OVERDUE, stateAt(21_205));
+        assertEquals(State.DOWN, stateAt(21_206));
         assertEquals(1, health.figure("down_count"));
     }
 
+    /** Five seconds after the loss the factor is 5; a second later it is 4. */
     @Test
-    void shouldNotLearnFromAnswersThatCameAfterAPause() {
-        answer(0);
-        answer(2);
-        answer(4);
-        final long sentNs = health.ping(500 * MS);
-        assertFalse(health.answered(sentNs, 10_500 * MS));
-        assertEquals(2000, health.figure("latency_ave"));
-        assertTrue(health.isLost(11_505 * MS));
+    void shouldExtendTheTimeoutAfterALoss() {
+        loseAt20Seconds();
+        answer(20_000);
+        answer(20_500);
+        answer(21_000);
+        assertEquals(State.OVERDUE, stateAt(25_999));
+        health.ping(25_999 * MS);
+        assertEquals(26_000 * MS, health.nextDeadlineNs(25_999 * MS));
+        assertEquals(State.DOWN, stateAt(26_000));
     }
 
-    /** A link that was lost has to show that it lasts. */
+    @Test
+    void shouldKeepCountedPongsDuringTheBackoff() {
+        loseAt20Seconds();
+        answer(20_500);
+        stateAt(22_500);
+        answer(22_500);
+        stateAt(24_500);
+        assertEquals(State.UP, answer(24_500));
+    }
+
+    @Test
+    void shouldNotSampleAPongThatArrivesAfterAPause() {
+        bringUp();
+        health.onPong(health.ping(500 * MS), 10_500 * MS);
+        assertEquals(2000, health.figure("latency_ave"));
+        assertEquals(State.UP, stateAt(11_500));
+    }
+
     @Test
     void shouldWaitForTheIntervalsAfterALoss() {
-        answer(0);
-        answer(2);
-        answer(4);
-        assertTrue(health.isLost(1100 * MS));
-        assertFalse(answer(1500));
-        assertFalse(health.isPingDue(1502 * MS));
-        health.heard(1502 * MS);
-        assertFalse(health.isPingDue(1502 * MS));
-        assertFalse(answer(2000));
-        assertTrue(answer(2500));
-    }
-
-    /** Another engine has started where one has ended. */
-    @Test
-    void shouldNotWaitForTheIntervalsWhenSomebodyElseComes() {
-        answer(0);
-        answer(2);
-        answer(4);
-        health.end();
-        assertFalse(health.isUp());
-        health.heard(10 * MS);
-        assertTrue(health.isPingDue(10 * MS));
-        assertFalse(answer(10));
-        assertTrue(health.isPingDue(12 * MS));
-    }
-
-    /** It was away for so long that the link went down. */
-    @Test
-    void shouldNotWaitForTheIntervalsWhenTheOtherEndBeganAnew() {
-        answer(0);
-        answer(2);
-        answer(4);
-        health.begins();
-        assertFalse(health.isPingDue(5 * MS), "it was there all the time");
-        assertTrue(health.isLost(1100 * MS));
-        health.begins();
-        assertTrue(health.isPingDue(1100 * MS));
-        assertFalse(answer(1101));
-        assertTrue(health.isPingDue(1103 * MS));
+        loseAt20Seconds();
+        assertEquals(State.DOWN, answer(20_500));
+        assertFalse(health.isPingDue(20_502 * MS));
+        assertEquals(State.DOWN, answer(21_000));
+        assertEquals(State.UP, answer(21_500));
     }
 
     @Test
-    void shouldPingAtOnceWhoIsHeardForTheFirstTime() {
+    void shouldPingBackToBackWhenASilentPeerRestarts() {
+        loseAt20Seconds();
+        health.onReceive(20_100 * MS);
+        health.onPeerStart();
+        assertTrue(health.isPingDue(20_100 * MS));
+        assertEquals(State.STARTING, answer(20_100));
+        assertTrue(health.isPingDue(20_102 * MS));
+    }
+
+    @Test
+    void shouldIgnoreTheStartOfADuplicateWhileThePeerIsSending() {
+        loseAt20Seconds();
+        health.onReceive(20_050 * MS);
+        health.onReceive(20_100 * MS);
+        health.onPeerStart();
+        assertEquals(State.DOWN, health.state());
+        assertFalse(health.isPingDue(20_100 * MS));
+    }
+
+    @Test
+    void shouldSendOneExtraPingWhenANewPeerIsHeard() {
         health.ping(0);
         assertFalse(health.isPingDue(10 * MS));
-        health.heard(10 * MS);
+        health.onReceive(10 * MS);
         assertTrue(health.isPingDue(10 * MS));
         health.ping(10 * MS);
-        health.heard(11 * MS);
+        health.onReceive(11 * MS);
         assertFalse(health.isPingDue(11 * MS));
     }
 
-    /** What was recorded and is sent again, or was never asked. */
     @Test
-    void shouldNotCountAnswersTwice() {
+    void shouldIgnoreReplayedAndUnsolicitedPongs() {
         final long sentNs = health.ping(0);
-        health.answered(sentNs, MS);
-        health.answered(sentNs, MS);
-        health.answered(sentNs + 1, MS);
+        health.onPong(sentNs, MS);
+        health.onPong(sentNs, MS);
+        health.onPong(sentNs + 1, MS);
         assertEquals(1, health.figure("latency_samples"));
     }
 }

@@ -11,8 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.gatun.engine.config.GatunSettings;
 import org.gatun.engine.config.TotemSettings;
@@ -50,14 +48,13 @@ class KnetEnginesTest {
         for (int id = 1; id <= NODES; id++) {
             final TotemSettings settings = settings(id, totem);
             final RingTransport transport = id == 2 ? new LibknetTransport(settings, true)
-                : new KnetTransport(settings, GatunSettings.Crypto.AUTO, GatunSettings.Failover.EVIDENCE);
+                : new KnetTransport(settings, GatunSettings.Crypto.AUTO);
             transports.add(transport);
             nodes.add(new KnetNode(transport));
         }
         await(() -> transports.stream().allMatch(transport -> transport.knetLinks().all().size() == NODES
             && transport.knetLinks().all().stream()
             .allMatch(link -> transport.knetLinks().isReachable(link.nodeId()))));
-        await(() -> nodes.stream().allMatch(node -> node.answering.size() == NODES - 1));
     }
 
     private static String crypto(final String cipher, final String hash) {
@@ -119,18 +116,6 @@ class KnetEnginesTest {
             assertEquals("127.0.0.3", state.destination());
             assertNull(transport.knetLinks().state(new KnetLink(NODES + 1, 0)));
         }
-    }
-
-    /** Both kinds: the host of each says so. */
-    @ParameterizedTest
-    @CsvSource({"none, none, 2", "aes256, sha256, 2", "aes256, sha256, 3"})
-    void shouldTellThatANodeHasEnded(final String cipher, final String hash, final int ended) {
-        start(crypto(cipher, hash));
-        // libknet takes its time to end.
-        final CompletableFuture<Void> closing = CompletableFuture.runAsync(nodes.remove(ended - 1)::close);
-        await(() -> !nodes.getFirst().answering.contains(ended));
-        closing.join();
-        assertEquals(Set.of(ended), nodes.getFirst().closed);
     }
 
     @ParameterizedTest

@@ -23,7 +23,7 @@ final class KnetPacketFuzzTest {
     @BeforeAll
     static void open() {
         ring = new ForgedRing(directory, PORT,
-            settings -> new KnetTransport(settings, GatunSettings.Crypto.AUTO, GatunSettings.Failover.EVIDENCE));
+            settings -> new KnetTransport(settings, GatunSettings.Crypto.AUTO));
     }
 
     @AfterAll
