@@ -3,79 +3,67 @@ package org.gatun.engine.totem.srp;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The token that this node has had last, kept to be sent and sent again, and where it is. One thread; allocates
- * nothing.
+ * The last token that this node accepted: its bytes for retransmission, its destination and its {@link TokenState}.
+ * Confined to the ring thread; does not allocate.
  */
 final class LastToken {
     private final Ring ring;
     private final MemorySegment bytes;
     private int length;
     private int target;
-    private boolean held;
-    private boolean resting;
-    private boolean here;
+    private TokenState state = TokenState.NONE;
 
     LastToken(final Ring ring) {
         this.ring = ring;
         this.bytes = ring.options.arena().allocate(CommitToken.LENGTH_MAX, 8);
     }
 
-    /** Takes the place of the one before; for a node of the ring, perhaps this one. */
+    TokenState state() {
+        return state;
+    }
+
+    /**
+     * Changes the state.
+     *
+     * @throws IllegalStateException if {@link TokenState} has no such transition
+     */
+    void enter(final TokenState next) {
+        if (!state.leadsTo(next)) {
+            throw new IllegalStateException("no such token transition: from=" + state + ", to=" + next);
+        }
+        state = next;
+    }
+
+    /** Replaces the stored token with one that is addressed to the given member, which may be this node. */
     void remember(final int to, final MemorySegment token, final int tokenLength) {
+        enter(TokenState.VISITING);
         MemorySegment.copy(token, 0, bytes, 0, tokenLength);
         length = tokenLength;
         target = to;
     }
 
-    /** Reads it back; it must be an ORF token. */
+    /** Decodes the stored token, which must be an ORF token; returns false if it is malformed. */
     boolean recall(final OrfToken token) {
         return token.decode(bytes, 0, length, false);
     }
 
-    /** It goes to another node than the next, this time. */
-    void redirect(final int to) {
-        target = to;
+    /** Addresses a held token to the member that requested it, instead of the successor. */
+    void handOff(final int requester) {
+        enter(TokenState.HANDED_OFF);
+        target = requester;
     }
 
-    /** Sends it, after the multicasts that were handed to the transport before. */
+    /** Sends or retransmits the token, after the multicasts that the transport has queued. */
     void send() {
-        if (length == 0) {
+        if (state == TokenState.NONE) {
             return;
         }
-        here = false;
-        resting = false;
+        enter(state == TokenState.HANDED_OFF ? TokenState.HANDED_OFF : TokenState.PASSED);
         if (target == ring.myId) {
             ring.loopBack.add(bytes, 0, length);
         } else {
             ring.transport.sendToken(target, bytes, 0, length);
         }
         ring.transport.flush();
-    }
-
-    /** Whether the token presumably rests somewhere, or soon will. */
-    boolean isHeld() {
-        return held;
-    }
-
-    void setHeld(final boolean isHeld) {
-        held = isHeld;
-    }
-
-    /** Whether it rests at this node. */
-    boolean isResting() {
-        return resting;
-    }
-
-    void rest() {
-        resting = true;
-    }
-
-    /** Whether it rests at this node, and there is nothing in it that others need to see. */
-    boolean isHere() {
-        return here;
-    }
-
-    void setHere(final boolean isHere) {
-        here = isHere;
     }
 }

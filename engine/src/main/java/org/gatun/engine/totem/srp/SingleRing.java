@@ -176,8 +176,8 @@ public final class SingleRing implements TokenHolder {
             ring.frames.free(handle);
             work++;
         }
-        if (tokenPass.isToResume()) {
-            tokenPass.resume(nowNs);
+        if (tokenPass.isResuming()) {
+            tokenPass.continueVisit(nowNs);
             work++;
         }
         if (gatherForced) {
@@ -218,7 +218,7 @@ public final class SingleRing implements TokenHolder {
 
     /** The earliest timer, or {@code nowNs} while own frames wait. */
     public long nextDeadlineNs(final long nowNs) {
-        return ring.loopBack.isEmpty() && !gatherForced && !tokenPass.isToResume()
+        return ring.loopBack.isEmpty() && !gatherForced && !tokenPass.isResuming()
             ? ring.timers.next(nowNs + 3_600_000_000_000L) : nowNs;
     }
 
@@ -260,17 +260,17 @@ public final class SingleRing implements TokenHolder {
 
     @Override
     public void keepToken(final boolean keeps) {
-        tokenPass.keep(keeps);
+        tokenPass.allowLinger(keeps);
     }
 
     @Override
     public boolean hasToken() {
-        return tokenPass.isKept();
+        return tokenPass.isLingering();
     }
 
     @Override
     public void passToken(final boolean keepsAgain, final long nowNs) {
-        tokenPass.pass(keepsAgain, nowNs);
+        tokenPass.endLinger(keepsAgain, nowNs);
     }
 
     /** Synchronisation has ended: ordinary messages flow again, safe ones as such if all members deliver them so. */
@@ -326,7 +326,7 @@ public final class SingleRing implements TokenHolder {
 
     @Override
     public boolean expectsToken(final long nowNs, final long withinNs) {
-        return ring.state() == RingState.OPERATIONAL && !ring.lastToken.isHeld()
+        return ring.state() == RingState.OPERATIONAL && !tokenPass.isHoldExpected()
             && nowNs - ring.counters.lastTokenRxNs < withinNs;
     }
 

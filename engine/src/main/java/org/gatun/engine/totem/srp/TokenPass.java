@@ -2,7 +2,10 @@ package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
 
-/** One visit of the ORF token, and how it is held, cancelled and sent again. One thread; allocates nothing. */
+/**
+ * Handles the ORF token: visits, linger, hold, hand-off and retransmission. See {@link TokenState} for the state
+ * machine. Confined to the ring thread; does not allocate.
+ */
 final class TokenPass {
     private final Ring ring;
     private final Reception reception;
@@ -33,13 +36,12 @@ final class TokenPass {
     private boolean callbackRequested;
     /** When the token left. */
     private long passedNs;
-    /** Whether this node was the last to have something to send while the token rested. */
+    /** Whether some member probably holds the token or soon will, so that a sender must cancel the hold. */
+    private boolean holdExpected;
+    /** Whether this node was the last to wake the idle ring. */
     private boolean wokeLast;
-    /** Whether the token that has come is to rest here. */
-    private boolean restsHere;
-    private boolean resumes;
-    private boolean keeps;
-    private boolean kept;
+    /** The caller's permission to linger; the next visit consumes it. */
+    private boolean lingerAllowed;
 
     TokenPass(final Ring ring, final Reception reception, final Sending sending, final Membership membership,
         final Recovery recovery) {
@@ -94,12 +96,12 @@ final class TokenPass {
         }
         detectIdle(nowNs);
         final int limit = ring.parameters().seqnoUnchangedConst();
-        // Another node may have it rest on this rotation.
-        lastToken.setHeld(seqUnchanged >= limit);
-        restsHere =
-            seqUnchanged > limit && (ring.state() == RingState.OPERATIONAL ? isPlaceToRest(nowNs) : ring.isRep());
+        // Another node may hold the token on this rotation.
+        holdExpected = seqUnchanged >= limit;
+        final boolean isHolder =
+            seqUnchanged > limit && (ring.state() == RingState.OPERATIONAL ? isPreferredHolder(nowNs) : ring.isRep());
         if (!ring.isMyRing(token.ringRep, token.ringSeq)) {
-            heartbeat(!restsHere, nowNs);
+            heartbeat(!isHolder, nowNs);
             return;
         }
         if (SequenceNumbers.lessOrEqual(token.tokenSeq, myTokenSeq)) {
@@ -115,7 +117,7 @@ final class TokenPass {
             reception.allHave(token.aru, passedAru);
             reception.freeMessages(token.aru, lastAru);
         }
-        accept(nowNs);
+        accept(isHolder, nowNs);
     }
 
     /**
@@ -124,9 +126,9 @@ final class TokenPass {
      * corosync, or has gone, or some member lacks a message; and a node that finds it resting elsewhere leaves it
      * there.
      */
-    private boolean isPlaceToRest(final long nowNs) {
-        final boolean restsElsewhere = nowNs - passedNs > ring.parameters().hold() * 1_000_000L / 2;
-        return !restsElsewhere && (ring.isRep()
+    private boolean isPreferredHolder(final long nowNs) {
+        final boolean heldElsewhere = nowNs - passedNs > ring.parameters().hold() * 1_000_000L / 2;
+        return !heldElsewhere && (ring.isRep()
             ? wokeLast || seqUnchanged > ring.parameters().seqnoUnchangedConst() + 1
             : wokeLast && token.aru == token.seq);
     }
@@ -143,7 +145,7 @@ final class TokenPass {
             seqUnchanged++;
         } else {
             // Who wakes the ring knows that it does not rest.
-            wokeLast &= !lastToken.isHeld();
+            wokeLast &= !holdExpected;
             ring.timers.cancel(RingTimers.MERGE_DETECT);
             ring.timers.cancel(RingTimers.HOLD_RETRANSMIT);
             seqUnchanged = 0;
@@ -151,7 +153,9 @@ final class TokenPass {
         lastSeq = token.seq;
     }
 
-    private void accept(final long nowNs) {
+    /** @param isHolder whether the ring is idle, and this node is the one to hold its token */
+    private void accept(final boolean isHolder, final long nowNs) {
+        lastToken.enter(TokenState.VISITING);
         ring.counters.tokenReceived(nowNs, token.backlog);
         ring.evidence.tokenPassed();
         ring.listener.onTokenReceived();
@@ -166,7 +170,7 @@ final class TokenPass {
         allowed -= retransmitted;
         reception.extendRetransmitList(token);
         if (ring.parameters().cancelTokenHoldOnRetransmit() && (token.entries > 0 || retransmitted > 0)) {
-            lastToken.setHeld(false);
+            holdExpected = false;
         }
         sending.sendMessages(token, allowed, retransmitted, nowNs);
         updateAru();
@@ -176,39 +180,31 @@ final class TokenPass {
         }
         if (aruCount > ring.parameters().failRecvConst() && token.aruAddr == ring.myId) {
             ring.transport.flush();
+            lastToken.enter(TokenState.NONE);
             membership.failedToReceive(nowNs);
             return;
         }
         myTokenSeq = token.tokenSeq;
         token.tokenSeq++;
-        final boolean installs = ring.state() == RingState.RECOVERY && endsRecovery();
+        final boolean installs = ring.state() == RingState.RECOVERY && endsRecovery(isHolder && holdExpected);
         // A member that lacks a message may get it with the next visits. Where it does not, they need not follow each
         // other so fast.
         final boolean isProgress = aruCount <= ring.parameters().seqnoUnchangedConst();
-        if (sending.hasSentNew() || (ring.isRep() || restsHere) && isProgress && reception.isHeldBack()) {
+        if (sending.hasSentNew() || (ring.isRep() || isHolder) && isProgress && reception.isHeldBack()) {
             // What else waits, here or elsewhere, must not wait for the end of the hold; nor what a member lacks, when
             // all wait for that.
-            lastToken.setHeld(false);
+            holdExpected = false;
         }
-        final boolean hold = restsHere && lastToken.isHeld();
-        kept = mayKeep() && sending.areOthersSilent() && !hold && ring.state() == RingState.OPERATIONAL
-            && token.entries == 0 && isWorthKeeping();
-        lastToken.remember(ring.successor(), token.bytes, token.encode(ring.myId));
-        deliverIfNobodyWaits();
-        // A client whose message waits for a rotation has nothing to answer to.
-        kept &= !reception.isHeldBack();
-        if (kept) {
-            ring.transport.flush();
-        } else if (hold) {
-            ring.transport.flush();
-            lastToken.rest();
-            lastToken.setHere(!installs && token.entries == 0 && token.fcc == 0);
+        final boolean hold = isHolder && holdExpected;
+        if (hold) {
+            final boolean idle = !installs && token.entries == 0 && token.fcc == 0;
+            endVisit(idle ? TokenState.HELD_IDLE : TokenState.HELD, nowNs);
         } else {
-            lastToken.send();
+            final boolean alone =
+                ring.state() == RingState.OPERATIONAL && sending.areOthersSilent() && token.entries == 0;
+            endVisit(alone && shouldLinger() ? TokenState.LINGERING : TokenState.PASSED, nowNs);
         }
-        passedNs = nowNs;
         ring.counters.tokenSent();
-        ring.tokenTimers.arm(nowNs);
         if (hold) {
             ring.timers.arm(RingTimers.HOLD_RETRANSMIT, holdMs(nowNs), nowNs);
         }
@@ -236,9 +232,9 @@ final class TokenPass {
             : Math.clamp((nowNs - aruSinceNs) / (VISITS_TO_MEND * 1_000_000), 1, hold);
     }
 
-    private boolean endsRecovery() {
+    private boolean endsRecovery(final boolean holds) {
         final int retransFlg = token.retransFlg;
-        final boolean ends = recovery.onTokenVisit(token, restsHere && lastToken.isHeld());
+        final boolean ends = recovery.onTokenVisit(token, holds);
         if (retransFlg != 0 && token.retransFlg == 0) {
             seqUnchanged = 0;
         }
@@ -266,71 +262,73 @@ final class TokenPass {
         }
     }
 
-    /** Uses the permission up: a token that comes without one has nobody to pass it on. */
-    private boolean mayKeep() {
-        final boolean may = keeps;
-        keeps = false;
-        return may;
+    /** Stores the token, and then sends it, holds it or lingers, as {@code next} says. */
+    private void endVisit(final TokenState next, final long nowNs) {
+        lingerAllowed = false;
+        lastToken.remember(ring.successor(), token.bytes, token.encode(ring.myId));
+        deliverIfNobodyWaits();
+        // A client cannot reply to a safe message before a rotation has confirmed it, so lingering would be useless.
+        if (next == TokenState.PASSED || next == TokenState.LINGERING && reception.isHeldBack()) {
+            lastToken.send();
+        } else {
+            ring.transport.flush();
+            lastToken.enter(next);
+        }
+        passedNs = nowNs;
+        ring.tokenTimers.arm(nowNs);
     }
 
-    private boolean isWorthKeeping() {
-        return sending.hasSentNew() && sending.nobodyWaits(token);
+    private boolean shouldLinger() {
+        return lingerAllowed && sending.hasSentNew() && sending.nobodyWaits(token);
     }
 
-    void keep(final boolean next) {
-        keeps = next;
+    /** Permits or forbids a linger at the next visit. A caller that permits it must call {@link #endLinger}. */
+    void allowLinger(final boolean allowed) {
+        lingerAllowed = allowed;
     }
 
-    boolean isKept() {
-        return kept;
+    boolean isLingering() {
+        return lastToken.state() == TokenState.LINGERING;
     }
 
-    /** Goes on with a visit for which the token was kept. */
-    void pass(final boolean keepsAgain, final long nowNs) {
-        if (kept) {
-            keeps = keepsAgain;
-            goOn(nowNs);
+    /** Continues the visit of a lingering token, which may linger once more if {@code allowAgain} is set. */
+    void endLinger(final boolean allowAgain, final long nowNs) {
+        if (isLingering()) {
+            lingerAllowed = allowAgain;
+            continueVisit(nowNs);
         }
     }
 
-    /** Whether {@link #resume} has something to do. */
-    boolean isToResume() {
-        return resumes;
+    /** Returns whether some member probably holds the token or soon will. */
+    boolean isHoldExpected() {
+        return holdExpected;
+    }
+
+    /** Returns whether {@link #continueVisit} is due because this node wants to use the token that it holds. */
+    boolean isResuming() {
+        return lastToken.state() == TokenState.RESUMING;
     }
 
     /**
-     * Goes on with the visit of a token that rests here: what was queued since is multicast at once,
-     * without a rotation before. The others have seen nothing of that token yet, so it is the same visit to them.
+     * Multicasts what was queued while the token lingered or was held here, without waiting for a rotation. No other
+     * member has seen this token yet, so to them it is still the same visit.
      */
-    void resume(final long nowNs) {
-        resumes = false;
-        if (lastToken.isHere()) {
-            goOn(nowNs);
-        }
-    }
-
-    private void goOn(final long nowNs) {
-        kept = false;
+    void continueVisit(final long nowNs) {
+        lastToken.enter(TokenState.VISITING);
         if (ring.state() != RingState.OPERATIONAL || !lastToken.recall(token)) {
+            lastToken.enter(TokenState.NONE);
             return;
         }
         ring.listener.onTokenReceived();
         final int sent = sending.sentOnVisit();
         sending.sendMessages(token, Math.max(0, sending.allowed(token) - sent), sent, nowNs);
         updateAru();
-        lastToken.remember(ring.successor(), token.bytes, token.encode(ring.myId));
-        deliverIfNobodyWaits();
-        kept = mayKeep() && isWorthKeeping() && !reception.isHeldBack();
-        if (kept) {
-            ring.transport.flush();
-        } else {
-            lastToken.send();
-            // Without a message it may rest with the next node.
-            lastToken.setHeld(sending.sentOnVisit() == 0);
+        endVisit(shouldLinger() ? TokenState.LINGERING : TokenState.PASSED, nowNs);
+        if (!isLingering()) {
+            // If the visit sent nothing, the next node may hold the token.
+            holdExpected = sending.sentOnVisit() == 0;
         }
-        passedNs = nowNs;
         ring.timers.cancel(RingTimers.HOLD_RETRANSMIT);
-        ring.tokenTimers.arm(nowNs);
         deliverAndReport();
         heartbeat(true, nowNs);
     }
@@ -359,16 +357,16 @@ final class TokenPass {
         }
     }
 
-    /** Has a token that presumably rests go on: here at the next {@link #resume}, or by asking the others. */
+    /** Ends an expected token hold: locally at the next {@link #continueVisit}, or by multicasting a hold cancel. */
     void cancelHold() {
-        if (!lastToken.isHeld()) {
+        if (!holdExpected) {
             return;
         }
-        lastToken.setHeld(false);
+        holdExpected = false;
         wokeLast = true;
-        if (lastToken.isHere() && ring.state() == RingState.OPERATIONAL) {
-            resumes = true;
-        } else {
+        if (lastToken.state() == TokenState.HELD_IDLE && ring.state() == RingState.OPERATIONAL) {
+            lastToken.enter(TokenState.RESUMING);
+        } else if (!isResuming()) {
             askForToken();
         }
     }
@@ -386,8 +384,8 @@ final class TokenPass {
 
     /** Another node has sent a message: it has woken the ring, and the token comes without being asked for. */
     void onMessage(final int seq) {
-        if (lastToken.isHeld() && SequenceNumbers.less(lastSeq, seq)) {
-            lastToken.setHeld(false);
+        if (holdExpected && SequenceNumbers.less(lastSeq, seq)) {
+            holdExpected = false;
             wokeLast = false;
         }
     }
@@ -400,23 +398,25 @@ final class TokenPass {
         if (ring.isMyRing(HoldCancel.ringRep(s, o, big), HoldCancel.ringSeq(s, o, big))) {
             seqUnchanged = 0;
             wokeLast = TotemHeader.nodeId(s, o, big) == ring.myId;
-            final boolean isLeaving = !lastToken.isHere() && !kept && ring.transport.isWaiting();
-            if ((lastToken.isResting() || kept) && !isLeaving) {
-                letGo(TotemHeader.nodeId(s, o, big));
-                sendAgain(nowNs);
+            final TokenState state = lastToken.state();
+            // Under back pressure, a token that follows multicasts waits for its timer.
+            final boolean blocked = state == TokenState.HELD && ring.transport.isWaiting();
+            if ((state.isHeld() || state == TokenState.LINGERING) && !blocked) {
+                handOffIfIdle(TotemHeader.nodeId(s, o, big));
+                sendToken(nowNs);
             }
         }
     }
 
     /**
-     * A held token goes to who asked for it, past the nodes between: an idle ring has nothing for them. It takes a
-     * rotation and another token for a message to be freed, so they are asked before that. A token that was kept has
-     * messages with it: the next rotation counts them in all members' windows.
+     * Addresses an idle held token to the requester, skipping the members in between. They miss nothing: freeing a
+     * message takes a full rotation and another token. A lingering token is never handed off, because every member's
+     * flow control must count its messages.
      */
-    private void letGo(final int asker) {
-        if (lastToken.isHere() && !kept && ring.state() == RingState.OPERATIONAL && asker != ring.myId
-            && ring.members().contains(asker)) {
-            lastToken.redirect(asker);
+    private void handOffIfIdle(final int requester) {
+        if (lastToken.state().isHeldIdle() && ring.state() == RingState.OPERATIONAL && requester != ring.myId
+            && ring.members().contains(requester)) {
+            lastToken.handOff(requester);
         }
     }
 
@@ -443,19 +443,18 @@ final class TokenPass {
             ring.network.tokenUnanswered();
         }
         ring.transport.giveUpWaiting();
-        sendAgain(nowNs);
+        sendToken(nowNs);
     }
 
-    private void sendAgain(final long nowNs) {
+    private void sendToken(final long nowNs) {
         if (ring.state() != RingState.GATHER) {
-            kept = false;
             lastToken.send();
             ring.timers.arm(RingTimers.TOKEN_RETRANSMIT, ring.parameters().tokenRetransmit(), nowNs);
         }
     }
 
     void onHoldTimer(final long nowNs) {
-        if (isInRing() && lastToken.isResting()) {
+        if (isInRing() && lastToken.state().isHeld()) {
             passedNs = nowNs;
             lastToken.send();
         }

@@ -1,0 +1,43 @@
+package org.gatun.engine.totem.srp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.lang.foreign.Arena;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The transition table of {@link TokenState}, and its enforcement. */
+final class TokenStateTest {
+    @ParameterizedTest
+    @CsvSource({
+        "NONE,       VISITING",
+        "VISITING,   NONE VISITING LINGERING HELD HELD_IDLE PASSED",
+        "LINGERING,  VISITING PASSED",
+        "HELD,       VISITING PASSED",
+        "HELD_IDLE,  VISITING RESUMING PASSED HANDED_OFF",
+        "RESUMING,   VISITING PASSED HANDED_OFF",
+        "PASSED,     VISITING PASSED",
+        "HANDED_OFF, VISITING HANDED_OFF"})
+    void shouldAllowOnlyTheDocumentedTransitions(final TokenState from, final String targets) {
+        assertEquals(List.of(targets.split(" ")),
+            Arrays.stream(TokenState.values()).filter(from::leadsTo).map(TokenState::name).toList());
+    }
+
+    @Test
+    void shouldRejectHandOffOfATokenThatWasPassed() {
+        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults()); Arena arena = Arena.ofConfined()) {
+            final RingCluster.Node node = cluster.node(1);
+            final LastToken token = new Ring(node.parameters, node, node, node, new RingCounters(() -> 0), node,
+                new RingOptions(arena, bound -> 0, 0)).lastToken;
+            token.remember(2, arena.allocate(OrfToken.LENGTH), OrfToken.LENGTH);
+            token.send();
+            assertThrows(IllegalStateException.class, () -> token.handOff(3));
+            token.send();
+            assertEquals(List.of(2, 2), cluster.wire.stream().map(RingCluster.Sent::to).toList());
+        }
+    }
+}
