@@ -44,16 +44,23 @@ final class SimClient implements ClientSession {
 
     SimClient(final Trace cluster, final int nodeId, final int pid, final String group, final LibraryGateway gateway,
         final Supplier<ConfigurationId> configuration, final SimPlan plan) {
+        this(cluster, nodeId, pid, group, gateway, configuration, plan.corrupting(),
+            plan.safe() && SAFE_GROUP.equals(group), plan.load().length());
+    }
+
+    /** @param length bytes of the longest message */
+    SimClient(final Trace cluster, final int nodeId, final int pid, final String group, final LibraryGateway gateway,
+        final Supplier<ConfigurationId> configuration, final boolean changedFrames, final boolean safe,
+        final int length) {
         trace = cluster.client(nodeId, pid);
         groupNumber = cluster.group(group);
         this.nodeId = nodeId;
         this.pid = pid;
         this.gateway = gateway;
         this.configuration = configuration;
-        changedFrames = plan.corrupting();
-        safe = plan.safe() && SAFE_GROUP.equals(group);
-        request = Arena.ofAuto().allocate(CpgMessages.JOIN_LENGTH + CpgMessages.MULTICAST_DATA + plan.load().length(),
-            8);
+        this.changedFrames = changedFrames;
+        this.safe = safe;
+        request = Arena.ofAuto().allocate(CpgMessages.JOIN_LENGTH + CpgMessages.MULTICAST_DATA + length, 8);
         this.group = group.getBytes(StandardCharsets.US_ASCII);
     }
 

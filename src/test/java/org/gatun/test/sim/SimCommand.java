@@ -32,6 +32,14 @@ public final class SimCommand implements Callable<Integer> {
         defaultValue = "0")
     private double minutes;
 
+    @Option(names = "--safety", description = "Runs clusters with the default timeouts and the real knet through"
+        + " scheduled faults, and checks every view against the guarantees.")
+    private boolean safety;
+
+    @Option(names = "--engine", paramLabel = "ENGINE",
+        description = "With --safety, what runs on all nodes: ${COMPLETION-CANDIDATES}. Default: as each seed says.")
+    private SafetyPlan.Engine engine;
+
     @Option(names = "--load", paramLabel = "LOAD",
         description = "What clients send: ${COMPLETION-CANDIDATES}. Default: SMALL or BIG, as each seed says.")
     private Load load;
@@ -79,15 +87,26 @@ public final class SimCommand implements Callable<Integer> {
         if (sizes.stream().anyMatch(nodes -> nodes < 3 || nodes > NODES_MAX)) {
             throw new ParameterException(spec.commandLine(), "--scale takes 3 to " + NODES_MAX + " nodes");
         }
+        if (safety ? load != null || traces != null || pictures != null || picture != null || !sizes.isEmpty()
+            : engine != null) {
+            throw new ParameterException(spec.commandLine(),
+                "--engine needs --safety, which takes no --load, --traces, --pictures, --picture or --scale");
+        }
         SimLog.off();
+        final long endNs = System.nanoTime() + (long)(minutes * 60e9);
+        if (safety) {
+            final SafetySummary summary = new SafetySummary(engine, System.out);
+            SimRuns.forEachSeed(seed, seeds, endNs, threads, summary::run);
+            System.out.print(summary);
+            return summary.failed().isEmpty() ? 0 : 1;
+        }
         if (!sizes.isEmpty()) {
             System.out.println(ScaleRun.HEAD);
             sizes.forEach(nodes -> System.out.println(ScaleRun.of(nodes)));
             return 0;
         }
         final SimSummary summary = new SimSummary();
-        new SimRuns(summary, load, System.out, traces, pictures)
-            .run(seed, seeds, System.nanoTime() + (long)(minutes * 60e9), threads);
+        new SimRuns(summary, load, System.out, traces, pictures).run(seed, seeds, endNs, threads);
         if (picture != null) {
             Picture.write(load == null ? SimPlan.of(seed) : SimPlan.of(seed).sending(load), picture);
         }

@@ -39,7 +39,7 @@ import org.gatun.test.evs.ProcessTrace;
  * One life of an engine, wired as the daemon wires it, but for the network, the disk, the clients and the clock. One
  * thread.
  */
-final class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineControl {
+class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineControl {
     static final int WINDOW_SIZE = 50;
     static final int MAX_MESSAGES = 17;
     /** Between two visits of the token to a ring that is idle. */
@@ -56,14 +56,19 @@ final class SimEngine implements GroupListener, ClientSessions, NodeDirectory, E
     SimEngine(final int nodeId, final SimPlan plan, final Arena arena,
         final TotemTransport transport, final RingIdStore store, final RingTrace log, final IntUnaryOperator random,
         final ProcessTrace trace, final BiConsumer<ConfigurationId, int[]> installed) {
-        this.nodeId = nodeId;
-        final TotemParameters parameters = parameters(nodeId, plan);
-        groups = new GroupLayer(arena, nodeId, parameters.netMtu(), this, new GroupCounters());
+        this(parameters(nodeId, plan), configuration(plan, nodeId), transport, store, log,
+            new RingOptions(arena, random, plan.firstSeq()), trace, installed);
+    }
+
+    SimEngine(final TotemParameters parameters, final ConfigMap keys, final TotemTransport transport,
+        final RingIdStore store, final RingTrace log, final RingOptions options, final ProcessTrace trace,
+        final BiConsumer<ConfigurationId, int[]> installed) {
+        nodeId = parameters.nodeId();
+        groups = new GroupLayer(options.arena(), nodeId, parameters.netMtu(), this, new GroupCounters());
         recorder = new RingRecorder(groups, trace, nodeId, installed);
-        ring = new SingleRing(parameters, transport, store, recorder, new RingCounters(() -> 0), log,
-            new RingOptions(arena, random, plan.firstSeq()));
+        ring = new SingleRing(parameters, transport, store, recorder, new RingCounters(() -> 0), log, options);
         groups.bind(ring);
-        services = new ServiceManager(groups, this, configuration(plan, nodeId), this, this, new StatisticsMap());
+        services = new ServiceManager(groups, this, keys, this, this, new StatisticsMap());
         services.load(new CmapService(new StatisticsMap()));
         services.load(new CpgService());
         services.load(new QuorumService());

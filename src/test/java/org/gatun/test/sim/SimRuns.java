@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.gatun.test.evs.TraceFiles;
 
 /**
@@ -46,6 +47,12 @@ public final class SimRuns {
 
     /** Runs so many seeds at least, and goes on until a moment of {@link System#nanoTime}. */
     public void run(final long firstSeed, final long seeds, final long endNs, final int threads) {
+        forEachSeed(firstSeed, seeds, endNs, threads, seed -> add(run(seed)));
+    }
+
+    /** As {@link #run(long, long, long, int)}, for any kind of run. */
+    static void forEachSeed(final long firstSeed, final long seeds, final long endNs, final int threads,
+        final LongConsumer run) {
         final AtomicLong next = new AtomicLong();
         final List<Future<?>> workers = new ArrayList<>();
         try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
@@ -53,7 +60,7 @@ public final class SimRuns {
                 workers.add(pool.submit(() -> {
                     for (long n = next.getAndIncrement(); n < seeds || System.nanoTime() - endNs < 0;
                         n = next.getAndIncrement()) {
-                        add(run(firstSeed + n));
+                        run.accept(firstSeed + n);
                     }
                 }));
             }

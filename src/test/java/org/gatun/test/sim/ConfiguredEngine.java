@@ -1,0 +1,143 @@
+package org.gatun.test.sim;
+
+import java.lang.foreign.MemorySegment;
+import java.util.function.Consumer;
+import org.gatun.engine.config.ConfigFile;
+import org.gatun.engine.config.ConfigReload;
+import org.gatun.engine.config.ConfigurationException;
+import org.gatun.engine.config.SettingsInForce;
+import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.service.cfg.CfgService;
+import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.TotemTransport;
+import org.gatun.engine.totem.srp.RingOptions;
+import org.gatun.engine.totem.srp.RingTrace;
+import org.gatun.engine.transport.RingTransport;
+import org.gatun.engine.transport.Sealing;
+import org.gatun.ipc.message.CsError;
+import org.gatun.test.evs.ProcessTrace;
+
+/**
+ * One incarnation of an engine that is set up from a {@code corosync.conf} and drives a {@link RingTransport}, as the
+ * daemon does. Not thread-safe.
+ */
+final class ConfiguredEngine extends SimEngine implements TotemInput {
+    final RingTransport transport;
+    private final SafetyHost host;
+    private final ConfigFile file;
+    private SettingsInForce inForce;
+
+    /** Shows the ring's outgoing frames to its recorder. */
+    private record RecordingTransport(RingTransport target, SafetyHost host) implements TotemTransport {
+        @Override
+        public void multicast(final MemorySegment segment, final long offset, final int length) {
+            host.engine().recorder.leaves(segment, offset, length);
+            target.multicast(segment, offset, length);
+        }
+
+        @Override
+        public void sendToken(final int nodeId, final MemorySegment segment, final long offset, final int length) {
+            host.engine().recorder.passesToken(segment, offset);
+            target.sendToken(nodeId, segment, offset, length);
+        }
+
+        @Override
+        public void flush() {
+            target.flush();
+        }
+
+        @Override
+        public boolean isWaiting() {
+            return target.isWaiting();
+        }
+
+        @Override
+        public void giveUpWaiting() {
+            target.giveUpWaiting();
+        }
+
+        @Override
+        public boolean discardPending() {
+            return target.discardPending();
+        }
+    }
+
+    ConfiguredEngine(final SafetyHost host, final ConfigFile file, final TotemSettings totem,
+        final RingTransport transport, final RingOptions options, final ProcessTrace trace) {
+        super(totem.parameters(), file.keys(), new RecordingTransport(transport, host), host.disk, RingTrace.NONE,
+            options, trace, host::onInstalled);
+        this.host = host;
+        this.file = file;
+        this.transport = transport;
+        inForce = new SettingsInForce(file.keys().copy(), totem);
+        services.load(new CfgService());
+    }
+
+    @Override
+    void start(final long localNs) {
+        services.doWork(localNs);
+        ring.start(localNs);
+        transport.start(this, localNs);
+    }
+
+    /** One duty cycle of the ring's and the services' timers. */
+    void doWork(final long localNs) {
+        recorder.arrives(MemorySegment.NULL);
+        transport.doWork(localNs);
+        ring.doWork(localNs);
+        transport.flush();
+        services.doWork(localNs);
+    }
+
+    long nextDeadlineNs(final long localNs) {
+        return Math.min(ring.nextDeadlineNs(localNs), Math.min(transport.nextDeadlineNs(), services.nextDeadlineNs()));
+    }
+
+    @Override
+    public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
+        // The recorder reads the token again when the ring accepts it, which may be after the call.
+        recorder.arrives(length > Frames.SHORTEST && Frames.isToken(segment, offset)
+            ? MemorySegment.ofArray(new byte[length]).copyFrom(segment.asSlice(offset, length)) : MemorySegment.NULL);
+        ring.onFrame(segment, offset, length, nowNs);
+    }
+
+    @Override
+    public void onInterfaceChange(final boolean up, final long nowNs) {
+        ring.onInterfaceChange(up, nowNs);
+    }
+
+    @Override
+    public void reload(final Consumer<Reload> whenDone) {
+        host.inBackground(() -> whenDone.accept(reload()));
+    }
+
+    private Reload reload() {
+        final ConfigReload fresh;
+        try {
+            fresh = ConfigReload.prepare(host.readConfiguration(), inForce, new SimHostNames(host.id));
+        } catch (final ConfigurationException e) {
+            throw new AssertionError("the generated configuration is refused: " + e.getMessage(), e);
+        }
+        inForce = fresh.inForce();
+        final Sealing sealing = transport.sealing();
+        sealing.prepare(inForce.totem().knet().crypto());
+        final Sealing.Load crypto = sealing.load(inForce.totem().knet().crypto());
+        if (crypto == Sealing.Load.REFUSED) {
+            throw new AssertionError("the generated crypto settings are refused");
+        }
+        fresh.commit(file.keys());
+        ring.updateParameters(inForce.totem().parameters());
+        transport.reconfigure(inForce.totem());
+        ring.nodelistChanged();
+        return new Reload(CsError.OK, crypto == Sealing.Load.LOADED);
+    }
+
+    @Override
+    public void switchCrypto(final CryptoPhase phase) {
+        switch (phase) {
+            case HOLD -> transport.sealing().hold();
+            case ACTIVATE -> transport.sealing().activate();
+            case CLEAN_UP -> transport.sealing().cleanUp();
+        }
+    }
+}

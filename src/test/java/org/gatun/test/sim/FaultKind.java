@@ -1,0 +1,62 @@
+package org.gatun.test.sim;
+
+import java.util.Locale;
+
+/** The faults and operator actions that a {@link SafetyRun} schedules. */
+enum FaultKind {
+    /** Every datagram is dropped silently. */
+    CUT,
+    /** The receiver's firewall rejects every datagram. */
+    REJECT_INPUT,
+    /** The sender's firewall rejects every datagram: the send fails with {@code EPERM}. */
+    REJECT_OUTPUT,
+    /** Each datagram is dropped with the same probability. */
+    LOSS,
+    /** The path alternates between dropping everything and dropping nothing. */
+    BURSTS,
+    /** A constant delay. */
+    DELAY,
+    /** A varying delay that preserves the order. */
+    JITTER,
+    /** Some datagrams are held back, so that later ones overtake them. */
+    REORDERING,
+    /** Some datagrams arrive twice. */
+    DUPLICATION,
+    /** A slow line behind a finite queue. */
+    LINE_RATE,
+    /** Datagrams above a size are dropped silently. */
+    MTU_BLACK_HOLE,
+    /** The engine is not scheduled. Its sockets keep what fits. */
+    PAUSE,
+    /** The engine is killed, its host sends the exit notice, and it is restarted when the fault ends. */
+    KILL,
+    /** As {@link #KILL}, but the exit notice reaches only some nodes, or none. */
+    KILL_NOTICE_LOST,
+    /** The engine leaves the ring in order, and is restarted when the fault ends. */
+    SHUTDOWN,
+    /** A host without the key sends datagrams with the source address of a node. */
+    FORGERY,
+    /** All nodes reload a configuration with other link priorities and compression. */
+    RELOAD,
+    /** All nodes reload a configuration with another key, cipher and hash. */
+    KEY_CHANGE;
+
+    /** Whether the fault impairs paths of the network. */
+    boolean isNetworkFault() {
+        return ordinal() <= MTU_BLACK_HOLE.ordinal();
+    }
+
+    /** Whether nothing passes on the affected paths while the fault lasts. */
+    boolean isTotal() {
+        return this == CUT || this == REJECT_INPUT || this == REJECT_OUTPUT || this == PAUSE || stopsEngine();
+    }
+
+    boolean stopsEngine() {
+        return this == KILL || this == KILL_NOTICE_LOST || this == SHUTDOWN;
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+}

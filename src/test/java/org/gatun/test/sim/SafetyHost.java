@@ -1,0 +1,287 @@
+package org.gatun.test.sim;
+
+import java.lang.foreign.Arena;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import org.gatun.engine.config.ConfigFile;
+import org.gatun.engine.config.ConfigSource;
+import org.gatun.engine.config.ConfigurationException;
+import org.gatun.engine.config.GatunSettings;
+import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.service.cpg.CpgService;
+import org.gatun.engine.totem.PeerEvidence;
+import org.gatun.engine.totem.srp.RingOptions;
+import org.gatun.engine.totem.srp.RingState;
+import org.gatun.engine.transport.RingTransport;
+import org.gatun.sim.SimWorld;
+import org.gatun.test.evs.ConfigurationId;
+import org.gatun.test.evs.ProcessTrace;
+import org.gatun.test.sim.FaultyNetwork.Datagram;
+
+/**
+ * A host of a {@link SafetyRun}: clock, disk, sockets, the engine while it runs, and two clients. One tracks the
+ * quorum, the other sends one message at a time and measures how long its delivery takes. Not thread-safe.
+ */
+final class SafetyHost implements SimWorld.Host {
+    private static final long MS = 1_000_000L;
+    /** How late a timer may fire. */
+    private static final int TIMER_SLACK_NS = 1_000_000;
+    /** How long reading the configuration may take. */
+    private static final int BACKGROUND_NS = 20_000_000;
+    private static final int SHORT_MESSAGE = 200;
+    private static final int LONG_MESSAGE = 5000;
+    private static final int QUORUM_PID = 99;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    final int id;
+    final SimDisk disk = new SimDisk();
+    private final SafetyRun run;
+    private final Random random;
+    private final SimClock clock;
+    private final ArrayDeque<Runnable> completions = new ArrayDeque<>();
+    private ConfiguredEngine engine;
+    private SimSockets sockets;
+    private Arena arena;
+    private int incarnation;
+    private boolean paused;
+    private long nextNs;
+    private boolean tracksQuorum;
+    private SafetyHistory.Quorum quorum;
+    private SimClient client;
+    /** When the client began, or will begin, to wait for its next message. */
+    private long submitNs;
+    private boolean submitted;
+    private boolean sending = true;
+
+    SafetyHost(final SafetyRun run, final int id) {
+        this.run = run;
+        this.id = id;
+        random = run.plan().random(4, id);
+        clock = new SimClock(random.nextLong(1L << 50), random.nextInt(201) - 100);
+    }
+
+    ConfiguredEngine engine() {
+        return engine;
+    }
+
+    SafetyHistory.Quorum quorum() {
+        return quorum;
+    }
+
+    ConfigFile readConfiguration() throws ConfigurationException {
+        return ConfigSource.ofText("corosync.conf", run.configuration(id)).read();
+    }
+
+    void start() {
+        final ProcessTrace trace = run.trace().process(id);
+        trace.begin(++incarnation);
+        arena = Arena.ofConfined();
+        sockets = new SimSockets(id, Math.max(1, run.plan().links()), run.network());
+        try {
+            final ConfigFile file = readConfiguration();
+            final GatunSettings gatun = GatunSettings.read(file);
+            final TotemSettings totem = new TotemReader(file, new SimHostNames(id)).read();
+            totem.publish(file.keys());
+            trace.limits(totem.parameters().windowSize(), totem.parameters().maxMessages());
+            final RingTransport transport = new PlainTransport(totem, sockets);
+            engine = new ConfiguredEngine(this, file, totem, transport, options(gatun, transport), trace);
+        } catch (final ConfigurationException e) {
+            throw new AssertionError("the generated configuration is refused: " + e.getMessage(), e);
+        }
+        submitNs = run.nowNs();
+        engine.start(localNs());
+        wake();
+    }
+
+    private RingOptions options(final GatunSettings gatun, final RingTransport transport) {
+        return new RingOptions(arena, random::nextInt, 0, transport, EnumSet.noneOf(PeerEvidence.class), () -> { });
+    }
+
+    /** Ends the engine by a fault. */
+    void stop(final FaultKind kind) {
+        run.trace().process(id).fail();
+        if (client != null) {
+            client.trace().fail();
+        }
+        if (kind == FaultKind.SHUTDOWN) {
+            engine.ring.leave();
+            engine.transport.flush();
+        }
+        close();
+        report(new SafetyHistory.Quorum(run.nowMs(), id, 0, List.of(), false));
+    }
+
+    /** Releases the engine, if there is one. */
+    void close() {
+        if (engine != null) {
+            engine.transport.close();
+            arena.close();
+        }
+        engine = null;
+        client = null;
+        tracksQuorum = false;
+        submitted = false;
+        completions.clear();
+    }
+
+    void pause(final boolean isPaused) {
+        paused = isPaused;
+        wake();
+    }
+
+    void onDatagram(final Datagram datagram) {
+        if (engine != null) {
+            sockets.add(datagram);
+            wake();
+        }
+    }
+
+    /** Runs the completion of blocking work a little later, in the engine's duty cycle. */
+    void inBackground(final Runnable completion) {
+        final ConfiguredEngine caller = engine;
+        run.later(random.nextInt(BACKGROUND_NS), () -> {
+            if (engine == caller) {
+                completions.add(completion);
+                wake();
+            }
+        });
+    }
+
+    /** Does what {@code corosync-cfgtool -R} does. */
+    void requestReload() {
+        ReloadClient.request(engine.services.gateway());
+        wake();
+    }
+
+    private void wake() {
+        nextNs = run.nowNs();
+    }
+
+    private long localNs() {
+        return clock.local(run.nowNs());
+    }
+
+    @Override
+    public boolean runs() {
+        return engine != null && !paused;
+    }
+
+    @Override
+    public long nextNs() {
+        return nextNs;
+    }
+
+    @Override
+    public void work() {
+        final long nowNs = run.nowNs();
+        if (nextNs > nowNs) {
+            return;
+        }
+        final long localNs = localNs();
+        for (int link = sockets.readable(); link >= 0; link = sockets.readable()) {
+            engine.transport.receive(link, localNs);
+        }
+        while (!completions.isEmpty()) {
+            completions.remove().run();
+        }
+        engine.doWork(localNs);
+        serveClients(nowNs);
+        engine.transport.flush();
+        final long deadlineNs = engine.nextDeadlineNs(localNs);
+        nextNs = deadlineNs <= localNs ? nowNs : clock.cluster(deadlineNs) + random.nextInt(TIMER_SLACK_NS);
+        if (submitNs > nowNs) {
+            nextNs = Math.min(nextNs, submitNs);
+        }
+    }
+
+    private void serveClients(final long nowNs) {
+        if (!tracksQuorum) {
+            tracksQuorum = new QuorumClient(QUORUM_PID, engine.services.gateway(), this::onQuorum).track();
+        }
+        if (client == null && tracksQuorum && engine.takesRequests(CpgService.ID)) {
+            final SimClient fresh = new SimClient(run.trace(), id, QUORUM_PID + incarnation, "a",
+                engine.services.gateway(), () -> engine.recorder.current(), false, false, LONG_MESSAGE);
+            client = fresh.join() ? fresh : null;
+        }
+        if (submitted && client.underWay() == 0) {
+            submitted = false;
+            run.onStall(new SafetyHistory.Stall(submitNs / MS, nowNs / MS, id));
+            final long tokenNs = engine.ring.parameters().token() * MS;
+            submitNs = sending ? nowNs + 1 + random.nextLong(run.plan().busy() ? tokenNs / 4 : 2 * tokenNs) : NEVER;
+        }
+        if (!submitted && submitNs <= nowNs && client != null && client.isMember()
+            && engine.takesRequests(CpgService.ID)) {
+            submitted = true;
+            client.send(random.nextInt(random.nextInt(3) == 0 ? LONG_MESSAGE : SHORT_MESSAGE),
+                !engine.isSynchronised());
+        }
+    }
+
+    /** Makes the client send now, unless it is waiting already. */
+    void submitNow() {
+        submitNs = Math.min(submitNs, run.nowNs());
+        wake();
+    }
+
+    /** Whether the client waits for a message that it wanted to send before a moment. */
+    boolean waitsSince(final long timeNs) {
+        return submitNs <= timeNs;
+    }
+
+    /** Makes the client's next message its last. */
+    void finishSending() {
+        sending = false;
+        submitNow();
+    }
+
+    /** Marks the traces as complete: no fault lasts, and no message is under way. */
+    void settled() {
+        run.trace().process(id).settled();
+        client.trace().settled();
+    }
+
+    /** Whether the node is operational, synchronised and quorate in a ring of so many nodes. */
+    boolean isInRingOf(final int nodes) {
+        return runs() && engine.ring.state() == RingState.OPERATIONAL && engine.isSynchronised() && quorum != null
+            && quorum.quorate() && quorum.members().size() == nodes
+            && quorum.ringSeq() == engine.ring.ringId().sequence();
+    }
+
+    void onInstalled(final ConfigurationId configuration, final int[] members) {
+        if (!configuration.transitional()) {
+            run.onView(new SafetyHistory.View(run.nowMs(), id, configuration.seq(), sorted(members)));
+        }
+    }
+
+    private void onQuorum(final QuorumClient.Notice notice) {
+        final List<Integer> members = sorted(notice.members());
+        report(new SafetyHistory.Quorum(run.nowMs(), id, notice.ring().sequence(), members, notice.quorate()));
+        // With two_node or a tie breaker, two partitions may be quorate by design.
+        final SafetyPlan plan = run.plan();
+        if (!notice.quorate() || !plan.twoNode() && !plan.autoTieBreaker() || 2 * members.size() > plan.nodes()) {
+            engine.recorder.quorum(notice.ring(), notice.quorate());
+        }
+        if (client != null) {
+            client.trace().quorumRing(notice.ring().representative(), notice.ring().sequence());
+        }
+    }
+
+    private void report(final SafetyHistory.Quorum latest) {
+        quorum = latest;
+        run.onQuorum(latest);
+    }
+
+    private static List<Integer> sorted(final int[] members) {
+        return Arrays.stream(members).sorted().boxed().toList();
+    }
+
+    @Override
+    public String toString() {
+        return "node " + id + (engine == null ? " is down" : " " + engine.ring.state() + ' ' + engine.ring.ringId()
+            + ' ' + Arrays.toString(engine.ring.members()) + (engine.isSynchronised() ? "" : " synchronising"));
+    }
+}

@@ -1,0 +1,139 @@
+package org.gatun.test.sim;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * The cluster of a {@link SafetyRun}, drawn from a seed. What is not named here has the default of {@code
+ * corosync.conf}.
+ *
+ * @param engines by node id, from node 1
+ * @param votes by node id, from node 1
+ * @param links knet links; 0 means {@code udpu}
+ * @param tokenMs {@code totem.token}; 0 means the default
+ * @param busy whether clients send so often that the token is seldom held
+ */
+record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean twoNode, boolean autoTieBreaker,
+    int links, String linkMode, boolean encrypted, int tokenMs, boolean busy) {
+
+    private static final List<String> LINK_MODES = List.of("passive", "passive", "active", "rr");
+    private static final List<String> CIPHERS = List.of("aes256", "aes256", "aes192", "aes128", "none");
+    private static final List<String> HASHES = List.of("sha256", "sha256", "md5", "sha1", "sha384", "sha512");
+    private static final List<String> LIBRARIES = List.of("auto", "auto", "auto", "openssl", "java", "bouncycastle");
+    private static final List<String> COMPRESSIONS = List.of("zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd");
+    private static final int KEY_CHARACTERS = 128;
+
+    /** What runs on a node. */
+    enum Engine {
+        /** Gatun with its defaults. */
+        GATUN,
+        /** Gatun with {@code failure_detection: timeout}. */
+        GATUN_TIMEOUT,
+        /** Gatun without capabilities, which behaves on the wire as C corosync does. */
+        C_STAND_IN
+    }
+
+    static SafetyPlan of(final long seed) {
+        final Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+        final int nodes = 2 + Math.min(random.nextInt(6), random.nextInt(9));
+        final List<Engine> engines = new ArrayList<>(Collections.nCopies(nodes, Engine.GATUN));
+        final int mix = random.nextInt(8);
+        for (int i = mix < 3 ? random.nextInt(nodes) : -1; i >= 0; i--) {
+            engines.set(random.nextInt(nodes), mix == 0 ? Engine.GATUN_TIMEOUT : Engine.C_STAND_IN);
+        }
+        final boolean twoNode = nodes == 2 && random.nextInt(4) > 0;
+        final boolean weighted = !twoNode && random.nextInt(3) == 0;
+        final List<Integer> votes = random.ints(nodes, 1, weighted ? 4 : 2).boxed().toList();
+        final boolean tieBreaker = !twoNode && !weighted && nodes % 2 == 0 && random.nextBoolean();
+        final int links = Math.max(0, random.nextInt(6) < 2 ? 0 : random.nextInt(4) - random.nextInt(2));
+        return new SafetyPlan(seed, List.copyOf(engines), votes, twoNode, tieBreaker, 0 * links,
+            links > 1 ? pick(random, LINK_MODES) : "passive", random.nextInt(4) > 0 && 0 * links > 0,
+            random.nextInt(5) == 0 ? 1000 : 0, random.nextInt(3) == 0);
+    }
+
+    /** The same cluster with one kind of engine on all nodes. It suffers the same faults. */
+    SafetyPlan with(final Engine engine) {
+        return new SafetyPlan(seed, Collections.nCopies(nodes(), engine), votes, twoNode, autoTieBreaker, links,
+            linkMode, encrypted, tokenMs, busy);
+    }
+
+    int nodes() {
+        return engines.size();
+    }
+
+    boolean isKnet() {
+        return links > 0;
+    }
+
+    static InetAddress address(final int node, final int link) {
+        return InetAddress.ofLiteral("10.77." + link + '.' + node);
+    }
+
+    /**
+     * A node's {@code corosync.conf}.
+     *
+     * @param revision selects link priorities and compression
+     * @param keyRevision selects key, cipher and hash
+     */
+    String configuration(final int node, final int revision, final int keyRevision) {
+        final List<String> lines = new ArrayList<>(List.of("totem {", "version: 2", "cluster_name: simulated"));
+        if (tokenMs > 0) {
+            lines.add("token: " + tokenMs);
+        }
+        if (isKnet()) {
+            addKnet(lines, random(1, revision));
+        } else {
+            lines.add("transport: udpu");
+        }
+        if (encrypted) {
+            final Random random = random(2, keyRevision);
+            lines.add("crypto_cipher: " + pick(random, CIPHERS));
+            lines.add("crypto_hash: " + pick(random, HASHES));
+            lines.add("key: " + new String(random.ints(KEY_CHARACTERS, 'a', 'z').toArray(), 0, KEY_CHARACTERS));
+        }
+        lines.addAll(List.of("}", "nodelist {"));
+        for (int id = 1; id <= nodes(); id++) {
+            lines.addAll(List.of("node {", "nodeid: " + id, "name: node" + id, "quorum_votes: " + votes.get(id - 1)));
+            for (int link = 0; link < Math.max(1, links); link++) {
+                lines.add("ring" + link + "_addr: " + address(id, link).getHostAddress());
+            }
+            lines.add("}");
+        }
+        lines.addAll(List.of("}", "quorum {", "provider: corosync_votequorum"));
+        if (twoNode) {
+            lines.add("two_node: 1");
+        }
+        if (autoTieBreaker) {
+            lines.add("auto_tie_breaker: 1");
+        }
+        lines.addAll(List.of("}", "gatun {", "crypto_library: " + pick(random(3, node), LIBRARIES)));
+        if (engines.get(node - 1) != Engine.GATUN) {
+            lines.add("failover: timeouts");
+        }
+        lines.add("}\n");
+        return String.join("\n", lines);
+    }
+
+    private void addKnet(final List<String> lines, final Random random) {
+        lines.add("link_mode: " + linkMode);
+        if (random.nextInt(4) == 0) {
+            lines.add("knet_compression_model: " + pick(random, COMPRESSIONS));
+            lines.add("knet_compression_level: 1");
+        }
+        for (int link = 0; link < links; link++) {
+            lines.addAll(List.of("interface {", "linknumber: " + link, "knet_link_priority: " + random.nextInt(3), "}"));
+        }
+    }
+
+    /** A generator for one purpose, so that what one part of a run draws does not change the others. */
+    Random random(final int purpose, final int index) {
+        return new Random(((seed * 31 + purpose) * 1009 + index) * 0x9E3779B97F4A7C15L >>> 8);
+    }
+
+    static <T> T pick(final Random random, final List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}

@@ -1,0 +1,83 @@
+package org.gatun.test.sim;
+
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.gatun.test.evs.Report;
+
+/** Performs safety runs, prints each failure with the command that reproduces it, and adds them up. Thread-safe. */
+final class SafetySummary {
+    private final SafetyPlan.Engine engine;
+    private final PrintStream out;
+    private final Report report = new Report();
+    private final List<Long> failed = new ArrayList<>();
+    private final long[] exercised = new long[Invariant.values().length];
+    private final long[] violated = new long[Invariant.values().length];
+    private final long[] scheduled = new long[FaultKind.values().length];
+    private final long[] affected = new long[FaultKind.values().length];
+    private final long startNs = System.nanoTime();
+    private long runs;
+    private long virtualNs;
+
+    /** @param engine runs on all nodes; {@code null}: as each seed says */
+    SafetySummary(final SafetyPlan.Engine engine, final PrintStream out) {
+        this.engine = engine;
+        this.out = out;
+    }
+
+    void run(final long seed) {
+        add(SafetyRun.run(engine == null ? SafetyPlan.of(seed) : SafetyPlan.of(seed).with(engine)));
+    }
+
+    private synchronized void add(final SafetyRun.Result result) {
+        runs++;
+        virtualNs += result.virtualNs();
+        report.add(result.report());
+        result.faults().forEach(fault -> scheduled[fault.kind().ordinal()]++);
+        Arrays.setAll(affected, kind -> affected[kind] + result.affected()[kind]);
+        for (final SafetyChecker episode : result.episodes()) {
+            episode.exercised().forEach(invariant -> exercised[invariant.ordinal()]++);
+            episode.violations().keySet().forEach(invariant -> violated[invariant.ordinal()]++);
+        }
+        if (result.failure() != null) {
+            failed.add(result.plan().seed());
+            out.println("failed: bin/gatun sim --safety --seed=" + result.plan().seed()
+                + (engine == null ? "" : " --engine=" + engine) + "    # " + result.plan());
+            out.println(result.failure());
+        }
+    }
+
+    /** The seeds whose runs failed. */
+    synchronized List<Long> failed() {
+        return List.copyOf(failed);
+    }
+
+    /** The number of episodes in which the premise of an invariant held. */
+    synchronized long exercised(final Invariant invariant) {
+        return exercised[invariant.ordinal()];
+    }
+
+    synchronized long scheduled(final FaultKind kind) {
+        return scheduled[kind.ordinal()];
+    }
+
+    @Override
+    public synchronized String toString() {
+        final String row = "%-18s %12s %20s%n";
+        final StringBuilder text = new StringBuilder(row.formatted("invariant", "episodes", "violated"));
+        for (final Invariant invariant : Invariant.values()) {
+            text.append(row.formatted(invariant, exercised(invariant), violated[invariant.ordinal()]));
+        }
+        text.append(row.formatted("fault", "scheduled", "datagrams affected"));
+        for (final FaultKind kind : FaultKind.values()) {
+            text.append(row.formatted(kind, scheduled(kind), affected[kind.ordinal()]));
+        }
+        return text.append(row.formatted("total", Arrays.stream(scheduled).sum(), Arrays.stream(affected).sum()))
+            .append("extended virtual synchrony: ")
+            .append(report.violated().isEmpty() ? "held" : "violated " + report.violated())
+            .append("%n%d safety runs, %d failed%s, %.0f simulated seconds in %.1f s%n".formatted(runs, failed.size(),
+                failed.isEmpty() ? "" : " " + failed, virtualNs / 1e9, (System.nanoTime() - startNs) / 1e9))
+            .toString();
+    }
+}
