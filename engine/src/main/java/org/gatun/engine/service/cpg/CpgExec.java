@@ -69,6 +69,8 @@ final class CpgExec {
     static final int MESSAGE_MAX = EVENT_MAX - CpgMessages.DELIVER_DATA;
     /** As {@link #MESSAGE_MAX}, of a fragment. */
     static final int FRAGMENT_MAX = EVENT_MAX - CpgMessages.PARTIAL_DELIVER_DATA;
+    /** The most group members that one node may have: its join list is one message, of at most 1 MiB. */
+    static final int LOCAL_MEMBERS_MAX = ((1 << 20) - ENTRIES) / ENTRY_LENGTH;
 
     private CpgExec() {
     }

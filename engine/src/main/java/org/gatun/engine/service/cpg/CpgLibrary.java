@@ -76,23 +76,25 @@ final class CpgLibrary {
             case LEAVE_STARTED -> CsError.BUSY;
             case JOIN_STARTED, JOIN_COMPLETED -> CsError.EXIST;
             case UNJOINED -> {
-                if (!sender.joinLeave(CpgExec.JOIN, request, name, pid, CpgMessages.REASON_JOIN)) {
-                    yield CsError.TRY_AGAIN;
+                final CsError error = sender.join(request, name, pid);
+                if (error == CsError.OK) {
+                    connection.joinStarted(groups.intern(request, name), pid, flags, context.localNodeId());
                 }
-                connection.joinStarted(groups.intern(request, name), pid, flags, context.localNodeId());
-                yield CsError.OK;
+                yield error;
             }
         };
     }
 
-    void leave(final ClientSession session, final MemorySegment request, final long offset) {
+    /**
+     * Ends the connection's own membership. The name and pid in the request are ignored: wrong ones would leave this
+     * member in its group for ever, or remove another.
+     */
+    void leave(final ClientSession session) {
         final CpgConnection connection = connection(session);
         final CsError error = switch (connection.state()) {
             case UNJOINED, LEAVE_STARTED -> CsError.NOT_EXIST;
             case JOIN_STARTED -> CsError.BUSY;
-            case JOIN_COMPLETED -> sender.joinLeave(CpgExec.LEAVE, request, offset + CpgMessages.REQUEST_GROUP,
-                Marshal.getInt(request, offset + CpgMessages.REQUEST_PID), CpgMessages.REASON_LEAVE)
-                ? CsError.OK : CsError.TRY_AGAIN;
+            case JOIN_COMPLETED -> sender.leave(connection.group(), connection.pid()) ? CsError.OK : CsError.TRY_AGAIN;
         };
         if (error == CsError.OK) {
             connection.leaveStarted();

@@ -47,8 +47,7 @@ public final class CpgService extends Service {
         library(
             flowControlled(CpgMessages.JOIN_LENGTH, (session, request, offset, length) ->
             library.join(session, request, offset)),
-            flowControlled(CpgMessages.LEAVE_LENGTH, (session, request, offset, length) ->
-            library.leave(session, request, offset)),
+            flowControlled(CpgMessages.LEAVE_LENGTH, (session, request, offset, length) -> library.leave(session)),
             new LibraryRequest((session, request, offset, length) ->
             library.multicast(session, request, offset, length),
                 CpgMessages.MULTICAST_DATA, true, false),

@@ -52,11 +52,17 @@ final class GroupTable {
     /** Forgets a group that nobody uses any more. */
     void releaseIfUnused(final Group group) {
         if (group.isUnused()) {
-            for (int i = 0; i < slots.length; i++) {
+            final int mask = slots.length - 1;
+            for (int i = group.hash() & mask; slots[i] != null; i = i + 1 & mask) {
                 if (slots[i] == group) {
                     slots[i] = null;
                     size--;
-                    rebuild(slots.length);
+                    // The rest of the probe sequence must stay reachable.
+                    for (int next = i + 1 & mask; slots[next] != null; next = next + 1 & mask) {
+                        final Group displaced = slots[next];
+                        slots[next] = null;
+                        put(slots, displaced);
+                    }
                     return;
                 }
             }

@@ -4,7 +4,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.Service;
@@ -196,8 +198,9 @@ final class ProcessExchange {
     }
 
     private void removeUnannounced() {
+        final Set<GroupMember> alive = new HashSet<>(announced);
         for (final GroupMember process : List.copyOf(processes.all())) {
-            if (process.nodeId() != context.localNodeId() && !announced.contains(process)) {
+            if (process.nodeId() != context.localNodeId() && !alive.contains(process)) {
                 notifier.groupChanged(process.group(), context.localNodeId(), NOBODY, 0, List.of(process),
                     CpgMessages.REASON_PROCESS_DOWN);
                 processes.remove(process);

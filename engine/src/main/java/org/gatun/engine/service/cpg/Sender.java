@@ -7,6 +7,8 @@ import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.Timers;
+import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 
 /** Sends the executive messages that clients cause. One thread; allocates nothing for a multicast. */
@@ -20,6 +22,8 @@ final class Sender {
     /** Leaves of connections that are gone, for which the queue had no room. */
     private final ArrayDeque<Leave> unsent = new ArrayDeque<>();
     private final Timers.Timer retry;
+    /** Joins minus leaves sent: the number of this node's group members once all of them are delivered. */
+    private int members;
 
     private record Leave(MemorySegment nameField, int pid, int reason) {
     }
@@ -31,8 +35,40 @@ final class Sender {
         this.retry = context.timers().create(this::sendUnsent);
     }
 
-    /** Sends a join or leave; {@code false} if there is no room. */
-    boolean joinLeave(final int function, final MemorySegment name, final long nameOffset, final int pid,
+    /**
+     * Sends a join, which must be followed by exactly one leave of the same group and pid.
+     *
+     * @return {@code TOO_MANY_GROUPS} if the node could not announce another member in a synchronisation;
+     *     {@code TRY_AGAIN} if the queue is full, or if the join would overtake a leave
+     */
+    CsError join(final MemorySegment name, final long nameOffset, final int pid) {
+        if (!unsent.isEmpty()) {
+            return CsError.TRY_AGAIN;
+        }
+        if (members >= CpgExec.LOCAL_MEMBERS_MAX) {
+            return CsError.TOO_MANY_GROUPS;
+        }
+        if (!joinLeave(CpgExec.JOIN, name, nameOffset, pid, CpgMessages.REASON_JOIN)) {
+            return CsError.TRY_AGAIN;
+        }
+        members++;
+        return CsError.OK;
+    }
+
+    /** Sends the leave that a client requested; {@code false} if there is no room. */
+    boolean leave(final Group group, final int pid) {
+        return leave(new Leave(group.nameField(), pid, CpgMessages.REASON_LEAVE));
+    }
+
+    private boolean leave(final Leave leave) {
+        final boolean sent = joinLeave(CpgExec.LEAVE, leave.nameField(), 0, leave.pid(), leave.reason());
+        if (sent) {
+            members--;
+        }
+        return sent;
+    }
+
+    private boolean joinLeave(final int function, final MemorySegment name, final long nameOffset, final int pid,
         final int reason) {
         Marshal.clear(joinLeave, 0, CpgExec.JOIN_LENGTH);
         ExecHeader.put(joinLeave, 0, CpgService.ID, function, CpgExec.JOIN_LENGTH);
@@ -83,9 +119,7 @@ final class Sender {
 
     private void sendUnsent() {
         while (!unsent.isEmpty()) {
-            final Leave leave = unsent.peek();
-            if (context.synchronising()
-                || !joinLeave(CpgExec.LEAVE, leave.nameField(), 0, leave.pid(), leave.reason())) {
+            if (context.synchronising() || !leave(unsent.peek())) {
                 retry.start(RETRY_NS);
                 return;
             }

@@ -31,6 +31,7 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class CpgServiceTest {
@@ -198,6 +199,38 @@ final class CpgServiceTest {
         assertEquals(CsError.TRY_AGAIN, again.join("g"));
         ring.run();
         assertEquals(CsError.OK, again.join("g"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"other, 10", "g, 11", "g, 99"})
+    void shouldEndOwnMembershipWhenLeaveNamesAnotherGroupOrProcess(final String group, final int pid) {
+        form();
+        final CpgClient faulty = joined(one, 10, "g");
+        final CpgClient bystander = joined(one, 11, "g");
+        final MemorySegment request = CpgClient.allocate(CpgMessages.LEAVE_LENGTH);
+        CpgMessages.putLeave(request, 0, CpgClient.bytes(group), pid);
+        assertEquals(CsError.OK, CpgClient.error(faulty.call(request)));
+        faulty.disconnect();
+        ring.run();
+        assertEquals(List.of("g 1:11", "OK", "LIBRARY"), bystander.iterate(3, ""));
+    }
+
+    @Test
+    void shouldRefuseMoreMembersThanASynchronisationCanAnnounce() {
+        ring.install(1);
+        ring.run();
+        final CpgClient first = joined(one, 1, "g0");
+        for (int i = 1; i < CpgExec.LOCAL_MEMBERS_MAX; i++) {
+            assertEquals(CsError.OK, new CpgClient(one, 1).join("g" + i, 0));
+        }
+        final CpgClient late = new CpgClient(one, 2);
+        assertEquals(CsError.TOO_MANY_GROUPS, late.join("g0"));
+        first.disconnect();
+        assertEquals(CsError.OK, late.join("g0"));
+        ring.run();
+        form();
+        final List<String> members = new CpgClient(two, 3).iterate(3, "");
+        assertEquals(CpgExec.LOCAL_MEMBERS_MAX, members.stream().filter(entry -> entry.contains(" 1:")).count());
     }
 
     @Test
