@@ -4,8 +4,8 @@ import org.gatun.ipc.message.CpgMessages;
 
 /**
  * What clients of a node lack of another node that it came to: the node drops the other's packets up to the first that
- * ends with a whole message, if the first goes on with one whose beginning it does not have. Only in traces that have
- * such chains.
+ * ends with a whole message, if the first goes on with one whose beginning it does not have. Only a C corosync sender
+ * causes this: Gatun restarts the interrupted message.
  */
 final class DroppedPackets {
     private static final long[] NOBODY = {};
@@ -25,7 +25,7 @@ final class DroppedPackets {
      */
     boolean mayHaveMissed(final int p, final int to, final int node, final int other, final int otherEvent) {
         final ProcessTrace client = clients.clients[p];
-        if (!clients.trace.hasChains() || node == Member.nodeId(client.id())) {
+        if (!clients.trace.isCorosync(node) || node == Member.nodeId(client.id())) {
             return false;
         }
         final int last = together(client, to, node);

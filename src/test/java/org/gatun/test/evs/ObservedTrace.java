@@ -66,7 +66,7 @@ public final class ObservedTrace {
             files = all.filter(file -> file.toString().endsWith(SUFFIX)).sorted().toList();
         }
         final Trace trace = new Trace();
-        trace.hasChains(engines.gatun()::contains);
+        trace.setCorosyncNodes(node -> !engines.gatun().contains(node));
         for (final Path file : files) {
             final Matcher name = NAME.matcher(file.getFileName().toString());
             if (!name.matches()) {

@@ -27,7 +27,7 @@ public final class Trace {
     private final List<Integer> regularOf = new ArrayList<>();
     private final Map<ConfigurationId, Integer> numbers = new HashMap<>();
     private final List<String> groups = new ArrayList<>();
-    private IntPredicate isGatun;
+    private IntPredicate corosyncNodes = node -> false;
 
     /** The trace of one process of the ring, by its node id; made where there is none yet. */
     public ProcessTrace process(final int nodeId) {
@@ -40,23 +40,16 @@ public final class Trace {
     }
 
     /**
-     * Messages of a node share packets, and may be in parts in several: a node to which another comes drops the other's
-     * packets until one ends with a whole message.
-     *
-     * @param gatun whether a node's engine is Gatun: it begins a packet with the news that a process joins or leaves,
-     *     so that no other lacks them, and sends and tells no end of a process that was not told of
+     * Declares which nodes run C corosync; by default none does. Only what such a node sends may be missed by a node
+     * that joins it, see {@link DroppedPackets}. It may also report the end of a process that it never announced.
      */
-    public void hasChains(final IntPredicate gatun) {
-        isGatun = gatun;
-    }
-
-    boolean hasChains() {
-        return isGatun != null;
+    void setCorosyncNodes(final IntPredicate nodes) {
+        corosyncNodes = nodes;
     }
 
     /** Whether a node's engine is known to be corosync. */
     boolean isCorosync(final int nodeId) {
-        return hasChains() && !isGatun.test(nodeId);
+        return corosyncNodes.test(nodeId);
     }
 
     /** The number of a group, by its name. */
@@ -117,7 +110,7 @@ public final class Trace {
         regularOf.clear();
         numbers.clear();
         groups.clear();
-        isGatun = null;
+        corosyncNodes = node -> false;
     }
 
     int number(final ConfigurationId id) {

@@ -63,12 +63,9 @@ final class FormerFailuresTest {
         assertNull(Simulation.run(SimPlan.of(760_020_140L).unwatched().agreed()).failure());
     }
 
-    /**
-     * The same, where the only client that had been in a ring with both was in no view yet, and so was not told that
-     * they had parted.
-     */
+    /** A node joined in the middle of a chain of fragments, and its client lacked messages. */
     @Test
-    void shouldLetAClientLackWhatItsNodeDropped() {
+    void shouldDeliverAnInterruptedMessageToANodeThatJoins() {
         assertNull(Simulation.run(SimPlan.of(820_000_215L).unwatched().agreed()).failure());
     }
 

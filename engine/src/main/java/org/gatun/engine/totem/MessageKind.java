@@ -5,9 +5,8 @@ public enum MessageKind {
     /** To be delivered as soon as everything before it has been; shares packets with others. */
     AGREED,
     /**
-     * The same, but it begins a packet, and goes on into the next only where it is longer. A node that comes drops what
-     * a sender's packets have up to the end of the chain of fragments that it came into; of such messages it lacks
-     * none.
+     * The same, but it begins a packet, and goes on into the next only where it is longer. A receiver drops a sender's
+     * packets up to the end of a broken chain of fragments; such a message is never among them.
      */
     APART,
     /**

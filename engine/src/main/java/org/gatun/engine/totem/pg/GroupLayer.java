@@ -30,6 +30,7 @@ public final class GroupLayer implements Groups, RingListener {
     private final PacketListener packets;
     private final GroupCounters counters;
     private final MemorySegment[] groupHeaders = new MemorySegment[GroupName.values().length];
+    private final InterruptedMessage interrupted;
     private SingleRing ring;
     private Packer packer;
     private boolean synchronising = true;
@@ -55,6 +56,7 @@ public final class GroupLayer implements Groups, RingListener {
         this.netMtu = netMtu;
         this.packets = packets;
         this.counters = counters;
+        this.interrupted = new InterruptedMessage(netMtu);
         for (final GroupName name : GroupName.values()) {
             final MemorySegment header = arena.allocate(headerLength(name));
             Packet.putShort(header, 0, 1);
@@ -86,6 +88,7 @@ public final class GroupLayer implements Groups, RingListener {
     /** Joins the layer to its ring, once. */
     public void bind(final SingleRing singleRing) {
         ring = singleRing;
+        ring.setMessageRestart(interrupted);
         packer = new Packer(arena, singleRing, netMtu - Packet.HEADER_LENGTH);
         largest = (long)(singleRing.available() - 1) * bytesPerUnit();
     }
@@ -143,10 +146,10 @@ public final class GroupLayer implements Groups, RingListener {
         final int total = headerLength + headLength + bodyLength;
         ring.cancelHold();
         // The C engine's reckoning of room falls short when both parts are large; the queue keeps one frame more than
-        // it tells.
+        // it reports, for the packet that stays in the packer.
         final int available = ring.available();
         if ((total + packer.pendingLengths()) / bytesPerUnit() + 1 > available
-            || packer.packetsFor(kind, headerLength, headLength, bodyLength) > available + 1) {
+            || packer.packetsFor(kind, headerLength, headLength, bodyLength) > available) {
             return false;
         }
         packer.begin(kind);
@@ -222,6 +225,9 @@ public final class GroupLayer implements Groups, RingListener {
     @Override
     public void onConfigurationChange(final boolean transitional, final RingId ringId,
         final int[] members, final int[] left, final int[] joined) {
+        if (!transitional) {
+            interrupted.onNewRing();
+        }
         packets.onConfigurationChange(transitional, ringId, members, left, joined);
     }
 

@@ -132,14 +132,19 @@ final class Packer {
         if (open > 0) {
             lengths[count++] = open;
             open = 0;
+            // Reserves the frame for flush().
+            ring.claim();
         } else {
             safe = false;
         }
     }
 
-    /** Sends what waits, if the send queue has room. */
+    /**
+     * Queues the pending packet. The queue that was current when its messages were accepted always has room for it, so
+     * an ordinary message never slips into the queue of a synchronisation: that begins on a token visit.
+     */
     void flush() {
-        if (count > 0 && ring.available() > 0) {
+        if (count > 0 && ring.claim() >= 0) {
             emit(0, data, 0, 0);
         }
     }

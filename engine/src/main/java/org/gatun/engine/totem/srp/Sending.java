@@ -30,6 +30,7 @@ final class Sending {
      * one is sent.
      */
     private boolean agreedOnly;
+    private MessageRestart restart = MessageRestart.NONE;
     private int claimed = FrameStore.NONE;
     /** What the members would send again together exceeds the numbers that a recovery has. */
     private boolean sparing;
@@ -54,6 +55,10 @@ final class Sending {
     }
 
     // ---- what the group layer sends
+
+    void setMessageRestart(final MessageRestart messageRestart) {
+        restart = messageRestart;
+    }
 
     int queueCapacity() {
         return fresh.capacity();
@@ -225,13 +230,32 @@ final class Sending {
     }
 
     private int nextFresh() {
+        if (!waitingTransAck && restart.nextLength() > 0) {
+            return nextOfRestart();
+        }
         final FrameQueue queue = sendQueue();
         if (queue.isEmpty() || !budget.take(frames.length(queue.first()))) {
             return FrameStore.NONE;
         }
         final int handle = queue.remove();
+        if (!waitingTransAck) {
+            restart.onDequeued(frames.segment(handle), frames.offset(handle) + Mcast.LENGTH);
+        }
         if (agreedOnly) {
             Mcast.setAgreed(frames.segment(handle), frames.offset(handle));
+        }
+        return handle;
+    }
+
+    /** The packet is agreed even if its message is safe: the last fragment holds up the delivery. */
+    private int nextOfRestart() {
+        final int length = Mcast.LENGTH + restart.nextLength();
+        final int handle = budget.take(length) ? frames.allocate(length) : FrameStore.NONE;
+        if (handle != FrameStore.NONE) {
+            Mcast.write(frames.segment(handle), frames.offset(handle), TotemHeader.NOT_ENCAPSULATED, ring.myId,
+                Mcast.AGREED);
+            restart.writeNext(frames.segment(handle), frames.offset(handle) + Mcast.LENGTH);
+            ring.counters.mcastTx++;
         }
         return handle;
     }

@@ -243,6 +243,11 @@ public final class SingleRing implements TokenHolder {
         sending.commit(payloadLength, safe);
     }
 
+    /** Sets the source of packets that precede the ordinary send queue. Call it before the ring starts. */
+    public void setMessageRestart(final MessageRestart restart) {
+        sending.setMessageRestart(restart);
+    }
+
     /** Frames that can still be queued now. */
     public int available() {
         return sending.available();

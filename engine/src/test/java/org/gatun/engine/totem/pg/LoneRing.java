@@ -46,8 +46,12 @@ final class LoneRing extends SilentHost implements GroupListener, AutoCloseable 
     }
 
     LoneRing(final int netMtu) {
+        this(netMtu, new TotemParameters.Builder(1));
+    }
+
+    LoneRing(final int netMtu, final TotemParameters.Builder parameters) {
         layer = new GroupLayer(arena, NODE, netMtu, this, counters);
-        ring = new SingleRing(new TotemParameters.Builder(1).with("token", 1000).withNetMtu(netMtu).build(NODE), this,
+        ring = new SingleRing(parameters.with("token", 1000).withNetMtu(netMtu).build(NODE), this,
             this, layer, new RingCounters(() -> 0), RingTrace.NONE, new RingOptions(arena, bound -> 0, 0));
         layer.bind(ring);
     }
@@ -75,6 +79,27 @@ final class LoneRing extends SilentHost implements GroupListener, AutoCloseable 
                 continue;
             }
         }
+    }
+
+    /** Runs the ring until it has multicast at least one more packet. */
+    void runUntilNextPacket() {
+        final int before = packets.size();
+        for (int i = 0; i < 10_000 && packets.size() == before; i++) {
+            nowNs += STEP_NS;
+            ring.doWork(nowNs);
+        }
+    }
+
+    /** Forms a new ring and completes its synchronisation. {@link #packets} then starts with that ring. */
+    void reform() {
+        regular = false;
+        ring.forceGather();
+        for (int i = 0; i < 10_000 && !regular; i++) {
+            run(1);
+        }
+        run(10);
+        packets.clear();
+        ring.synchronisationComplete(false);
     }
 
     boolean send(final MemorySegment s, final int headLength, final int bodyLength) {

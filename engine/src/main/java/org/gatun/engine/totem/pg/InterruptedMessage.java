@@ -1,0 +1,84 @@
+package org.gatun.engine.totem.pg;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.engine.totem.srp.MessageRestart;
+
+/**
+ * Keeps the fragments that this node has sent of an unfinished message, and sends them again in a new ring. Otherwise a
+ * node that joins would see a continuation without its start, and drop that message and those that share its packets.
+ *
+ * <p>The restart uses only what every receiver, C corosync included, already does. First comes an unfragmented packet
+ * for no known group, which makes old members discard their partial message and is ignored by new ones. Then the saved
+ * bytes follow as a new chain, under the fragment number that the head of the send queue continues.
+ *
+ * <p>Confined to the ring thread. Allocates only while its buffer grows.
+ */
+final class InterruptedMessage implements MessageRestart {
+    /** The header of a packet with one piece. */
+    private static final int HEADER_LENGTH = Packet.HEADER_LENGTH + Short.BYTES;
+    /** An empty message to one group with an empty name. */
+    private static final int RESET_LENGTH = 2 * Short.BYTES;
+    private static final int RESET_PENDING = -1;
+
+    private final Reassembly sent = new Reassembly();
+    private final int pieceMax;
+    /** Bytes of {@link #sent} that were sent in the current ring, or {@link #RESET_PENDING}. */
+    private int position;
+
+    /** @param packetMax bytes of the largest packet, its header included */
+    InterruptedMessage(final int packetMax) {
+        pieceMax = packetMax - HEADER_LENGTH;
+    }
+
+    /** Schedules the restart of the unfinished message, if there is one. */
+    void onNewRing() {
+        if (sent.length() > 0) {
+            position = RESET_PENDING;
+        }
+    }
+
+    @Override
+    public void onDequeued(final MemorySegment packet, final long offset) {
+        final int fragmented = Packet.fragmented(packet, offset);
+        final int count = Packet.count(packet, offset, false);
+        if (fragmented == 0 || count > 1 || Packet.continuation(packet, offset) == 0) {
+            sent.forget();
+        }
+        if (fragmented != 0) {
+            long last = offset + Packet.HEADER_LENGTH + (long)Short.BYTES * count;
+            for (int i = 0; i < count - 1; i++) {
+                last += Packet.pieceLength(packet, offset, i, false);
+            }
+            // Always fits: the group layer refuses longer messages.
+            sent.append(packet, last, Packet.pieceLength(packet, offset, count - 1, false));
+            sent.setLastFragment(fragmented);
+        }
+        position = sent.length();
+    }
+
+    @Override
+    public int nextLength() {
+        return position == sent.length() ? 0 : HEADER_LENGTH + pieceLength();
+    }
+
+    @Override
+    public void writeNext(final MemorySegment packet, final long offset) {
+        final int length = pieceLength();
+        final long piece = offset + HEADER_LENGTH;
+        Packet.putShort(packet, offset + Packet.HEADER_LENGTH, length);
+        if (position == RESET_PENDING) {
+            Packet.writeHeader(packet, offset, 0, 0, 1);
+            Packet.putShort(packet, piece, 1);
+            Packet.putShort(packet, piece + Short.BYTES, 0);
+            position = 0;
+        } else {
+            Packet.writeHeader(packet, offset, sent.lastFragment(), position == 0 ? 0 : sent.lastFragment(), 1);
+            MemorySegment.copy(sent.buffer(), position, packet, piece, length);
+            position += length;
+        }
+    }
+
+    private int pieceLength() {
+        return position == RESET_PENDING ? RESET_LENGTH : Math.min(pieceMax, sent.length() - position);
+    }
+}
