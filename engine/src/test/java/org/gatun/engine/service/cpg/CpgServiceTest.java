@@ -212,7 +212,7 @@ final class CpgServiceTest {
         assertEquals(CsError.OK, CpgClient.error(faulty.call(request)));
         faulty.disconnect();
         ring.run();
-        assertEquals(List.of("g 1:11", "OK", "LIBRARY"), bystander.iterate(3, ""));
+        assertEquals(List.of("g 1:11", "OK", "LIBRARY"), bystander.iterate(CpgMessages.ITERATE_ALL, ""));
     }
 
     @Test
@@ -229,7 +229,7 @@ final class CpgServiceTest {
         assertEquals(CsError.OK, late.join("g0"));
         ring.run();
         form();
-        final List<String> members = new CpgClient(two, 3).iterate(3, "");
+        final List<String> members = new CpgClient(two, 3).iterate(CpgMessages.ITERATE_ALL, "");
         assertEquals(CpgExec.LOCAL_MEMBERS_MAX, members.stream().filter(entry -> entry.contains(" 1:")).count());
     }
 
