@@ -62,7 +62,6 @@ final class SafetyRun {
         this.plan = plan;
         cluster = describe(plan);
         random = plan.random(5, 0);
-        trace.hasChains(node -> true);
         network = new FaultyNetwork(plan.nodes(), Math.max(1, plan.links()), world, plan.random(6, 0), this::arrive);
         for (int id = 1; id <= plan.nodes(); id++) {
             hosts.add(new SafetyHost(this, id));
