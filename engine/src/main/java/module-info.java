@@ -27,6 +27,7 @@ module org.gatun.engine {
     exports org.gatun.engine.totem.pg;
     exports org.gatun.engine.totem.srp;
     exports org.gatun.engine.transport;
+    exports org.gatun.engine.transport.knet;
     exports org.gatun.engine.transport.libknet;
     exports org.gatun.engine.transport.udp;
 }

@@ -1,22 +1,46 @@
 package org.gatun.engine;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SegmentAllocator;
+import java.lang.foreign.ValueLayout;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.DigestException;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.Provider;
+import java.util.Calendar;
+import java.util.Collections;
+import java.util.Date;
+import java.util.GregorianCalendar;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.Timer;
 import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
@@ -26,8 +50,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The direction of imports inside the engine, what the protocol core must not touch so that it stays deterministic, and
- * who writes its state.
+ * The direction of imports inside the engine, what the Totem core and the knet protocol must not use so that they stay
+ * deterministic, and which classes write the ring's state.
  */
 final class ArchitectureTest {
     private static final JavaClasses CLASSES =
@@ -36,6 +60,8 @@ final class ArchitectureTest {
     private static final String CONFIG = "org.gatun.engine.config..";
     private static final String TOTEM = "org.gatun.engine.totem..";
     private static final String TRANSPORT = "org.gatun.engine.transport..";
+    /** Without its subpackage {@code host}. */
+    private static final String KNET = "org.gatun.engine.transport.knet";
     private static final String SERVICE = "org.gatun.engine.service..";
     private static final String RUNTIME = "org.gatun.engine.runtime..";
 
@@ -50,20 +76,38 @@ final class ArchitectureTest {
     private static final ArchRule CORE_IS_PURE =
         classes().that().resideInAPackage(TOTEM).should().onlyDependOnClassesThat(CORE_MAY_USE);
 
+    private static final DescribedPredicate<JavaClass> KNET_MAY_USE =
+        resideInAnyPackage(KNET, CONFIG, "org.gatun.engine.totem", "org.gatun.engine.transport", "org.slf4j",
+            "java.lang", "java.lang.invoke", "java.lang.runtime", "java.util", "java.util.function", "java.util.stream",
+            "java.util.zip", "io.airlift.compress..", "org.tukaani.xz", "javax.crypto..")
+        .or(belongToAnyOf(MemorySegment.class, SegmentAllocator.class, ValueLayout.class, InetAddress.class,
+            Inet6Address.class, InetSocketAddress.class, GeneralSecurityException.class, DigestException.class,
+            MessageDigest.class, Provider.class, IOException.class, InputStream.class, OutputStream.class,
+            ByteArrayInputStream.class, ByteArrayOutputStream.class))
+        .or(describe("primitives and their arrays", type -> type.getBaseComponentType().isPrimitive()));
+
+    private static final ArchRule KNET_IS_PURE =
+        classes().that().resideInAPackage(KNET).should().onlyDependOnClassesThat(KNET_MAY_USE);
+
     private static final ArchRule CORE_STARTS_NOTHING_AND_DRAWS_NOTHING =
-        noClasses().that().resideInAPackage(TOTEM).should()
+        noClasses().that().resideInAnyPackage(TOTEM, KNET).should()
         .dependOnClassesThat().belongToAnyOf(Thread.class, ThreadLocal.class, Runtime.class,
         ProcessBuilder.class, UUID.class,
-            SplittableRandom.class, IdentityHashMap.class, WeakHashMap.class);
+            SplittableRandom.class, IdentityHashMap.class, WeakHashMap.class, Random.class, Date.class,
+            Calendar.class, GregorianCalendar.class, Timer.class)
+        .orShould().dependOnClassesThat().resideInAnyPackage("java.time..", "java.util.random")
+        .orShould().callMethod(Math.class, "random")
+        .orShould().callMethod(StrictMath.class, "random")
+        .orShould().callMethod(Collections.class, "shuffle", List.class);
 
     private static final ArchRule CORE_READS_NO_CLOCK_AND_NO_ENVIRONMENT =
-        noClasses().that().resideInAPackage(TOTEM).should()
-        .callMethodWhere(describe("owner is System, except for copies of arrays",
-            (final JavaMethodCall call) -> call.getTargetOwner().isEquivalentTo(System.class)
+        noClasses().that().resideInAnyPackage(TOTEM, KNET).should()
+        .accessTargetWhere(describe("owner is System, except for copies of arrays",
+            (final JavaAccess<?> call) -> call.getTargetOwner().isEquivalentTo(System.class)
             && !call.getName().equals("arraycopy")));
 
     private static final ArchRule CORE_HAS_NO_COLLECTION_OF_RANDOM_ORDER =
-        noClasses().that().resideInAPackage(TOTEM).should()
+        noClasses().that().resideInAnyPackage(TOTEM, KNET).should()
         .callMethodWhere(describe("owner is Set or Map and the order changes from run to run",
             (final JavaMethodCall call) -> (call.getTargetOwner().isEquivalentTo(Set.class)
                 || call.getTargetOwner().isEquivalentTo(Map.class))
@@ -86,7 +130,8 @@ final class ArchitectureTest {
         .dependOnClassesThat().resideInAnyPackage(TRANSPORT, RUNTIME);
 
     static Stream<ArchRule> rules() {
-        return Stream.of(CORE_IS_PURE, CORE_STARTS_NOTHING_AND_DRAWS_NOTHING, CORE_READS_NO_CLOCK_AND_NO_ENVIRONMENT,
+        return Stream.of(CORE_IS_PURE, KNET_IS_PURE, CORE_STARTS_NOTHING_AND_DRAWS_NOTHING,
+            CORE_READS_NO_CLOCK_AND_NO_ENVIRONMENT,
             CORE_HAS_NO_COLLECTION_OF_RANDOM_ORDER, EACH_FIELD_OF_THE_RING_HAS_ONE_WRITER, CONFIG_USES_NO_OTHER_PART,
             TRANSPORT_KNOWS_NO_SERVICE, SERVICE_KNOWS_NO_SOCKET);
     }

@@ -11,7 +11,7 @@ import org.gatun.engine.config.TransportKind;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.engine.transport.knet.KnetTransport;
+import org.gatun.engine.transport.knet.host.KnetTransport;
 import org.gatun.engine.transport.libknet.LibknetTransport;
 import org.gatun.engine.transport.udp.SocketTransport;
 import org.gatun.engine.transport.udp.UdpMember;

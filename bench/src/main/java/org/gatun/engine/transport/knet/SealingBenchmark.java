@@ -1,8 +1,10 @@
 package org.gatun.engine.transport.knet;
 
 import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
 import org.gatun.engine.config.GatunSettings;
+import org.gatun.engine.transport.knet.host.CryptoProviders;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -39,7 +41,8 @@ public class SealingBenchmark {
 
     @Setup
     public void setUp() throws GeneralSecurityException {
-        crypto = new SealedFrames(CryptoLibrary.of(library), "aes256", "sha256", new byte[128]);
+        crypto = new CbcHmacCipher(CryptoProviders.of(library), "aes256", "sha256", new byte[128],
+            new SecureRandom()::nextBytes);
     }
 
     @Benchmark

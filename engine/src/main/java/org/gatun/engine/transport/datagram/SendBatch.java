@@ -93,9 +93,9 @@ public final class SendBatch {
         return CAPACITY - count;
     }
 
-    /** How many more frames may wait for room in the network, if they go to so many. */
-    public int room(final int receivers) {
-        return Math.min(CAPACITY, MESSAGES / Math.max(1, receivers)) - count;
+    /** Returns how many frames for this many receivers can wait under back pressure. */
+    public static int capacity(final int receivers) {
+        return Math.min(CAPACITY, MESSAGES / Math.max(1, receivers));
     }
 
     /** Appends a frame to all; there must be {@link #room}, and no token before it. */

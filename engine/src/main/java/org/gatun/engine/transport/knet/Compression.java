@@ -18,6 +18,7 @@ import java.io.OutputStream;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
@@ -45,11 +46,12 @@ final class Compression {
     /** Where the size of blocks stands, in units of 100,000 bytes. */
     private static final int BZIP2_BLOCKS = 3;
 
-    private final byte[] clear = new byte[KnetFrame.MESSAGE_MAX];
-    private final byte[] packed = new byte[2 * KnetFrame.MESSAGE_MAX];
-    private final MemorySegment packedSegment = MemorySegment.ofArray(packed);
-    private final Counts sent = new Counts();
-    private final Counts received = new Counts();
+    private final Counts sent;
+    private final Counts received;
+    /** Allocated on first use, like {@link #packed}: most clusters do not compress. */
+    private byte[] clear;
+    private byte[] packed;
+    private MemorySegment packedSegment;
     private long uncompressed;
     private int method;
     private int level;
@@ -57,10 +59,14 @@ final class Compression {
 
     /** Messages that were compressed, their bytes before, and after. */
     private static final class Counts {
-        private final Timing timing = new Timing();
+        private final Timing timing;
         private long packets;
         private long original;
         private long size;
+
+        private Counts(final LongSupplier stopwatch) {
+            timing = new Timing(stopwatch);
+        }
 
         private void add(final int originalBytes, final int sizeBytes) {
             packets++;
@@ -73,6 +79,20 @@ final class Compression {
             packets = 0;
             original = 0;
             size = 0;
+        }
+    }
+
+    /** @param stopwatch returns nanoseconds, for the statistics */
+    Compression(final LongSupplier stopwatch) {
+        sent = new Counts(stopwatch);
+        received = new Counts(stopwatch);
+    }
+
+    private void allocateBuffers() {
+        if (clear == null) {
+            clear = new byte[KnetFrame.MESSAGE_MAX];
+            packed = new byte[2 * KnetFrame.MESSAGE_MAX];
+            packedSegment = MemorySegment.ofArray(packed);
         }
     }
 
@@ -98,6 +118,7 @@ final class Compression {
             uncompressed++;
             return 0;
         }
+        allocateBuffers();
         final long beginNs = sent.timing.begin();
         MemorySegment.copy(message, ValueLayout.JAVA_BYTE, offset, clear, 0, length);
         final int size;
@@ -161,18 +182,19 @@ final class Compression {
     }
 
     /**
-     * Opens a message that another node has compressed.
+     * Decompresses a message from another node.
      *
      * @param by the number of the method
      * @param to gets it; may be the same memory
      * @return its bytes, 0 = it is none
      */
-    int open(final int by, final MemorySegment message, final int length, final MemorySegment to) {
+    int decompress(final int by, final MemorySegment message, final int length, final MemorySegment to) {
+        allocateBuffers();
         final long beginNs = received.timing.begin();
         MemorySegment.copy(message, ValueLayout.JAVA_BYTE, 0, packed, 0, length);
         final int size;
         try {
-            size = open(by, length);
+            size = decompress(by, length);
         } catch (final IOException | DataFormatException | RuntimeException e) {
             // Malformed, or longer than a message can be.
             return 0;
@@ -185,12 +207,12 @@ final class Compression {
         return size;
     }
 
-    private int open(final int by, final int length) throws IOException, DataFormatException {
+    private int decompress(final int by, final int length) throws IOException, DataFormatException {
         return switch (by) {
             case ZLIB -> inflate(length);
-            case LZ4, LZ4HC -> open(new Lz4JavaDecompressor(), length);
-            case LZO -> open(new LzoDecompressor(), length);
-            case ZSTD -> open(new ZstdJavaDecompressor(), length);
+            case LZ4, LZ4HC -> decompress(new Lz4JavaDecompressor(), length);
+            case LZO -> decompress(new LzoDecompressor(), length);
+            case ZSTD -> decompress(new ZstdJavaDecompressor(), length);
             case LZMA -> read(Xz.opening(packed, length));
             case BZIP2 -> hasSecondBzip2(length) ? 0 : read(openingBzip2(length));
             default -> 0;
@@ -218,7 +240,7 @@ final class Compression {
         return new BZip2HadoopStreams().createInputStream(new ByteArrayInputStream(packed, 0, length));
     }
 
-    private int open(final Decompressor decompressor, final int length) throws MalformedInputException {
+    private int decompress(final Decompressor decompressor, final int length) throws MalformedInputException {
         return decompressor.decompress(packed, 0, length, clear, 0, clear.length);
     }
 

@@ -1,10 +1,9 @@
 package org.gatun.engine.transport.knet;
 
 import java.security.GeneralSecurityException;
-import org.gatun.engine.config.GatunSettings;
 
 /** Who encrypts and hashes. What it makes belongs to one thread, and allocates nothing once made. */
-interface CryptoLibrary {
+public interface CryptoLibrary {
     /** A cipher in one direction, whose chain goes on from each call to the next. */
     interface BlockCipher {
         /** Takes whole blocks from the start of one array to the start of another. */
@@ -12,7 +11,7 @@ interface CryptoLibrary {
     }
 
     /** The keyed hash of RFC 2104. */
-    interface KeyedHash {
+    interface Mac {
         /** Bytes of a hash. */
         int length();
 
@@ -33,24 +32,5 @@ interface CryptoLibrary {
      *
      * @throws GeneralSecurityException if the library lacks it
      */
-    KeyedHash hash(String name, byte[] key) throws GeneralSecurityException;
-
-    /** The library that the configuration names. */
-    static CryptoLibrary of(final GatunSettings.Crypto wanted) throws GeneralSecurityException {
-        return switch (wanted) {
-            case JAVA -> new JavaCrypto(null);
-            case BOUNCYCASTLE -> BouncyCastle.load();
-            case OPENSSL -> openssl();
-            case AUTO -> new AvailableCrypto();
-        };
-    }
-
-    /** @throws GeneralSecurityException if it is not installed */
-    static CryptoLibrary openssl() throws GeneralSecurityException {
-        try {
-            return new OpensslCrypto();
-        } catch (final LinkageError e) {
-            throw new GeneralSecurityException(e.getMessage(), e);
-        }
-    }
+    Mac hash(String name, byte[] key) throws GeneralSecurityException;
 }

@@ -1,37 +1,30 @@
 package org.gatun.engine.transport.knet;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
+import java.net.InetSocketAddress;
 import org.gatun.engine.config.AddressText;
 import org.gatun.engine.config.RepeatLimit;
 import org.gatun.engine.transport.knet.LinkCounters.Kind;
-import org.gatun.natives.linux.SocketAddresses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Opens datagrams, checks all that is in them, and hands on what they hold: messages to a listener, the rest to the
- * {@link LinkKeeper}. Allocates nothing per datagram but for the first long messages of a node. The ring's thread only.
+ * {@link LinkMonitor}. Allocates nothing per datagram but for the first long messages of a node. The ring's thread only.
  */
 final class FrameReceiver {
-    /** Gets the messages. */
-    interface Listener {
-        /** A message has come whole; its bytes are valid during the call. */
-        void onMessage(int channel, MemorySegment bytes, long offset, int length);
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
     /** Some may come while nodes change their keys. */
     private static final int UNOPENED = 16;
     private static final long TOLD_EVERY_NS = 10_000_000_000L;
 
     private final LinkTable table;
-    private final FrameSealing sealing;
-    private final LinkKeeper keeper;
+    private final KeyRing sealing;
+    private final LinkMonitor monitor;
     private final Compression compression;
-    private final Listener listener;
-    private final byte[] sealed = new byte[KnetFrame.DATAGRAM_MAX];
+    private final KnetProtocol.ChannelListener listener;
     private final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
     private final MemorySegment message;
     private boolean blocksUnlisted;
@@ -40,14 +33,14 @@ final class FrameReceiver {
     private final RepeatLimit unopenedTold = new RepeatLimit(TOLD_EVERY_NS);
     private final RepeatLimit rejectedTold = new RepeatLimit(TOLD_EVERY_NS);
 
-    FrameReceiver(final Arena arena, final LinkTable table, final FrameSealing sealing, final LinkKeeper keeper,
-        final Compression compression, final Listener listener) {
+    FrameReceiver(final SegmentAllocator memory, final LinkTable table, final KeyRing sealing,
+        final LinkMonitor monitor, final Compression compression, final KnetProtocol.ChannelListener listener) {
         this.table = table;
         this.sealing = sealing;
-        this.keeper = keeper;
+        this.monitor = monitor;
         this.compression = compression;
         this.listener = listener;
-        this.message = arena.allocate(KnetFrame.MESSAGE_MAX, 64);
+        this.message = memory.allocate(KnetFrame.MESSAGE_MAX, 64);
     }
 
     /**
@@ -63,30 +56,25 @@ final class FrameReceiver {
         return refused;
     }
 
-    /**
-     * Takes one datagram.
-     *
-     * @param source where the socket address of its sender lies in {@code sources}
-     */
-    void onDatagram(final MemorySegment bytes, final long offset, final int length,
-        final MemorySegment sources, final long source, final long nowNs) {
-        if (length > sealed.length) {
+    /** Handles one datagram. */
+    void onDatagram(final MemorySegment bytes, final long offset, final int length, final Endpoint source,
+        final long nowNs) {
+        if (length > KnetFrame.DATAGRAM_MAX) {
             refused++;
             return;
         }
-        MemorySegment.copy(bytes, ValueLayout.JAVA_BYTE, offset, sealed, 0, length);
-        final int opened = sealing.open(sealed, length, frame);
+        final int opened = sealing.open(bytes, offset, length, frame);
         final KnetPeer peer = opened > KnetFrame.LINK && frame[0] == KnetFrame.VERSION
             ? table.peer(KnetFrame.node(frame)) : null;
         final PeerLink link = peer == null ? null : KnetFrame.type(frame) == KnetFrame.DATA
-            ? linkFrom(peer, sources, source)
-            : linkOf(peer, frame[KnetFrame.LINK], sources, source);
+            ? linkFrom(peer, source)
+            : linkOf(peer, frame[KnetFrame.LINK], source);
         if (link == null) {
             refused++;
             if (opened < 0) {
-                tellUnopened(sources, source, nowNs);
+                tellUnopened(source, nowNs);
             } else if (peer != null && KnetFrame.type(frame) != KnetFrame.DATA && rejectedTold.permits(nowNs)) {
-                LOG.warn("rx: Packet rejected from {} ({} more since the last such line)", sender(sources, source),
+                LOG.warn("rx: Packet rejected from {} ({} more since the last such line)", sender(source),
                     rejectedTold.takeSuppressed());
             }
             return;
@@ -102,63 +90,64 @@ final class FrameReceiver {
         }
     }
 
-    private void tellUnopened(final MemorySegment sources, final long source, final long nowNs) {
+    private void tellUnopened(final Endpoint source, final long nowNs) {
         unopened++;
         if (unopened >= UNOPENED && unopenedTold.permits(nowNs)) {
             // In libknet's words, which administrators look for.
             LOG.error("crypto: Digest does not match. Check crypto key and configuration.");
-            LOG.error("rx: Unable to decrypt packet from {} ({} packets of late)", sender(sources, source), unopened);
+            LOG.error("rx: Unable to decrypt packet from {} ({} packets of late)", sender(source), unopened);
             unopened = 0;
         }
     }
 
-    private static String sender(final MemorySegment sources, final long source) {
-        return AddressText.of(SocketAddresses.inet(sources, source)) + ':' + SocketAddresses.port(sources, source);
+    private static String sender(final Endpoint source) {
+        final InetSocketAddress address = source.address();
+        return AddressText.of(address.getAddress()) + ':' + address.getPort();
     }
 
     /** By which link messages from an address come. */
-    private static PeerLink linkFrom(final KnetPeer peer, final MemorySegment sources, final long source) {
+    private static PeerLink linkFrom(final KnetPeer peer, final Endpoint source) {
         for (final PeerLink link : peer.links) {
-            if (link != null && link.isFrom(sources, source)) {
+            if (link != null && link.endpoint.hasSameIp(source)) {
                 return link;
             }
         }
         return null;
     }
 
-    private PeerLink linkOf(final KnetPeer peer, final int number, final MemorySegment sources, final long source) {
+    private PeerLink linkOf(final KnetPeer peer, final int number, final Endpoint source) {
         final PeerLink link = number >= 0 && number < KnetFrame.LINKS ? peer.links[number] : null;
-        return link == null || blocksUnlisted && !link.isFrom(sources, source) ? null : link;
+        return link == null || blocksUnlisted && !link.endpoint.hasSameIp(source) ? null : link;
     }
 
     /** Whether the frame is right. */
     private boolean take(final PeerLink link, final int length, final long nowNs) {
-        keeper.heard(link, nowNs);
+        monitor.onReceive(link, nowNs);
         switch (KnetFrame.type(frame)) {
             case KnetFrame.DATA -> {
                 return takeData(link, length);
             }
             case KnetFrame.PING -> {
                 if (length == KnetFrame.PING_LENGTH) {
-                    keeper.onPing(link, frame);
+                    monitor.onPing(link, frame);
                     return true;
                 }
             }
             case KnetFrame.PONG -> {
                 if (length == KnetFrame.PING_LENGTH) {
-                    keeper.onPong(link, frame);
+                    monitor.onPong(link, frame);
                     return true;
                 }
             }
             case KnetFrame.PROBE -> {
                 if (length >= KnetFrame.PROBE_LENGTH) {
-                    keeper.onProbe(link, frame);
+                    monitor.onProbe(link, frame);
                     return true;
                 }
             }
             case KnetFrame.PROBE_ANSWER -> {
                 if (length == KnetFrame.PROBE_LENGTH) {
-                    keeper.onProbeAnswer(link, frame);
+                    monitor.onProbeReply(link, frame);
                     return true;
                 }
             }
@@ -204,7 +193,7 @@ final class FrameReceiver {
             listener.onMessage(channel, bytes, 0, length);
             return true;
         }
-        final int opened = compression.open(method, bytes, length, message);
+        final int opened = compression.decompress(method, bytes, length, message);
         if (opened > 0) {
             listener.onMessage(channel, message, 0, opened);
         }

@@ -1,10 +1,8 @@
 package org.gatun.engine.transport.knet;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
-import org.gatun.engine.transport.datagram.SendBatch;
-import org.gatun.natives.linux.Errno;
 
 /**
  * Cuts messages into frames, seals each once, and sends it to all who are to have it. All that waits until {@link
@@ -22,33 +20,36 @@ final class FrameSender {
 
     private final int nodeId;
     private final LinkTable table;
-    private final FrameSealing sealing;
-    private final LinkKeeper keeper;
+    private final KeyRing sealing;
+    private final LinkMonitor monitor;
+    private final ControlSender control;
     private final Compression compression;
     private final MemorySegment area;
-    private final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
-    private final byte[] sealed = new byte[KnetFrame.DATAGRAM_MAX + SealedFrames.ADDED_MAX];
-    private final MemorySegment[] waiting = new MemorySegment[SendBatch.CAPACITY];
-    private final long[] offsets = new long[SendBatch.CAPACITY];
-    private final int[] lengths = new int[SendBatch.CAPACITY];
-    private final byte[] channels = new byte[SendBatch.CAPACITY];
-    private final KnetPeer[] receivers = new KnetPeer[SendBatch.CAPACITY];
+    private final byte[] frame;
+    private final MemorySegment[] waiting = new MemorySegment[DatagramBatch.CAPACITY];
+    private final long[] offsets = new long[DatagramBatch.CAPACITY];
+    private final int[] lengths = new int[DatagramBatch.CAPACITY];
+    private final byte[] channels = new byte[DatagramBatch.CAPACITY];
+    private final KnetPeer[] receivers = new KnetPeer[DatagramBatch.CAPACITY];
     /** As libknet counts them: each message to all goes to the sender, too. */
     private final LinkCounters toItself = new LinkCounters();
     private int waitingCount;
     /** The first of those that waits to be sealed. */
     private int next;
-    private boolean stalled;
+    private boolean backPressured;
     private int used;
     private int number;
 
-    FrameSender(final Arena arena, final int nodeId, final LinkTable table,
-        final FrameSealing sealing, final LinkKeeper keeper, final Compression compression) {
-        this.area = arena.allocate(AREA, 64);
+    /** @param frame scratch space of {@link KnetFrame#DATAGRAM_MAX} bytes, which {@code control} may share */
+    FrameSender(final SegmentAllocator memory, final int nodeId, final LinkTable table, final KeyRing sealing,
+        final LinkMonitor monitor, final ControlSender control, final Compression compression, final byte[] frame) {
+        this.area = memory.allocate(AREA, 64);
+        this.frame = frame;
+        this.control = control;
         this.nodeId = nodeId;
         this.table = table;
         this.sealing = sealing;
-        this.keeper = keeper;
+        this.monitor = monitor;
         this.compression = compression;
     }
 
@@ -63,7 +64,7 @@ final class FrameSender {
             flush();
         }
         if (waitingCount == waiting.length) {
-            giveUpRest();
+            discardPendingSends();
         }
         waiting[waitingCount] = bytes;
         offsets[waitingCount] = offset;
@@ -91,14 +92,14 @@ final class FrameSender {
         final long offset = compressed > 0 ? 0 : messageOffset;
         final int length = compressed > 0 ? compressed : messageLength;
         number = number == NUMBER_MAX ? 1 : number + 1;
-        keeper.reached(number);
+        control.onMessageSent(number);
         if (number % TOLD_NUMBERS == 0) {
-            keeper.tellNumber();
+            monitor.announceSequence();
         }
         final FrameCrypto crypto = sealing.inUse();
         final int payload = crypto.payloadOf(table.datagram());
         final int fragments = (length + payload - 1) / payload;
-        if (!table.isAnybodyThere()) {
+        if (!table.hasReachablePeer()) {
             return;
         }
         KnetFrame.begin(frame, KnetFrame.DATA, nodeId);
@@ -112,7 +113,7 @@ final class FrameSender {
             frame[KnetFrame.FRAGMENT] = (byte)(fragments == 1 ? 0 : i + 1);
             MemorySegment.copy(bytes, ValueLayout.JAVA_BYTE, offset + (long)i * payload,
                 frame, KnetFrame.PAYLOAD, part);
-            queue(to, sealing.seal(frame, KnetFrame.PAYLOAD + part, sealed));
+            queue(to, sealing.seal(frame, KnetFrame.PAYLOAD + part, area, used));
         }
     }
 
@@ -125,8 +126,12 @@ final class FrameSender {
         final int fragments = (length + payload - 1) / payload;
         boolean fits = AREA - used >= fragments * crypto.sealedLength(KnetFrame.PAYLOAD + payload);
         for (int link = 0; link < KnetFrame.LINKS; link++) {
-            final SendBatch batch = batch(link);
-            fits &= batch == null || batch.room(table.peers().size()) >= fragments && (to != null || !batch.hasToken());
+            final LinkSocket socket = table.socket(link);
+            if (socket != null) {
+                final DatagramBatch batch = socket.batch;
+                final int capacity = Math.min(DatagramBatch.CAPACITY, socket.port.batchCapacity(table.peers().size()));
+                fits &= batch.size() + fragments <= capacity && (to != null || batch.size() == batch.broadcastCount());
+            }
         }
         if (table.policy() == LinkPolicy.ROUND_ROBIN) {
             flushSealed();
@@ -134,21 +139,15 @@ final class FrameSender {
         } else if (!fits) {
             flushSealed();
         }
-        return !isStalled();
-    }
-
-    private SendBatch batch(final int link) {
-        final LinkSocket socket = table.socket(link);
-        return socket == null ? null : socket.sending;
+        return !isBackPressured();
     }
 
     private void queue(final KnetPeer to, final int length) {
-        MemorySegment.copy(sealed, 0, area, ValueLayout.JAVA_BYTE, used, length);
         if (to == null) {
             for (int link = 0; link < KnetFrame.LINKS; link++) {
-                final SendBatch batch = batch(link);
-                if (batch != null) {
-                    batch.addFrame(area, used, length);
+                final LinkSocket socket = table.socket(link);
+                if (socket != null) {
+                    socket.batch.add(null, area, used, length);
                 }
             }
             for (int i = 0; i < table.peers().size(); i++) {
@@ -156,7 +155,7 @@ final class FrameSender {
             }
         } else {
             for (int i = 0; i < to.inUse; i++) {
-                to.used[i].socket.sending.addToken(to.used[i].address(), area, used, length);
+                to.used[i].socket.batch.add(to.used[i].endpoint, area, used, length);
             }
             count(to, length);
         }
@@ -174,7 +173,7 @@ final class FrameSender {
      * ring, which asks for what it lacks.
      */
     void flush() {
-        if (isStalled()) {
+        if (isBackPressured()) {
             return;
         }
         while (next < waitingCount) {
@@ -193,22 +192,22 @@ final class FrameSender {
     void resume() {
         for (int link = 0; link < KnetFrame.LINKS; link++) {
             final LinkSocket socket = table.socket(link);
-            if (socket != null && socket.sending.isStalled()) {
-                socket.send();
+            if (socket != null && socket.isBackPressured()) {
+                sendBatch(socket);
             }
         }
         flush();
     }
 
     /** Forgets what waits for room. To be called before links change, too: what waits refers to them. */
-    void giveUpRest() {
-        if (!isStalled()) {
+    void discardPendingSends() {
+        if (!isBackPressured()) {
             return;
         }
         for (int link = 0; link < KnetFrame.LINKS; link++) {
-            final SendBatch batch = batch(link);
-            if (batch != null && batch.isStalled()) {
-                batch.giveUp();
+            final LinkSocket socket = table.socket(link);
+            if (socket != null) {
+                socket.discardPendingSends();
             }
         }
         next = 0;
@@ -216,15 +215,15 @@ final class FrameSender {
     }
 
     /** Whether sealed frames still wait for room. */
-    boolean isStalled() {
-        if (stalled) {
-            stalled = false;
+    boolean isBackPressured() {
+        if (backPressured) {
+            backPressured = false;
             for (int link = 0; link < KnetFrame.LINKS; link++) {
-                final SendBatch batch = batch(link);
-                stalled |= batch != null && batch.isStalled();
+                final LinkSocket socket = table.socket(link);
+                backPressured |= socket != null && socket.isBackPressured();
             }
         }
-        return stalled;
+        return backPressured;
     }
 
     private void flushSealed() {
@@ -234,30 +233,29 @@ final class FrameSender {
         used = 0;
         for (int link = 0; link < KnetFrame.LINKS; link++) {
             final LinkSocket socket = table.socket(link);
-            if (socket != null && !socket.sending.isEmpty()) {
+            if (socket != null && socket.batch.size() > 0) {
                 flush(socket);
             }
         }
     }
 
     private void flush(final LinkSocket socket) {
-        if (!socket.isOpen()) {
-            socket.sending.clear();
-            return;
-        }
-        socket.sending.begin(socket.addressLength(), false);
         for (int i = 0; i < table.peers().size(); i++) {
             final KnetPeer peer = table.peers().get(i);
             for (int j = 0; j < peer.inUse; j++) {
                 if (peer.used[j].socket == socket) {
-                    socket.sending.addDestination(peer.used[j].address());
+                    socket.batch.addDestination(peer.used[j].endpoint);
                 }
             }
         }
-        socket.send();
-        stalled |= socket.sending.isStalled();
-        if (socket.counters.takeError() == Errno.EMSGSIZE) {
-            keeper.tooLong(socket);
+        sendBatch(socket);
+    }
+
+    private void sendBatch(final LinkSocket socket) {
+        socket.sendBatch();
+        backPressured |= socket.isBackPressured();
+        if (socket.batch.takeTooLong()) {
+            monitor.onTooLong(socket);
         }
     }
 }

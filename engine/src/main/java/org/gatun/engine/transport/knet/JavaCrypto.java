@@ -5,7 +5,6 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.Provider;
 import java.util.Arrays;
-import java.util.Map;
 import javax.crypto.Cipher;
 import javax.crypto.ShortBufferException;
 import javax.crypto.spec.IvParameterSpec;
@@ -15,10 +14,8 @@ import javax.crypto.spec.SecretKeySpec;
  * The ciphers and hashes of the Java runtime, or of a provider that is added to it. They need its second compiler to be
  * quick.
  */
-final class JavaCrypto implements CryptoLibrary {
+public final class JavaCrypto implements CryptoLibrary {
     private static final int BLOCK = 16;
-    private static final Map<String, String> DIGESTS =
-        Map.of("md5", "MD5", "sha1", "SHA-1", "sha256", "SHA-256", "sha384", "SHA-384", "sha512", "SHA-512");
     private static final int SHORT_BLOCK = 64;
     private static final int LONG_BLOCK = 128;
     /** Digests with longer results take longer blocks. */
@@ -27,7 +24,7 @@ final class JavaCrypto implements CryptoLibrary {
     private final Provider provider;
 
     /** @param provider {@code null} = the runtime's own */
-    JavaCrypto(final Provider provider) {
+    public JavaCrypto(final Provider provider) {
         this.provider = provider;
     }
 
@@ -52,15 +49,22 @@ final class JavaCrypto implements CryptoLibrary {
     }
 
     @Override
-    public KeyedHash hash(final String name, final byte[] key) throws GeneralSecurityException {
-        final String digestName = DIGESTS.get(name);
+    public Mac hash(final String name, final byte[] key) throws GeneralSecurityException {
+        final String digestName = switch (name) {
+            case "md5" -> "MD5";
+            case "sha1" -> "SHA-1";
+            case "sha256" -> "SHA-256";
+            case "sha384" -> "SHA-384";
+            case "sha512" -> "SHA-512";
+            default -> throw new GeneralSecurityException("unknown hash: " + name);
+        };
         final MessageDigest digest = provider == null ? MessageDigest.getInstance(digestName)
             : MessageDigest.getInstance(digestName, provider);
         return new Hmac(digest, digest.getDigestLength() > SHORT_BLOCK_RESULT_MAX ? LONG_BLOCK : SHORT_BLOCK, key);
     }
 
     /** As {@link javax.crypto.Mac}, which makes new arrays for each result. */
-    private static final class Hmac implements KeyedHash {
+    private static final class Hmac implements Mac {
         private static final byte INNER = 0x36;
         private static final byte OUTER = 0x5c;
 

@@ -15,8 +15,8 @@ final class KnetPeer {
     int inUse;
     /** It has answered a ping that says that this node began anew. */
     boolean knowsThisNode;
-    /** What the log was last told of the links that are up: see {@link LinkKeeper}. */
-    int toldLinks = -1;
+    /** What the log was last told of the links that are up: see {@link LinkMonitor}. */
+    int loggedLinks = -1;
     private int lastTimed;
     private int lastUntimed;
     private boolean dataSinceTimed;

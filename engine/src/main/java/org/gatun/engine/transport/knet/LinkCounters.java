@@ -18,14 +18,13 @@ final class LinkCounters {
     private final long[] received = new long[KINDS];
     private final long[] receivedBytes = new long[KINDS];
 
-    /** @param result its bytes, or the negated errno of the host that refused it */
-    void sent(final Kind kind, final long result) {
-        if (result < 0) {
-            errors[kind.ordinal()]++;
-        } else {
-            sent[kind.ordinal()]++;
-            sentBytes[kind.ordinal()] += result;
-        }
+    void sent(final Kind kind, final int bytes) {
+        sent[kind.ordinal()]++;
+        sentBytes[kind.ordinal()] += bytes;
+    }
+
+    void failed(final Kind kind) {
+        errors[kind.ordinal()]++;
     }
 
     void received(final Kind kind, final int bytes) {

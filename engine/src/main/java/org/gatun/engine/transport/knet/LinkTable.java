@@ -1,6 +1,6 @@
 package org.gatun.engine.transport.knet;
 
-import java.lang.foreign.Arena;
+import java.lang.foreign.SegmentAllocator;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,35 +10,32 @@ import java.util.Queue;
 import org.gatun.engine.config.LinkSettings;
 import org.gatun.engine.config.NodeEntry;
 import org.gatun.engine.config.TotemSettings;
-import org.gatun.engine.transport.datagram.SocketErrors;
 
 /**
  * The other nodes, the links to them, and by which of these messages go now. The ring's thread only, but for {@link
  * #links}.
  */
 final class LinkTable {
-    private final Arena arena;
+    private final DatagramNetwork network;
+    private final SegmentAllocator memory;
     private final int ownId;
     /** This node's, by link, also where there is nobody to open a socket for. */
     private final InetAddress[] addresses = new InetAddress[KnetFrame.LINKS];
     /** By link. */
     private final LinkSocket[] sockets = new LinkSocket[KnetFrame.LINKS];
-    /** By link, those that are closed, too. */
-    private final LinkSocket[] lastSockets = new LinkSocket[KnetFrame.LINKS];
     private final List<KnetPeer> peers = new ArrayList<>();
-    /** Of nodes that have left, for those that come: only the end of the arena frees their room. */
+    /** Of nodes that have left, for those that come: the allocator does not take buffers back. */
     private final Queue<Reassembly> spare = new ArrayDeque<>();
     private volatile List<PeerLink> links = List.of();
     private LinkPolicy policy = LinkPolicy.PASSIVE;
-    private final SocketErrors errors;
     private long unsent;
-    private boolean isAnybodyThere;
-    private int datagram = MtuSearch.DATAGRAM_MIN;
+    private boolean hasReachablePeer;
+    private int datagram = PathMtuDiscovery.DATAGRAM_MIN;
 
-    LinkTable(final Arena arena, final int ownId) {
-        this.arena = arena;
+    LinkTable(final DatagramNetwork network, final SegmentAllocator memory, final int ownId) {
+        this.network = network;
+        this.memory = memory;
         this.ownId = ownId;
-        this.errors = new SocketErrors(arena, (names, name, quoted, length) -> { });
     }
 
     /** The other nodes. */
@@ -87,7 +84,7 @@ final class LinkTable {
         settings.links().forEach(link -> addresses[link.link()] = link.bindAddress());
         for (int link = 0; link < sockets.length; link++) {
             if (sockets[link] != null && !hasSocket(settings, sockets[link])) {
-                sockets[link].close();
+                sockets[link].port.close();
                 sockets[link] = null;
             }
         }
@@ -121,7 +118,7 @@ final class LinkTable {
     private void apply(final NodeEntry node, final List<LinkSettings> wanted, final long nowNs) {
         KnetPeer peer = peer(node.nodeId());
         if (peer == null) {
-            peer = new KnetPeer(node.nodeId(), spare.isEmpty() ? new Reassembly(arena) : spare.remove());
+            peer = new KnetPeer(node.nodeId(), spare.isEmpty() ? new Reassembly(memory) : spare.remove());
             peers.add(peer);
         }
         final PeerLink[] before = peer.links.clone();
@@ -132,9 +129,8 @@ final class LinkTable {
                 continue;
             }
             if (sockets[settings.link()] == null) {
-                lastSockets[settings.link()] =
-                    new LinkSocket(settings, lastSockets[settings.link()], arena, this::countUnsent, errors);
-                sockets[settings.link()] = lastSockets[settings.link()];
+                sockets[settings.link()] =
+                    new LinkSocket(settings, network.open(settings), new DatagramBatch(this::countUnsent));
             }
             final PeerLink old = before[settings.link()];
             if (old != null && old.socket == sockets[settings.link()] && old.destination.equals(destination)) {
@@ -149,8 +145,8 @@ final class LinkTable {
 
     /** Chooses the links in use anew: one of them came up, went down, or takes other datagrams. */
     void choose() {
-        datagram = MtuSearch.DATAGRAM_MAX;
-        isAnybodyThere = false;
+        datagram = PathMtuDiscovery.DATAGRAM_MAX;
+        hasReachablePeer = false;
         for (int i = 0; i < peers.size(); i++) {
             final KnetPeer peer = peers.get(i);
             peer.choose(policy);
@@ -158,25 +154,25 @@ final class LinkTable {
             // short one.
             for (final PeerLink link : peer.links) {
                 if (link != null && link.health.isUp()) {
-                    isAnybodyThere = true;
+                    hasReachablePeer = true;
                     datagram = Math.min(datagram, link.mtu.length());
                 }
             }
         }
-        datagram = isAnybodyThere ? datagram : MtuSearch.DATAGRAM_MIN;
+        datagram = hasReachablePeer ? datagram : PathMtuDiscovery.DATAGRAM_MIN;
     }
 
     /** Whether any other node hears this one. */
-    boolean isAnybodyThere() {
-        return isAnybodyThere;
+    boolean hasReachablePeer() {
+        return hasReachablePeer;
     }
 
-    private void countUnsent(final long address, final int errno) {
+    private void countUnsent(final Endpoint to) {
         unsent++;
         final List<PeerLink> all = links;
         for (int i = 0; i < all.size(); i++) {
-            if (all.get(i).address() == address) {
-                all.get(i).counters.sent(LinkCounters.Kind.DATA, -errno);
+            if (all.get(i).endpoint == to) {
+                all.get(i).counters.failed(LinkCounters.Kind.DATA);
             }
         }
     }
@@ -189,7 +185,7 @@ final class LinkTable {
     void close() {
         for (final LinkSocket socket : sockets) {
             if (socket != null) {
-                socket.close();
+                socket.port.close();
             }
         }
     }

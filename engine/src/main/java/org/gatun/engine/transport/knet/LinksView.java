@@ -18,14 +18,14 @@ final class LinksView implements KnetLinks {
 
     private final KnetLink own;
     private final LinkTable table;
-    private final FrameSealing sealing;
+    private final KeyRing sealing;
     private final Compression compression;
     private final LinkCounters toItself;
     /** Those that {@link #all} was made of, {@code null} before: a node may have no links but the one to itself. */
     private List<PeerLink> shown;
     private List<KnetLink> all = List.of();
 
-    LinksView(final int ownId, final LinkTable table, final FrameSealing sealing, final Compression compression,
+    LinksView(final int ownId, final LinkTable table, final KeyRing sealing, final Compression compression,
         final LinkCounters toItself) {
         this.own = new KnetLink(ownId, 0);
         this.table = table;

@@ -1,7 +1,7 @@
 package org.gatun.engine.transport.knet;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 
@@ -14,14 +14,14 @@ final class Reassembly {
     /** Messages in hand at a time. */
     static final int MESSAGES = 32;
 
-    private final Arena arena;
+    private final SegmentAllocator memory;
     private final Message[] messages = new Message[MESSAGES];
     private long begun;
     private MemorySegment whole;
 
-    /** @param arena owns the room for messages, which is made when it is needed */
-    Reassembly(final Arena arena) {
-        this.arena = arena;
+    /** @param memory provides a buffer for each message in progress, on demand */
+    Reassembly(final SegmentAllocator memory) {
+        this.memory = memory;
     }
 
     /**
@@ -88,7 +88,7 @@ final class Reassembly {
             }
         }
         if (messages[place] == null) {
-            messages[place] = new Message(arena);
+            messages[place] = new Message(memory);
         }
         messages[place].begin(number, fragments, frame);
         messages[place].begun = begun++;
@@ -111,8 +111,8 @@ final class Reassembly {
         private int lastLength;
         private long lastOffset;
 
-        Message(final Arena arena) {
-            bytes = arena.allocate(KnetFrame.MESSAGE_MAX, 64);
+        Message(final SegmentAllocator memory) {
+            bytes = memory.allocate(KnetFrame.MESSAGE_MAX, 64);
         }
 
         void begin(final long newNumber, final int count, final byte[] frame) {

@@ -1,5 +1,7 @@
 package org.gatun.engine.transport.knet;
 
+import java.util.function.LongSupplier;
+
 /**
  * How long something takes, of which one in {@value #SAMPLED} is timed: two looks at the clock each would be a part of
  * it. One thread.
@@ -7,21 +9,27 @@ package org.gatun.engine.transport.knet;
 final class Timing {
     private static final int SAMPLED = 16;
 
+    private final LongSupplier stopwatch;
     private long count;
     private long samples;
     private long minNs;
     private long maxNs;
     private long meanNs;
 
+    /** @param stopwatch returns nanoseconds */
+    Timing(final LongSupplier stopwatch) {
+        this.stopwatch = stopwatch;
+    }
+
     /** When it begins, 0 = this one is not timed. */
     long begin() {
-        return count++ % SAMPLED == 0 ? System.nanoTime() : 0;
+        return count++ % SAMPLED == 0 ? stopwatch.getAsLong() : 0;
     }
 
     /** @param beginNs what {@link #begin} answered */
     void end(final long beginNs) {
         if (beginNs != 0) {
-            final long tookNs = System.nanoTime() - beginNs;
+            final long tookNs = stopwatch.getAsLong() - beginNs;
             samples++;
             minNs = samples == 1 ? tookNs : Math.min(minNs, tookNs);
             maxNs = Math.max(maxNs, tookNs);

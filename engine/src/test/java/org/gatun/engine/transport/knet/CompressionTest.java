@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CompressionTest {
-    private final Compression compression = new Compression();
+    private final Compression compression = new Compression(System::nanoTime);
     private final byte[] opened = new byte[KnetFrame.MESSAGE_MAX];
 
     private void use(final String model) {
@@ -28,7 +28,7 @@ class CompressionTest {
     }
 
     private int open(final int method, final byte[] bytes) {
-        return compression.open(method, MemorySegment.ofArray(bytes), bytes.length, MemorySegment.ofArray(opened));
+        return compression.decompress(method, MemorySegment.ofArray(bytes), bytes.length, MemorySegment.ofArray(opened));
     }
 
     /** What libknet 1.25 makes of a message of 600 bytes. */

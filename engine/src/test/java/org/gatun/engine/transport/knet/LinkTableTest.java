@@ -1,10 +1,8 @@
 package org.gatun.engine.transport.knet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
@@ -15,28 +13,10 @@ class LinkTableTest {
     Path directory;
 
     private long taken;
-    private final LinkTable table = new LinkTable(new CountingArena(), 1);
-
-    /** Counts what is taken, which a transport gives back when it ends. */
-    private final class CountingArena implements Arena {
-        private final Arena arena = Arena.ofAuto();
-
-        @Override
-        public MemorySegment allocate(final long bytes, final long alignment) {
-            taken += bytes;
-            return arena.allocate(bytes, alignment);
-        }
-
-        @Override
-        public MemorySegment.Scope scope() {
-            return arena.scope();
-        }
-
-        @Override
-        public void close() {
-            throw new AssertionError("the transport's");
-        }
-    }
+    private final LinkTable table = new LinkTable(new FakeNetwork(), (bytes, alignment) -> {
+        taken += bytes;
+        return Arena.ofAuto().allocate(bytes, alignment);
+    }, 1);
 
     /** A reload has so many nodes and this port; each node begins as many messages as there is room for. */
     private void reload(final int nodes, final int port) {
@@ -55,7 +35,7 @@ class LinkTableTest {
     void shouldTakeNoMoreMemoryHoweverOftenNodesAndLinksChange() {
         reload(3, 5405);
         final long before = taken;
-        assertTrue(before > 2L * Reassembly.MESSAGES * KnetFrame.MESSAGE_MAX);
+        assertEquals(2L * Reassembly.MESSAGES * KnetFrame.MESSAGE_MAX, before);
         for (int port = 5406; port < 5416; port++) {
             reload(2, port);
             reload(3, port);

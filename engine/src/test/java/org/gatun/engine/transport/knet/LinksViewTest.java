@@ -18,7 +18,7 @@ class LinksViewTest {
     /** The first node of a cluster is alone until others are added, and its administrator looks at it. */
     @Test
     void shouldShowTheLinkOfANodeToItselfWhenItIsTheOnlyOne() {
-        final LinkTable table = new LinkTable(Arena.ofAuto(), 1);
+        final LinkTable table = new LinkTable(new FakeNetwork(), Arena.ofAuto(), 1);
         final LinksView view = new LinksView(1, table, null, null, new LinkCounters());
         table.apply(KnetNode.settings(directory, 1, 1, 5405, ""), 0);
         final KnetLink own = new KnetLink(1, 0);

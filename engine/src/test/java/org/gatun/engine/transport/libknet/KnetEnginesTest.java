@@ -18,7 +18,7 @@ import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.LinkState;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.Sealing;
-import org.gatun.engine.transport.knet.KnetTransport;
+import org.gatun.engine.transport.knet.host.KnetTransport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;

@@ -1,6 +1,8 @@
-package org.gatun.engine.transport.knet;
+package org.gatun.engine.transport.knet.host;
 
 import java.security.GeneralSecurityException;
+import org.gatun.engine.transport.knet.CryptoLibrary;
+import org.gatun.engine.transport.knet.JavaCrypto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,16 +15,16 @@ final class AvailableCrypto implements CryptoLibrary {
     @Override
     public BlockCipher cipher(final boolean encrypts, final byte[] key) throws GeneralSecurityException {
         try {
-            return CryptoLibrary.openssl().cipher(encrypts, key);
+            return CryptoProviders.openssl().cipher(encrypts, key);
         } catch (final GeneralSecurityException e) {
             return java.cipher(encrypts, key);
         }
     }
 
     @Override
-    public KeyedHash hash(final String name, final byte[] key) throws GeneralSecurityException {
+    public Mac hash(final String name, final byte[] key) throws GeneralSecurityException {
         try {
-            return CryptoLibrary.openssl().hash(name, key);
+            return CryptoProviders.openssl().hash(name, key);
         } catch (final GeneralSecurityException e) {
             LOG.info("Frames are sealed by the Java runtime, which is slower: {}", e.getMessage());
             return java.hash(name, key);

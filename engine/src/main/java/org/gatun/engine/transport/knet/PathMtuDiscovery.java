@@ -7,7 +7,7 @@ package org.gatun.engine.transport.knet;
  * does not pass: so the search takes as long as the way, not as long as a timeout. Until it has ended, the result of
  * the last one holds. It is tried first, and then what is a little longer: most searches end there.
  */
-final class MtuSearch {
+final class PathMtuDiscovery {
     /** Every host takes packets of 576 bytes, of which IP and UDP may take 68. */
     static final int DATAGRAM_MIN = 508;
     /** What UDP over IPv4 takes. */
@@ -30,12 +30,12 @@ final class MtuSearch {
     private long pingBehindNs;
     private long nextNs;
     private boolean isFixed;
-    private final RoomPause pause = new RoomPause();
+    private final SendBackoff pause = new SendBackoff();
     private boolean isPaused;
     private long pauseEndNs;
 
     /** @param nowNs when the first search is due */
-    MtuSearch(final long nowNs) {
+    PathMtuDiscovery(final long nowNs) {
         nextNs = nowNs;
     }
 
@@ -188,6 +188,6 @@ final class MtuSearch {
         losses = 0;
         isSent = false;
         isPaused = false;
-        pause.end();
+        pause.reset();
     }
 }

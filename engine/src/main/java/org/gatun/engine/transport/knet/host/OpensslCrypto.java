@@ -1,8 +1,9 @@
-package org.gatun.engine.transport.knet;
+package org.gatun.engine.transport.knet.host;
 
 import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import java.util.Locale;
+import org.gatun.engine.transport.knet.CryptoLibrary;
 import org.gatun.natives.crypto.CbcCipher;
 import org.gatun.natives.crypto.HmacHash;
 
@@ -22,11 +23,11 @@ final class OpensslCrypto implements CryptoLibrary {
     }
 
     @Override
-    public KeyedHash hash(final String name, final byte[] key) throws GeneralSecurityException {
+    public Mac hash(final String name, final byte[] key) throws GeneralSecurityException {
         final HmacHash hmac = new HmacHash(name.toUpperCase(Locale.ROOT), key);
         final View from = new View();
         final View to = new View();
-        return new KeyedHash() {
+        return new Mac() {
             @Override
             public int length() {
                 return hmac.length();

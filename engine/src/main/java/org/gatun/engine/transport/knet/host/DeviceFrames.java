@@ -1,8 +1,9 @@
-package org.gatun.engine.transport.knet;
+package org.gatun.engine.transport.knet.host;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.locks.ReentrantLock;
+import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.nozzle.EthernetFrame;
 import org.gatun.engine.transport.nozzle.NozzleCarrier;
 import org.gatun.natives.linux.Epoll;
@@ -14,25 +15,23 @@ import org.gatun.natives.linux.Files;
  * device. On the ring's thread, but for the methods of {@link NozzleCarrier}. That thread never waits for the lock: a
  * frame that finds it taken is lost, as on a wire.
  */
-final class DeviceFrames implements NozzleCarrier {
+final class DeviceFrames implements NozzleCarrier, KnetProtocol.ChannelListener {
     /** Among the numbers of links in the data of an epoll event. */
-    static final int EVENT = KnetFrame.LINKS;
+    static final int EVENT = KnetProtocol.LINKS;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final MemorySegment frame;
-    private final LinkTable table;
-    private final FrameSender sender;
+    private final KnetProtocol protocol;
     private final int nodeId;
     private int epollFd = -1;
     private long epollData;
     /** Under the lock. */
     private int fd = -1;
 
-    DeviceFrames(final Arena arena, final int nodeId, final LinkTable table, final FrameSender sender) {
-        this.frame = arena.allocate(KnetFrame.MESSAGE_MAX, 64);
+    DeviceFrames(final Arena arena, final int nodeId, final KnetProtocol protocol) {
+        this.frame = arena.allocate(KnetProtocol.MESSAGE_MAX, 64);
         this.nodeId = nodeId;
-        this.table = table;
-        this.sender = sender;
+        this.protocol = protocol;
     }
 
     void register(final int descriptor, final long data) {
@@ -83,26 +82,19 @@ final class DeviceFrames implements NozzleCarrier {
     }
 
     private void send(final int length) {
-        if (sender.isStalled()) {
-            // The ring's messages have no room either: this one is lost, as on a wire.
-            return;
-        }
         final int destination = EthernetFrame.destination(frame, 0, length);
         if (destination == EthernetFrame.EVERYBODY) {
-            sender.send(null, CHANNEL, frame, 0, length);
-        } else if (destination != EthernetFrame.NOBODY) {
-            for (final KnetPeer peer : table.peers()) {
-                if ((peer.nodeId & 0xffff) == destination) {
-                    sender.send(peer, CHANNEL, frame, 0, length);
-                }
-            }
+            protocol.sendOnChannel(CHANNEL, 0, frame, length);
+        } else if (destination > 0) {
+            protocol.sendOnChannel(CHANNEL, destination, frame, length);
         }
-        // The next frame lies where this one does.
-        sender.flush();
     }
 
-    /** A frame has come by the ring's links. */
-    void give(final MemorySegment bytes, final long offset, final int length) {
+    @Override
+    public void onMessage(final int channel, final MemorySegment bytes, final long offset, final int length) {
+        if (channel != CHANNEL) {
+            return;
+        }
         final int destination = EthernetFrame.destination(bytes, offset, length);
         final boolean isOurs = destination == EthernetFrame.EVERYBODY || destination == (nodeId & 0xffff);
         if (isOurs && lock.tryLock()) {

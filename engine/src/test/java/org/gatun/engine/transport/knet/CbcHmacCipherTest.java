@@ -7,14 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.gatun.engine.config.GatunSettings;
+import org.gatun.engine.transport.knet.host.CryptoProviders;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class SealedFramesTest {
+class CbcHmacCipherTest {
     private static final HexFormat HEX = HexFormat.of();
     private static final byte[] KEY = new byte[128];
 
@@ -46,7 +48,7 @@ class SealedFramesTest {
         throws GeneralSecurityException {
         final byte[] bytes = HEX.parseHex(wire);
         for (final GatunSettings.Crypto library : GatunSettings.Crypto.values()) {
-            final int length = new SealedFrames(CryptoLibrary.of(library), cipher, hash, KEY)
+            final int length = create(library, cipher, hash)
                 .open(bytes, bytes.length, opened);
 
             assertEquals(frame, HEX.formatHex(opened, 0, length), library.toString());
@@ -59,8 +61,8 @@ class SealedFramesTest {
     void shouldOpenItsOwnOfEachLengthAndNothingElse(final String cipher, final String hash,
     final int block, final int tag)
         throws GeneralSecurityException {
-        final FrameCrypto sender = new SealedFrames(new JavaCrypto(null), cipher, hash, KEY);
-        final FrameCrypto receiver = new SealedFrames(new OpensslCrypto(), cipher, hash, KEY);
+        final FrameCrypto sender = create(GatunSettings.Crypto.JAVA, cipher, hash);
+        final FrameCrypto receiver = create(GatunSettings.Crypto.OPENSSL, cipher, hash);
         final byte[] frame = new byte[100];
         for (int length = 1; length < frame.length; length++) {
             frame[length - 1] = (byte)length;
@@ -80,7 +82,7 @@ class SealedFramesTest {
     @ParameterizedTest
     @EnumSource(GatunSettings.Crypto.class)
     void shouldSealTheSameFrameDifferentlyEachTime(final GatunSettings.Crypto library) throws GeneralSecurityException {
-        final FrameCrypto crypto = new SealedFrames(CryptoLibrary.of(library), "aes256", "sha256", KEY);
+        final FrameCrypto crypto = create(library, "aes256", "sha256");
         final byte[] frame = new byte[32];
         final int length = crypto.seal(frame, frame.length, sealed);
         final byte[] before = Arrays.copyOf(sealed, length);
@@ -95,7 +97,7 @@ class SealedFramesTest {
     @ParameterizedTest
     @EnumSource(value = GatunSettings.Crypto.class, names = {"OPENSSL", "JAVA"})
     void shouldAllocateNothingPerFrame(final GatunSettings.Crypto library) throws GeneralSecurityException {
-        final FrameCrypto crypto = new SealedFrames(CryptoLibrary.of(library), "aes256", "sha256", KEY);
+        final FrameCrypto crypto = create(library, "aes256", "sha256");
         final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
         long allocated = Long.MAX_VALUE;
         // The compiler may allocate on this thread's account while it settles; one clean run is the proof.
@@ -107,5 +109,10 @@ class SealedFramesTest {
             allocated = threads.getCurrentThreadAllocatedBytes() - before;
         }
         assertEquals(0, allocated);
+    }
+
+    private static FrameCrypto create(final GatunSettings.Crypto library, final String cipher, final String hash)
+        throws GeneralSecurityException {
+        return new CbcHmacCipher(CryptoProviders.of(library), cipher, hash, KEY, new SecureRandom()::nextBytes);
     }
 }

@@ -4,7 +4,7 @@ package org.gatun.engine.transport.knet;
  * The time until a datagram is tried again for which the host's network had no room: twice as long after each refusal,
  * since a filter or a shaper may never let it through. One thread.
  */
-final class RoomPause {
+final class SendBackoff {
     private static final long SHORTEST_NS = 1_000_000L;
 
     private long lengthNs;
@@ -21,7 +21,7 @@ final class RoomPause {
     }
 
     /** There was room. */
-    void end() {
+    void reset() {
         lengthNs = 0;
     }
 }

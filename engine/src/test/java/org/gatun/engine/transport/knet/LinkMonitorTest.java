@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
@@ -15,14 +14,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LinkKeeperTest {
+class LinkMonitorTest {
     private static final long MS = 1_000_000;
     private static final int JUMBO = 8972;
     private static final int PORT = 24_906;
 
-    private final Arena arena = Arena.ofAuto();
-    private final LinkTable table = new LinkTable(arena, 1);
-    private LinkKeeper keeper;
+    private final KnetPorts ports = new FakeNetwork().ports(1);
+    private final LinkTable table = new LinkTable(ports.network(), ports.memory(), 1);
+    private LinkMonitor monitor;
     private PeerLink link;
     private long nowNs;
 
@@ -30,17 +29,19 @@ class LinkKeeperTest {
         nowNs += MS;
         final byte[] pong = new byte[KnetFrame.PING_LENGTH];
         KnetFrame.putLong(pong, KnetFrame.TIME, link.health.ping(nowNs));
-        keeper.heard(link, nowNs);
-        keeper.onPong(link, pong);
+        monitor.onReceive(link, nowNs);
+        monitor.onPong(link, pong);
     }
 
-    /** The socket is not open: what is sent is lost, and what comes back is the test's. */
+    /** Nothing that is sent arrives; the tests supply the replies. */
     @BeforeEach
     void bringUp(@TempDir final Path directory) throws GeneralSecurityException {
         final TotemSettings settings = KnetNode.settings(directory, 1, 2, PORT, "");
         table.apply(settings, nowNs);
-        keeper = new LinkKeeper(arena, 1, table, new FrameSealing(new JavaCrypto(null), settings.knet().crypto()));
-        keeper.apply(settings.knet(), nowNs);
+        final KeyRing keys = new KeyRing(ports, settings.knet().crypto());
+        final ControlSender control = new ControlSender(ports, 1, keys, new byte[KnetFrame.DATAGRAM_MAX]);
+        monitor = new LinkMonitor(table, control, new MtuProber(table, keys, control));
+        monitor.configure(settings.knet(), nowNs);
         link = table.links().getFirst();
         while (!link.health.isUp()) {
             answer();
@@ -62,18 +63,18 @@ class LinkKeeperTest {
         assertEquals(JUMBO, table.datagram());
 
         nowNs += 10_000 * MS;
-        keeper.doWork(nowNs);
+        monitor.doWork(nowNs);
         while (!link.health.isUp()) {
             answer();
         }
-        assertEquals(MtuSearch.DATAGRAM_MIN, table.datagram());
+        assertEquals(PathMtuDiscovery.DATAGRAM_MIN, table.datagram());
         assertTrue(link.mtu.isDue(nowNs));
     }
 
     @Test
     void shouldNotUseALostLinkBeforeItIsUpAgain() {
         nowNs += 10_000 * MS;
-        keeper.doWork(nowNs);
+        monitor.doWork(nowNs);
         for (int pongs = 1; pongs <= 3; pongs++) {
             assertEquals(0, link.peer.inUse);
             assertFalse(link.peer.isReachable());
@@ -90,7 +91,7 @@ class LinkKeeperTest {
         link.peer.window.mark(number);
         assertFalse(link.peer.window.isNew(link.peer.onData(100)));
         nowNs += 10_000 * MS;
-        keeper.doWork(nowNs);
+        monitor.doWork(nowNs);
         while (!link.health.isUp()) {
             answer();
         }
@@ -100,17 +101,17 @@ class LinkKeeperTest {
     /** Administrators look for libknet's words. */
     @Test
     void shouldLogWhichLinksAreInUse() {
-        keeper.doWork(nowNs);
+        monitor.doWork(nowNs);
         try (LoggedLines log = new LoggedLines("KNET")) {
             nowNs += 10_000 * MS;
-            keeper.doWork(nowNs);
+            monitor.doWork(nowNs);
             assertEquals(List.of("INFO link: host: 2 link: 0 is down", "WARN host: host: 2 has no active links"),
                 log.take());
             while (!link.health.isUp()) {
                 answer();
             }
-            keeper.doWork(nowNs);
-            keeper.doWork(nowNs);
+            monitor.doWork(nowNs);
+            monitor.doWork(nowNs);
             assertEquals(List.of("INFO rx: host: 2 link: 0 is up",
                 "INFO host: host: 2 (passive) best link: 0 (pri: 1)"), log.take());
         }
@@ -119,7 +120,7 @@ class LinkKeeperTest {
     /** The host sends longer packets than the network takes. */
     @Test
     void shouldLogOnceInASearchThatPacketsAreLost() {
-        keeper.doWork(nowNs);
+        monitor.doWork(nowNs);
         try (LoggedLines log = new LoggedLines("KNET")) {
             while (link.mtu.nextDeadlineNs() == Long.MAX_VALUE) {
                 answer();
@@ -133,11 +134,11 @@ class LinkKeeperTest {
 
     @Test
     void shouldLogWhatLinksTake() {
-        keeper.doWork(nowNs);
+        monitor.doWork(nowNs);
         try (LoggedLines log = new LoggedLines("KNET")) {
             final byte[] answer = new byte[KnetFrame.PROBE_LENGTH];
-            KnetFrame.putShort(answer, KnetFrame.PROBE_SIZE, MtuSearch.DATAGRAM_MAX);
-            keeper.onProbeAnswer(link, answer);
+            KnetFrame.putShort(answer, KnetFrame.PROBE_SIZE, PathMtuDiscovery.DATAGRAM_MAX);
+            monitor.onProbeReply(link, answer);
             assertEquals(List.of("INFO pmtud: PMTUD link change for host: 2 link: 0 from 482 to 65481",
                 "INFO pmtud: Global data MTU changed to: 65481"), log.take());
         }

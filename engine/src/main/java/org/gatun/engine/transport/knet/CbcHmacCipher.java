@@ -1,11 +1,10 @@
 package org.gatun.engine.transport.knet;
 
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.Arrays;
-import java.util.Map;
+import java.util.function.Consumer;
 import org.gatun.engine.transport.knet.CryptoLibrary.BlockCipher;
-import org.gatun.engine.transport.knet.CryptoLibrary.KeyedHash;
+import org.gatun.engine.transport.knet.CryptoLibrary.Mac;
 
 /**
  * Frames that are encrypted and authenticated, or authenticated only.
@@ -24,16 +23,15 @@ import org.gatun.engine.transport.knet.CryptoLibrary.KeyedHash;
  * chained to it. The other way round, the salt is decrypted into a block that nobody reads, and the body is chained to
  * it.
  */
-final class SealedFrames implements FrameCrypto {
+final class CbcHmacCipher implements FrameCrypto {
     /** The most bytes by which a sealed frame is longer: salt, filling, and the longest hash. */
     static final int ADDED_MAX = 96;
 
     private static final int BLOCK = 16;
-    private static final Map<String, Integer> KEY_LENGTHS = Map.of("aes128", 16, "aes192", 24, "aes256", 32);
 
     private final BlockCipher encryption;
     private final BlockCipher decryption;
-    private final KeyedHash hmac;
+    private final Mac hmac;
     private final byte[] hash;
     /** The secret block, and the frame that is sealed. */
     private final byte[] clear = new byte[KnetFrame.DATAGRAM_MAX + 2 * BLOCK];
@@ -45,19 +43,24 @@ final class SealedFrames implements FrameCrypto {
      * @param cipherName {@code none}, {@code aes128}, {@code aes192} or {@code aes256}
      * @param hashName {@code md5}, {@code sha1}, {@code sha256}, {@code sha384} or {@code sha512}
      * @param key of 128 to 4096 bytes; still the caller's
+     * @param random fills an array with unpredictable bytes
      * @throws GeneralSecurityException if the library lacks the cipher or the hash
      */
-    SealedFrames(final CryptoLibrary library, final String cipherName, final String hashName, final byte[] key)
-        throws GeneralSecurityException {
+    CbcHmacCipher(final CryptoLibrary library, final String cipherName, final String hashName, final byte[] key,
+        final Consumer<byte[]> random) throws GeneralSecurityException {
         final byte[] secret = new byte[BLOCK];
-        new SecureRandom().nextBytes(secret);
+        random.accept(secret);
         System.arraycopy(secret, 0, clear, 0, BLOCK);
         hmac = library.hash(hashName, key);
         hash = new byte[hmac.length()];
-        final Integer keyLength = KEY_LENGTHS.get(cipherName);
-        final byte[] cipherKey = keyLength == null ? null : Arrays.copyOf(key, keyLength);
-        encryption = keyLength == null ? null : library.cipher(true, cipherKey);
-        decryption = keyLength == null ? null : library.cipher(false, cipherKey);
+        final byte[] cipherKey = switch (cipherName) {
+            case "aes128" -> Arrays.copyOf(key, 16);
+            case "aes192" -> Arrays.copyOf(key, 24);
+            case "aes256" -> Arrays.copyOf(key, 32);
+            default -> null;
+        };
+        encryption = cipherKey == null ? null : library.cipher(true, cipherKey);
+        decryption = cipherKey == null ? null : library.cipher(false, cipherKey);
     }
 
     @Override
@@ -80,7 +83,7 @@ final class SealedFrames implements FrameCrypto {
     @Override
     public int open(final byte[] sealed, final int length, final byte[] frame) {
         final int body = length - hash.length;
-        if (body <= 0 || encryption != null && (body % BLOCK != 0 || body < 2 * BLOCK) || !isHashed(sealed, body)) {
+        if (body <= 0 || encryption != null && (body % BLOCK != 0 || body < 2 * BLOCK) || !verifyMac(sealed, body)) {
             return -1;
         }
         if (decryption == null) {
@@ -100,7 +103,7 @@ final class SealedFrames implements FrameCrypto {
      * Whether the hash of the first {@code length} bytes stands behind them. Takes as long for a wrong one as for the
      * right one.
      */
-    private boolean isHashed(final byte[] bytes, final int length) {
+    private boolean verifyMac(final byte[] bytes, final int length) {
         hmac.compute(bytes, length, hash);
         int difference = 0;
         for (int i = 0; i < hash.length; i++) {

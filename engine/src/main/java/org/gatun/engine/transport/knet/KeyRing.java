@@ -1,20 +1,26 @@
 package org.gatun.engine.transport.knet;
 
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.gatun.engine.config.CryptoSettings;
 import org.gatun.engine.transport.Sealing;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The newest settings and, until all nodes use them, those before: a frame is opened with either. */
-final class FrameSealing implements Sealing {
+final class KeyRing implements Sealing {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
     /** libknet has two places for settings, whose numbers the log tells. */
     private static final int LAST_INDEX = 2;
 
     private final CryptoLibrary library;
+    private final Consumer<byte[]> random;
+    /** One array for both directions: a provider may cache its view of the array that it saw last. */
+    private final byte[] datagram = new byte[KnetFrame.DATAGRAM_MAX + CbcHmacCipher.ADDED_MAX];
     private int index = 1;
     private CryptoSettings settings;
     private Prepared prepared;
@@ -24,8 +30,8 @@ final class FrameSealing implements Sealing {
     private boolean sealsWithNewest = true;
     /** The newest was loaded, and {@link #activate} is still to come for it. */
     private boolean pending;
-    private final Timing sealing = new Timing();
-    private final Timing opening = new Timing();
+    private final Timing sealing;
+    private final Timing opening;
     private long sealed;
     /** Bytes by which sealed frames are longer. */
     private long added;
@@ -36,8 +42,11 @@ final class FrameSealing implements Sealing {
     }
 
     /** @throws GeneralSecurityException if the library lacks the cipher or the hash */
-    FrameSealing(final CryptoLibrary library, final CryptoSettings settings) throws GeneralSecurityException {
-        this.library = library;
+    KeyRing(final KnetPorts ports, final CryptoSettings settings) throws GeneralSecurityException {
+        this.library = ports.crypto();
+        this.random = ports.random();
+        this.sealing = new Timing(ports.stopwatch());
+        this.opening = new Timing(ports.stopwatch());
         this.settings = settings;
         newest = of(settings);
     }
@@ -48,7 +57,7 @@ final class FrameSealing implements Sealing {
         }
         final byte[] key = wanted.key();
         try {
-            return new SealedFrames(library, wanted.cipher(), wanted.hash(), key);
+            return new CbcHmacCipher(library, wanted.cipher(), wanted.hash(), key, random);
         } finally {
             Arrays.fill(key, (byte)0);
         }
@@ -121,11 +130,12 @@ final class FrameSealing implements Sealing {
         activate();
     }
 
-    /** Seals a frame; bytes of the sealed one. */
-    int seal(final byte[] frame, final int length, final byte[] to) {
+    /** Seals a frame into {@code to} at {@code offset} and returns the length of the datagram. */
+    int seal(final byte[] frame, final int length, final MemorySegment to, final long offset) {
         final long beginNs = sealing.begin();
-        final int bytes = inUse().seal(frame, length, to);
+        final int bytes = inUse().seal(frame, length, datagram);
         sealing.end(beginNs);
+        MemorySegment.copy(datagram, 0, to, ValueLayout.JAVA_BYTE, offset, bytes);
         sealed++;
         added += bytes - length;
         return bytes;
@@ -155,14 +165,15 @@ final class FrameSealing implements Sealing {
     }
 
     /** Opens a frame that any node of the ring has sealed; its length, -1 if none has. */
-    int open(final byte[] from, final int length, final byte[] frame) {
+    int open(final MemorySegment from, final long offset, final int length, final byte[] frame) {
+        MemorySegment.copy(from, ValueLayout.JAVA_BYTE, offset, datagram, 0, length);
         final long beginNs = opening.begin();
         final FrameCrypto other = sealsWithNewest ? before : newest;
         // Anything could be a frame in clear, so that is looked at last.
         final boolean otherFirst = before != null && inUse() == FrameCrypto.CLEAR;
-        int bytes = (otherFirst ? other : inUse()).open(from, length, frame);
+        int bytes = (otherFirst ? other : inUse()).open(datagram, length, frame);
         if (bytes < 0 && before != null) {
-            bytes = (otherFirst ? inUse() : other).open(from, length, frame);
+            bytes = (otherFirst ? inUse() : other).open(datagram, length, frame);
         }
         opening.end(beginNs);
         opened += bytes < 0 ? 0 : 1;

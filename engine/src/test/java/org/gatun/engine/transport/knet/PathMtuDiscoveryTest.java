@@ -6,14 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class MtuSearchTest {
+class PathMtuDiscoveryTest {
     private static final long MS = 1_000_000;
 
-    private final MtuSearch search = new MtuSearch(0);
+    private final PathMtuDiscovery search = new PathMtuDiscovery(0);
     private long pingNs;
 
     /**
@@ -98,7 +99,7 @@ class MtuSearchTest {
         search.begin(1, Long.MAX_VALUE);
         for (long nowMs = 0; search.nextDeadlineNs() != Long.MAX_VALUE || nowMs == 0; nowMs++) {
             for (int length = search.probe(nowMs * MS); length != 0; length = search.probe(nowMs * MS)) {
-                if (length == MtuSearch.DATAGRAM_MAX) {
+                if (length == PathMtuDiscovery.DATAGRAM_MAX) {
                     triedAtMs.add(nowMs);
                 }
                 if (length > shaper) {
@@ -127,9 +128,9 @@ class MtuSearchTest {
     void shouldLeaveAsMuchRoomAsLibknet(final String cipher, final String hash, final int ethernet, final int shortest)
     throws Exception {
         final FrameCrypto crypto = hash.equals("none") ? FrameCrypto.CLEAR
-            : new SealedFrames(new JavaCrypto(null), cipher, hash, new byte[128]);
+            : new CbcHmacCipher(new JavaCrypto(null), cipher, hash, new byte[128], new Random(1)::nextBytes);
         assertEquals(ethernet, crypto.payloadOf(1472));
-        assertEquals(shortest, crypto.payloadOf(MtuSearch.DATAGRAM_MIN));
+        assertEquals(shortest, crypto.payloadOf(PathMtuDiscovery.DATAGRAM_MIN));
         assertTrue(crypto.sealedLength(crypto.payloadOf(1472) + KnetFrame.PING_LENGTH) <= 1472);
     }
 
@@ -138,7 +139,7 @@ class MtuSearchTest {
     void shouldForgetTheLengthUnlessItWasSet() {
         search(8972, 8972, 1);
         search.forget(500);
-        assertEquals(MtuSearch.DATAGRAM_MIN, search.length());
+        assertEquals(PathMtuDiscovery.DATAGRAM_MIN, search.length());
         assertTrue(search.isDue(500));
 
         search.fix(1372);

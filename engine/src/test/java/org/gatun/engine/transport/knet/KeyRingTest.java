@@ -10,7 +10,7 @@ import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class FrameSealingTest {
+class KeyRingTest {
     @TempDir
     Path directory;
 
@@ -25,7 +25,7 @@ class FrameSealingTest {
         }
 
         @Override
-        public KeyedHash hash(final String name, final byte[] key) throws GeneralSecurityException {
+        public Mac hash(final String name, final byte[] key) throws GeneralSecurityException {
             made++;
             return java.hash(name, key);
         }
@@ -38,7 +38,7 @@ class FrameSealingTest {
     /** The first use of a library may wait for a disk, and the ring's thread must not. */
     @Test
     void shouldAskTheLibraryForNothingWhenSettingsWerePrepared() throws GeneralSecurityException {
-        final FrameSealing sealing = new FrameSealing(library, settings(""));
+        final KeyRing sealing = new KeyRing(new FakeNetwork().ports(1, library), settings(""));
         sealing.prepare(settings(KnetNode.SEALED));
         assertEquals(3, made);
         assertEquals(Sealing.Load.LOADED, sealing.load(settings(KnetNode.SEALED)));

@@ -1,0 +1,286 @@
+package org.gatun.engine.transport.knet;
+
+import java.lang.foreign.MemorySegment;
+import java.security.GeneralSecurityException;
+import java.util.Objects;
+import org.gatun.engine.config.AddressText;
+import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.config.LogMarkers;
+import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.TotemNetwork;
+import org.gatun.engine.totem.TotemTransport;
+import org.gatun.engine.transport.FrameTarget;
+import org.gatun.engine.transport.KnetLinks;
+import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.TransportFailedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One node of the knet protocol, driven by {@link #onDatagram}, {@link #doWork} and the ring's sends. Any of these may
+ * change {@link #nextDeadlineNs}. Link state selects links and is never reported to the ring.
+ *
+ * <p>Confined to the ring thread, except for {@link #sealing} and {@link #knetLinks}. Allocates nothing per message
+ * unless compression is on.
+ */
+public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoCloseable {
+    /** Receives the messages of channels other than the ring's. */
+    @FunctionalInterface
+    public interface ChannelListener {
+        /** The bytes are valid only during the call. */
+        void onMessage(int channel, MemorySegment bytes, long offset, int length);
+    }
+
+    /** The maximum length of a message, in bytes. */
+    public static final int MESSAGE_MAX = KnetFrame.MESSAGE_MAX;
+    /** The maximum number of links. */
+    public static final int LINKS = KnetFrame.LINKS;
+
+    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    /** The retry period under back pressure: no event signals that an interface queue has drained. */
+    private static final long RESUME_NS = 1_000_000L;
+
+    private final int nodeId;
+    private final DatagramNetwork network;
+    private final MemorySegment token;
+    private final LinkTable table;
+    private final KeyRing sealing;
+    private final LinkMonitor monitor;
+    private final Compression compression;
+    private final FrameSender sender;
+    private final FrameReceiver receiver;
+    private final TotemSettings initialSettings;
+    private TotemInput input;
+    private ChannelListener channelListener = (channel, bytes, offset, length) -> { };
+    private boolean reported;
+    private long resumeNs;
+    private long nowNs;
+
+    /**
+     * Creates the node. No port is opened before {@link #start}.
+     *
+     * @throws TransportFailedException if the crypto provider lacks the configured cipher or hash
+     */
+    public KnetProtocol(final TotemSettings settings, final KnetPorts ports) {
+        initialSettings = settings;
+        nodeId = settings.localNode().nodeId();
+        network = ports.network();
+        try {
+            sealing = new KeyRing(ports, settings.knet().crypto());
+        } catch (final GeneralSecurityException e) {
+            throw cryptoUnavailable(e);
+        }
+        token = ports.memory().allocate(KnetFrame.MESSAGE_MAX, 64);
+        table = new LinkTable(network, ports.memory(), nodeId);
+        compression = new Compression(ports.stopwatch());
+        final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
+        final ControlSender control = new ControlSender(ports, nodeId, sealing, frame);
+        monitor = new LinkMonitor(table, control, new MtuProber(table, sealing, control));
+        sender = new FrameSender(ports.memory(), nodeId, table, sealing, monitor, control, compression, frame);
+        receiver = new FrameReceiver(ports.memory(), table, sealing, monitor, compression, this::onMessage);
+    }
+
+    /** Returns the exception for a crypto provider that is missing or lacks an algorithm. */
+    public static TransportFailedException cryptoUnavailable(final GeneralSecurityException cause) {
+        return new TransportFailedException(
+            "frames cannot be sealed as totem.crypto_cipher and totem.crypto_hash say: " + cause.getMessage());
+    }
+
+    /** Opens the links. The first {@link #doWork} reports to the ring that the interface is up. */
+    public void start(final TotemInput ring, final long now) {
+        input = Objects.requireNonNull(ring);
+        nowNs = now;
+        LOG.info(LogMarkers.NOTICE, "Initializing transport (Kronosnet).");
+        apply(initialSettings);
+    }
+
+    /** Applies a reloaded configuration, whose nodes and links may differ. */
+    public void reconfigure(final TotemSettings settings) {
+        sender.flush();
+        sender.discardPendingSends();
+        apply(settings);
+    }
+
+    private void apply(final TotemSettings settings) {
+        compression.configure(settings.knet());
+        for (final LinkSettings link : settings.links()) {
+            LOG.info("Configuring link {}", link.link());
+            if (link.bindAddress() != null) {
+                LOG.info("Configured link number {}: local addr: {}, port={}", link.link(),
+                    AddressText.of(link.bindAddress()), link.port());
+            }
+        }
+        table.apply(settings, nowNs);
+        tune(settings);
+    }
+
+    /** Applies settings whose nodes and links are those in use. */
+    public void tune(final TotemSettings settings) {
+        receiver.blockUnlisted(settings.blockUnlistedIps());
+        monitor.configure(settings.knet(), nowNs);
+    }
+
+    /** Handles a datagram from any link. The bytes may be anything; they and {@code source} are not retained. */
+    public void onDatagram(final MemorySegment bytes, final long offset, final int length, final Endpoint source,
+        final long now) {
+        nowNs = now;
+        receiver.onDatagram(bytes, offset, length, source, now);
+    }
+
+    private void onMessage(final int channel, final MemorySegment bytes, final long offset, final int length) {
+        if (channel != KnetFrame.RING) {
+            channelListener.onMessage(channel, bytes, offset, length);
+        } else if (length >= FrameTarget.END) {
+            final int target = FrameTarget.get(bytes, offset);
+            if (target == 0 || target == nodeId) {
+                input.onFrame(bytes, offset, length, nowNs);
+            }
+        }
+    }
+
+    /** Does what is due and returns the amount of work done, 0 for none. */
+    public int doWork(final long now) {
+        nowNs = now;
+        int work = 0;
+        if (!reported && input != null) {
+            reported = true;
+            input.onInterfaceChange(true, now);
+            work++;
+        }
+        // Pings go first: back-pressured data would fill the queue again.
+        if (monitor.doWork(now)) {
+            work++;
+        }
+        if (!sender.isBackPressured()) {
+            resumeNs = now + RESUME_NS;
+        } else if (resumeNs - now <= 0) {
+            resumeNs = now + RESUME_NS;
+            sender.resume();
+            work++;
+        }
+        return work;
+    }
+
+    /** Returns when {@link #doWork} is due next, which may be in the past. */
+    public long nextDeadlineNs() {
+        final long nextNs = monitor.nextDeadlineNs();
+        return !reported ? nowNs : sender.isBackPressured() ? Math.min(nextNs, resumeNs) : nextNs;
+    }
+
+    /** Replaces the default, which drops the messages of other channels. */
+    public void setChannelListener(final ChannelListener listener) {
+        channelListener = Objects.requireNonNull(listener);
+    }
+
+    /**
+     * Sends a message on a channel other than the ring's, now. It is dropped under back pressure, or if the node is not
+     * configured.
+     *
+     * @param to a node id, or 0 for all peers
+     */
+    public void sendOnChannel(final int channel, final int to, final MemorySegment bytes, final int length) {
+        final KnetPeer peer = table.peer(to);
+        // After this flush the message is first in the queue, so the next flush consumes its bytes.
+        sender.flush();
+        if (!sender.isBackPressured() && (to == 0 || peer != null)) {
+            sender.send(peer, channel, bytes, 0, length);
+            sender.flush();
+        }
+    }
+
+    /** Returns the keys, for a key rotation. */
+    public Sealing sealing() {
+        return sealing;
+    }
+
+    /** Returns a view of the links' state and statistics. */
+    public KnetLinks knetLinks() {
+        return new LinksView(nodeId, table, sealing, compression, sender.toItself());
+    }
+
+    /** Returns the number of received datagrams that were invalid or from unknown senders. */
+    public long datagramsRefused() {
+        return receiver.refused();
+    }
+
+    /** Returns the number of data frames that the local host refused. */
+    public long datagramsUnsent() {
+        return table.unsent();
+    }
+
+    /** Every peer may send once before this node gets the token, so they share the receive buffer. */
+    @Override
+    public int room() {
+        return network.receiveBufferBytes() / Math.max(1, table.peers().size());
+    }
+
+    @Override
+    public boolean isConfigured(final int id) {
+        return id == nodeId || table.peer(id) != null;
+    }
+
+    @Override
+    public void multicast(final MemorySegment segment, final long offset, final int length) {
+        sender.send(null, KnetFrame.RING, segment, offset, length);
+    }
+
+    @Override
+    public void sendToken(final int to, final MemorySegment segment, final long offset, final int length) {
+        final KnetPeer peer = table.peer(to);
+        if (peer != null) {
+            if (sender.hasToken()) {
+                // It lies where this one goes.
+                sender.flush();
+            }
+            if (sender.hasToken()) {
+                sender.discardPendingSends();
+            }
+            MemorySegment.copy(segment, offset, token, 0, length);
+            FrameTarget.set(token, 0, to);
+            sender.send(peer, KnetFrame.RING, token, 0, length);
+        }
+    }
+
+    @Override
+    public void sendsAgain() {
+        for (int link = 0; link < KnetFrame.LINKS; link++) {
+            final LinkSocket socket = table.socket(link);
+            if (socket != null) {
+                socket.port.disableSegmentation();
+            }
+        }
+    }
+
+    @Override
+    public void tokenUnanswered() {
+        sealing.useOther();
+    }
+
+    @Override
+    public void flush() {
+        sender.flush();
+    }
+
+    @Override
+    public boolean isWaiting() {
+        return sender.isBackPressured();
+    }
+
+    @Override
+    public void giveUpWaiting() {
+        sender.discardPendingSends();
+    }
+
+    @Override
+    public boolean discardPending() {
+        return network.discardReceived();
+    }
+
+    /** Flushes and closes all ports. */
+    @Override
+    public void close() {
+        sender.flush();
+        table.close();
+    }
+}

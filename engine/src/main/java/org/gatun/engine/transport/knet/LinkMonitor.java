@@ -1,0 +1,176 @@
+package org.gatun.engine.transport.knet;
+
+import java.util.Arrays;
+import java.util.List;
+import org.gatun.engine.config.KnetSettings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The heartbeat: exchanges pings and pongs, applies and logs changes of {@link LinkHealth}, and schedules the {@link
+ * MtuProber}. Confined to the ring thread.
+ */
+final class LinkMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final long IDLE_NS = 1_000_000_000L;
+
+    private final LinkTable table;
+    private final ControlSender control;
+    private final MtuProber prober;
+    /** The time of the last call that had one. */
+    private long nowNs;
+    private long nextNs;
+
+    LinkMonitor(final LinkTable table, final ControlSender control, final MtuProber prober) {
+        this.table = table;
+        this.control = control;
+        this.prober = prober;
+    }
+
+    /** Must be called after the links or their settings have changed. */
+    void configure(final KnetSettings settings, final long now) {
+        nowNs = now;
+        prober.configure(settings, now);
+        nextNs = now;
+    }
+
+    /** Announces the current sequence number on all links. */
+    void announceSequence() {
+        final List<PeerLink> links = table.links();
+        for (int i = 0; i < links.size(); i++) {
+            control.ping(links.get(i), false, nowNs);
+        }
+    }
+
+    /** Applies timeouts and sends what is due. Returns false if the deadline has not been reached. */
+    boolean doWork(final long now) {
+        nowNs = now;
+        if (nextNs - nowNs > 0) {
+            return false;
+        }
+        nextNs = nowNs + IDLE_NS;
+        final List<PeerLink> links = table.links();
+        for (int i = 0; i < links.size(); i++) {
+            service(links.get(i));
+        }
+        final List<KnetPeer> peers = table.peers();
+        for (int i = 0; i < peers.size(); i++) {
+            logActiveLinks(peers.get(i));
+        }
+        return true;
+    }
+
+    long nextDeadlineNs() {
+        return nextNs;
+    }
+
+    private void service(final PeerLink link) {
+        final LinkHealth.State before = link.health.state();
+        link.health.checkTimeout(nowNs);
+        onStateChange(link, before);
+        if (link.unansweredPing != null) {
+            final byte[] ping = link.unansweredPing;
+            link.unansweredPing = null;
+            pong(link, ping);
+        }
+        if (link.health.isPingDue(nowNs)) {
+            control.ping(link, true, nowNs);
+        }
+        if (link.health.isUp()) {
+            prober.doWork(link, nowNs);
+            schedule(link.mtu.nextDeadlineNs());
+        }
+        schedule(link.health.nextDeadlineNs(nowNs));
+    }
+
+    private void schedule(final long deadlineNs) {
+        if (deadlineNs != Long.MAX_VALUE && deadlineNs - nextNs < 0) {
+            nextNs = deadlineNs;
+        }
+    }
+
+    private void onStateChange(final PeerLink link, final LinkHealth.State before) {
+        if (link.health.state() == before) {
+            return;
+        }
+        if (link.health.isUp() && !before.isUp()) {
+            LOG.info("rx: host: {} link: {} is up", link.peer.nodeId, link.number());
+        } else if (!link.health.isUp() && before.isUp()) {
+            LOG.info("link: host: {} link: {} is down", link.peer.nodeId, link.number());
+            link.mtu.forget(nowNs);
+        }
+        table.choose();
+    }
+
+    /** Logs which links of a peer are in use, if that has changed. */
+    private void logActiveLinks(final KnetPeer peer) {
+        final int up = peer.linksUp();
+        final boolean isPassive = table.policy() == LinkPolicy.PASSIVE;
+        final int links = up > 0 && isPassive ? 1 + peer.used[0].number() : up;
+        if (links != peer.loggedLinks) {
+            peer.loggedLinks = links;
+            if (up == 0) {
+                LOG.warn("host: host: {} has no active links", peer.nodeId);
+            } else if (isPassive) {
+                LOG.info("host: host: {} (passive) best link: {} (pri: {})", peer.nodeId,
+                    peer.used[0].number(), peer.used[0].priority());
+            } else {
+                LOG.info("host: host: {} has {} active links", peer.nodeId, up);
+            }
+        }
+    }
+
+    /** Must be called for every frame from a peer, before the method for its type. */
+    void onReceive(final PeerLink link, final long now) {
+        nowNs = now;
+        link.health.onReceive(now);
+        if (link.health.isPingDue(nowNs)) {
+            nextNs = nowNs;
+        }
+    }
+
+    void onPing(final PeerLink link, final byte[] ping) {
+        final int sequence = KnetFrame.getShort(ping, KnetFrame.PING_SEQUENCE);
+        link.peer.onPing(sequence, ping[KnetFrame.TIMED]);
+        if (sequence == 0 && ping[KnetFrame.TIMED] != 0) {
+            link.health.onPeerStart();
+            nextNs = nowNs;
+        }
+        pong(link, ping);
+    }
+
+    private void pong(final PeerLink link, final byte[] ping) {
+        if (control.pong(link, ping) == SendResult.BACK_PRESSURED) {
+            // Without pongs the peer would take the link down.
+            link.unansweredPing = Arrays.copyOf(ping, KnetFrame.PING_LENGTH);
+            schedule(nowNs + link.backoff.next(link.health.intervalNs()));
+        } else {
+            link.backoff.reset();
+        }
+    }
+
+    void onPong(final PeerLink link, final byte[] pong) {
+        link.peer.knowsThisNode = true;
+        final long sentNs = KnetFrame.getLong(pong, KnetFrame.TIME);
+        final LinkHealth.State before = link.health.state();
+        link.health.onPong(sentNs, nowNs);
+        onStateChange(link, before);
+        prober.onPong(link, sentNs, nowNs);
+        nextNs = nowNs;
+    }
+
+    void onProbe(final PeerLink link, final byte[] probe) {
+        control.probeReply(link, probe);
+    }
+
+    void onProbeReply(final PeerLink link, final byte[] reply) {
+        prober.onProbeReply(link, reply, nowNs);
+        nextNs = nowNs;
+    }
+
+    /** The local host has refused a data frame as too long. */
+    void onTooLong(final LinkSocket socket) {
+        prober.onTooLong(socket, nowNs);
+        nextNs = nowNs;
+    }
+}

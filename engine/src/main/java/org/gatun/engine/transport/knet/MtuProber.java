@@ -1,0 +1,114 @@
+package org.gatun.engine.transport.knet;
+
+import org.gatun.engine.config.KnetSettings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link PathMtuDiscovery} of each link and applies its results. Confined to the ring thread. */
+final class MtuProber {
+    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final long NANOS_PER_S = 1_000_000_000L;
+
+    private final LinkTable table;
+    private final KeyRing keys;
+    private final ControlSender control;
+    private long intervalNs;
+    private int loggedMtu;
+
+    MtuProber(final LinkTable table, final KeyRing keys, final ControlSender control) {
+        this.table = table;
+        this.keys = keys;
+        this.control = control;
+    }
+
+    void configure(final KnetSettings settings, final long nowNs) {
+        intervalNs = settings.pmtudInterval() * NANOS_PER_S;
+        for (final PeerLink link : table.links()) {
+            if (settings.mtu() > 0) {
+                link.mtu.fix(settings.mtu() - link.headerBytes());
+            } else {
+                link.mtu.release(nowNs);
+            }
+        }
+        table.choose();
+    }
+
+    /** Starts or continues the discovery on a link that is up. */
+    void doWork(final PeerLink link, final long nowNs) {
+        if (link.mtu.isDue(nowNs)) {
+            link.mtu.begin(Math.max(1, keys.inUse().blockLength()), nowNs + intervalNs);
+        }
+        probe(link, nowNs);
+    }
+
+    /** @param sentNs the timestamp that the pong echoes */
+    void onPong(final PeerLink link, final long sentNs, final long nowNs) {
+        if (link.mtu.pingAnswered(sentNs)) {
+            onMtuChange(link);
+        }
+        final int lost = link.mtu.takeLost();
+        if (lost > 0) {
+            logBlackHole(link, lost);
+        }
+        probe(link, nowNs);
+    }
+
+    void onProbeReply(final PeerLink link, final byte[] reply, final long nowNs) {
+        if (link.mtu.answered(KnetFrame.getShort(reply, KnetFrame.PROBE_SIZE))) {
+            onMtuChange(link);
+        }
+        probe(link, nowNs);
+    }
+
+    /** Restarts the discovery on all links of a socket that has refused a data frame as too long. */
+    void onTooLong(final LinkSocket socket, final long nowNs) {
+        for (final PeerLink link : table.links()) {
+            if (link.socket == socket) {
+                link.mtu.restart(nowNs);
+            }
+        }
+        table.choose();
+    }
+
+    /** Sends probes until the local host accepts one. */
+    private void probe(final PeerLink link, final long nowNs) {
+        boolean changed = false;
+        for (int length = link.mtu.probe(nowNs); length != 0; length = link.mtu.probe(nowNs)) {
+            final SendResult result = control.probe(link, length);
+            if (result == SendResult.TOO_LONG) {
+                changed = link.mtu.refused();
+            } else if (result == SendResult.BACK_PRESSURED) {
+                changed = link.mtu.hadNoRoom(nowNs, link.health.intervalNs());
+            } else {
+                link.mtu.sent(control.ping(link, true, nowNs));
+            }
+        }
+        if (changed) {
+            onMtuChange(link);
+        }
+    }
+
+    private void onMtuChange(final PeerLink link) {
+        table.choose();
+        final FrameCrypto crypto = keys.inUse();
+        final int before = link.loggedMtu > 0 ? link.loggedMtu : crypto.payloadOf(PathMtuDiscovery.DATAGRAM_MIN);
+        link.loggedMtu = crypto.payloadOf(link.mtu.length());
+        if (link.loggedMtu != before) {
+            LOG.info("pmtud: PMTUD link change for host: {} link: {} from {} to {}", link.peer.nodeId,
+                link.number(), before, link.loggedMtu);
+        }
+        final int least = crypto.payloadOf(table.datagram());
+        if (least != loggedMtu) {
+            LOG.info("pmtud: Global data MTU changed to: {}", least);
+            loggedMtu = least;
+        }
+    }
+
+    /** Uses libknet's wording, which administrators search for, but with the size of the lost probe. */
+    private static void logBlackHole(final PeerLink link, final int length) {
+        LOG.warn("pmtud: possible MTU misconfiguration detected. kernel is sending packets of {} bytes to host {} link {} but the other node is not"
+            + " acknowledging packets of this size.", length + link.headerBytes(), link.peer.nodeId, link.number());
+        LOG.warn("pmtud: This can be caused by this node interface MTU too big or a network device that does not support or has been misconfigured"
+            + " to manage MTU of this size, or packet loss. knet will continue to run but performances might be affected.");
+    }
+}

@@ -1,0 +1,12 @@
+package org.gatun.engine.transport.knet;
+
+/** What the local host did with a datagram. */
+public enum SendResult {
+    SENT,
+    /** The socket buffer or the interface queue is full; a later attempt may succeed. */
+    BACK_PRESSURED,
+    /** The datagram exceeds the interface's MTU ({@code EMSGSIZE}). */
+    TOO_LONG,
+    /** Any other error, such as a missing route or a closed socket. */
+    FAILED
+}

@@ -1,0 +1,193 @@
+package org.gatun.engine.transport.knet.host;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import org.gatun.engine.config.AddressText;
+import org.gatun.engine.config.GatunSettings;
+import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.transport.KnetLinks;
+import org.gatun.engine.transport.RingTransport;
+import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.TransportFailedException;
+import org.gatun.engine.transport.datagram.UdpSockets;
+import org.gatun.engine.transport.knet.CryptoLibrary;
+import org.gatun.engine.transport.knet.KnetPorts;
+import org.gatun.engine.transport.knet.KnetProtocol;
+import org.gatun.engine.transport.nozzle.Nozzle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code transport: knet} without libknet: {@link KnetProtocol} on UDP sockets. Confined to the ring thread. */
+public final class KnetTransport implements RingTransport {
+    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+
+    private final Arena arena = Arena.ofShared();
+    private final UdpNetwork network = new UdpNetwork(arena);
+    private final TotemSettings initialSettings;
+    private final KnetProtocol protocol;
+    private final DeviceFrames device;
+    private final Nozzle nozzle;
+
+    /**
+     * Creates the transport. Nothing is opened before {@link #start}.
+     *
+     * @throws TransportFailedException if the crypto provider is missing, or lacks the configured cipher or hash
+     */
+    public KnetTransport(final TotemSettings settings, final GatunSettings.Crypto crypto) {
+        final CryptoLibrary library;
+        try {
+            library = CryptoProviders.of(crypto);
+        } catch (final GeneralSecurityException e) {
+            throw KnetProtocol.cryptoUnavailable(e);
+        }
+        initialSettings = settings;
+        protocol = new KnetProtocol(settings,
+            new KnetPorts(network, arena, library, bytes -> new SecureRandom().nextBytes(bytes), System::nanoTime));
+        final int nodeId = settings.localNode().nodeId();
+        device = new DeviceFrames(arena, nodeId, protocol);
+        protocol.setChannelListener(device);
+        nozzle = new Nozzle(device, nodeId);
+    }
+
+    /** Whether settings want what only libknet has: links over SCTP. */
+    public static boolean lacks(final TotemSettings settings) {
+        return settings.links().stream().anyMatch(LinkSettings::knetSctp);
+    }
+
+    @Override
+    public void register(final int epollDescriptor, final long data, final Runnable wake) {
+        network.register(epollDescriptor, data);
+        device.register(epollDescriptor, data);
+    }
+
+    @Override
+    public void start(final TotemInput ring, final long nowNs) {
+        protocol.start(ring, nowNs);
+        configureHost(initialSettings);
+    }
+
+    @Override
+    public void reconfigure(final TotemSettings settings) {
+        if (lacks(settings)) {
+            LOG.warn("Links over sctp need libknet, which this engine uses from its next start on");
+        }
+        protocol.reconfigure(settings);
+        configureHost(settings);
+    }
+
+    private void configureHost(final TotemSettings settings) {
+        for (final LinkSettings link : settings.links()) {
+            if (link.bindAddress() != null && UdpSockets.isElsewhere(link.bindAddress())) {
+                LOG.warn("link {}: this host does not have its address, so no node reaches it there: address={}",
+                    link.link(), AddressText.of(link.bindAddress()));
+            }
+        }
+        nozzle.apply(settings.knet().nozzle());
+    }
+
+    @Override
+    public int receive(final long data, final long nowNs) {
+        if (((int)data & DeviceFrames.EVENT) != 0) {
+            device.take();
+            return 1;
+        }
+        return network.receive((int)data & KnetProtocol.LINKS - 1, protocol, nowNs);
+    }
+
+    @Override
+    public int doWork(final long nowNs) {
+        network.doWork(nowNs);
+        return protocol.doWork(nowNs);
+    }
+
+    @Override
+    public long nextDeadlineNs() {
+        return Math.min(protocol.nextDeadlineNs(), network.nextDeadlineNs());
+    }
+
+    @Override
+    public void tune(final TotemSettings settings) {
+        protocol.tune(settings);
+    }
+
+    @Override
+    public Sealing sealing() {
+        return protocol.sealing();
+    }
+
+    @Override
+    public KnetLinks knetLinks() {
+        return protocol.knetLinks();
+    }
+
+    @Override
+    public long datagramsRefused() {
+        return protocol.datagramsRefused();
+    }
+
+    @Override
+    public long datagramsUnsent() {
+        return protocol.datagramsUnsent();
+    }
+
+    @Override
+    public int room() {
+        return protocol.room();
+    }
+
+    @Override
+    public boolean isConfigured(final int nodeId) {
+        return protocol.isConfigured(nodeId);
+    }
+
+    @Override
+    public void multicast(final MemorySegment segment, final long offset, final int length) {
+        protocol.multicast(segment, offset, length);
+    }
+
+    @Override
+    public void sendToken(final int nodeId, final MemorySegment segment, final long offset, final int length) {
+        protocol.sendToken(nodeId, segment, offset, length);
+    }
+
+    @Override
+    public void sendsAgain() {
+        protocol.sendsAgain();
+    }
+
+    @Override
+    public void tokenUnanswered() {
+        protocol.tokenUnanswered();
+    }
+
+    @Override
+    public void flush() {
+        protocol.flush();
+    }
+
+    @Override
+    public boolean isWaiting() {
+        return protocol.isWaiting();
+    }
+
+    @Override
+    public void giveUpWaiting() {
+        protocol.giveUpWaiting();
+    }
+
+    @Override
+    public boolean discardPending() {
+        return protocol.discardPending();
+    }
+
+    @Override
+    public void close() {
+        protocol.close();
+        nozzle.close();
+        arena.close();
+    }
+}

@@ -1,0 +1,33 @@
+package org.gatun.engine.transport.knet.host;
+
+import java.lang.foreign.MemorySegment;
+import java.net.InetSocketAddress;
+import org.gatun.engine.transport.knet.Endpoint;
+import org.gatun.natives.linux.SocketAddresses;
+
+/** A {@code sockaddr} in native memory. Not thread-safe. */
+final class SocketEndpoint implements Endpoint {
+    final MemorySegment segment;
+    /** Changes only for the endpoint that stands for the source of each received datagram in turn. */
+    long offset;
+
+    SocketEndpoint(final MemorySegment segment) {
+        this.segment = segment;
+    }
+
+    /** Returns the native address of an endpoint that {@link UdpPort} has created. */
+    static long pointer(final Endpoint endpoint) {
+        return ((SocketEndpoint)endpoint).segment.address();
+    }
+
+    @Override
+    public InetSocketAddress address() {
+        return new InetSocketAddress(SocketAddresses.inet(segment, offset), SocketAddresses.port(segment, offset));
+    }
+
+    @Override
+    public boolean hasSameIp(final Endpoint other) {
+        final SocketEndpoint that = (SocketEndpoint)other;
+        return SocketAddresses.haveSameIp(segment, offset, that.segment, that.offset);
+    }
+}

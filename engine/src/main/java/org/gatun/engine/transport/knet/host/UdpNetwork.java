@@ -1,0 +1,126 @@
+package org.gatun.engine.transport.knet.host;
+
+import java.lang.foreign.Arena;
+import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.transport.datagram.ReceiveBatch;
+import org.gatun.engine.transport.datagram.SocketErrors;
+import org.gatun.engine.transport.datagram.UdpSockets;
+import org.gatun.engine.transport.knet.DatagramNetwork;
+import org.gatun.engine.transport.knet.DatagramPort;
+import org.gatun.engine.transport.knet.KnetProtocol;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The kernel's UDP sockets for all links of a node. Confined to the ring thread. */
+final class UdpNetwork implements DatagramNetwork {
+    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final long BIND_RETRY_NS = 1_000_000_000L;
+
+    private final Arena arena;
+    private final ReceiveBatch receiving;
+    private final SocketEndpoint source;
+    private final SocketErrors errors;
+    /** Indexed by link number; {@code null} for a link that was never opened. */
+    private final UdpPort[] ports = new UdpPort[KnetProtocol.LINKS];
+    private int epollFd = -1;
+    private long epollData;
+    private boolean bindPending;
+    private long bindRetryNs;
+    private int receiveBufferBytes = UdpPort.BUFFER;
+    private boolean smallBufferLogged;
+
+    /** @param arena must outlive the ports */
+    UdpNetwork(final Arena arena) {
+        this.arena = arena;
+        this.receiving = new ReceiveBatch(arena);
+        this.source = new SocketEndpoint(receiving.names());
+        this.errors = new SocketErrors(arena, (names, name, quoted, length) -> { });
+    }
+
+    /** Sockets that are bound from now on are added to the epoll instance, with the link number in the low bits. */
+    void register(final int epollDescriptor, final long data) {
+        epollFd = epollDescriptor;
+        epollData = data;
+    }
+
+    @Override
+    public DatagramPort open(final LinkSettings link) {
+        if (ports[link.link()] == null) {
+            ports[link.link()] = new UdpPort(arena, errors);
+        }
+        ports[link.link()].configure(link);
+        bindAll();
+        return ports[link.link()];
+    }
+
+    private void bindAll() {
+        bindPending = false;
+        receiveBufferBytes = UdpPort.BUFFER;
+        for (final UdpPort port : ports) {
+            if (port != null && port.needsBind()) {
+                port.bind(epollFd, epollData);
+                bindPending |= !port.isBound();
+            }
+            if (port != null && port.isBound()) {
+                receiveBufferBytes = Math.min(receiveBufferBytes, port.receiveBufferBytes());
+            }
+        }
+        if (receiveBufferBytes < UdpPort.BUFFER && !smallBufferLogged) {
+            smallBufferLogged = true;
+            LOG.warn("Long messages are sent more slowly, as this process may have small socket buffers only: bytes={}, wanted={}",
+                receiveBufferBytes, UdpPort.BUFFER);
+        }
+    }
+
+    /** Retries failed binds. */
+    void doWork(final long nowNs) {
+        if (bindPending && bindRetryNs - nowNs <= 0) {
+            bindRetryNs = nowNs + BIND_RETRY_NS;
+            bindAll();
+        }
+    }
+
+    long nextDeadlineNs() {
+        return bindPending ? bindRetryNs : Long.MAX_VALUE;
+    }
+
+    /** Reads one batch from a link's socket into the protocol and returns the number of messages read. */
+    int receive(final int link, final KnetProtocol protocol, final long nowNs) {
+        final UdpPort port = ports[link];
+        if (port == null || !port.isBound()) {
+            return 0;
+        }
+        final int taken = receiving.receive(port.descriptor());
+        if (taken <= 0) {
+            // The socket stays ready until its error queue is empty.
+            errors.read(port.descriptor());
+        }
+        for (int i = receiving.advance(); i >= 0; i = receiving.advance()) {
+            if (!receiving.isTruncated(i)) {
+                final int length = receiving.length(i);
+                final int segment = receiving.segmentLength(i);
+                source.offset = receiving.nameOffset(i);
+                for (int at = 0; at < length && !receiving.isDiscarded(); at += segment) {
+                    protocol.onDatagram(receiving.area(), receiving.offset(i) + at, Math.min(segment, length - at),
+                        source, nowNs);
+                }
+            }
+        }
+        return Math.max(0, taken);
+    }
+
+    @Override
+    public int receiveBufferBytes() {
+        return receiveBufferBytes;
+    }
+
+    @Override
+    public boolean discardReceived() {
+        boolean any = receiving.left() > 0;
+        receiving.discard();
+        for (final UdpPort port : ports) {
+            any |= port != null && port.isBound() && UdpSockets.discard(port.descriptor()) > 0;
+        }
+        return any;
+    }
+}

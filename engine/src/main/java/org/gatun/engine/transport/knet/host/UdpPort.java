@@ -1,0 +1,216 @@
+package org.gatun.engine.transport.knet.host;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import org.gatun.engine.config.AddressText;
+import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.transport.datagram.SendBatch;
+import org.gatun.engine.transport.datagram.SendCounters;
+import org.gatun.engine.transport.datagram.SocketErrors;
+import org.gatun.engine.transport.datagram.UdpSockets;
+import org.gatun.engine.transport.knet.DatagramBatch;
+import org.gatun.engine.transport.knet.DatagramPort;
+import org.gatun.engine.transport.knet.Endpoint;
+import org.gatun.engine.transport.knet.SendResult;
+import org.gatun.natives.linux.Epoll;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.SocketAddresses;
+import org.gatun.natives.linux.SocketOptions;
+import org.gatun.natives.linux.Sockets;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The UDP socket of one link number. It is reused when the link is reconfigured, because its native memory lives as long
+ * as the arena. Confined to the ring thread.
+ */
+final class UdpPort implements DatagramPort {
+    /** The socket buffer size that libknet requests, in bytes. */
+    static final int BUFFER = 8 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+
+    private final SendBatch sending;
+    private final SocketErrors errors;
+    /** {@code null} after {@link #close}. */
+    private LinkSettings link;
+    /** The batch that {@link #sending} was last filled from. */
+    private DatagramBatch batch;
+    private int fd = -1;
+    private boolean failureLogged;
+
+    UdpPort(final Arena arena, final SocketErrors errors) {
+        this.errors = errors;
+        this.sending = new SendBatch(arena, new SendCounters(), this::onRefused, errors);
+    }
+
+    /** Assigns the address for {@link #bind}. */
+    void configure(final LinkSettings settings) {
+        link = settings;
+        failureLogged = false;
+    }
+
+    /** Returns whether the port is in use but has no socket yet. */
+    boolean needsBind() {
+        return link != null && fd < 0;
+    }
+
+    /**
+     * Creates and binds the socket, and logs the first failure. The host need not have the address yet.
+     *
+     * @param epollFd the epoll instance to add the socket to, or -1
+     */
+    void bind(final int epollFd, final long epollData) {
+        fd = openSocket();
+        final int rc = fd < 0 || epollFd < 0 ? fd
+            : Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, epollData | link.link());
+        if (rc < 0) {
+            closeSocket();
+            if (!failureLogged) {
+                failureLogged = true;
+                LOG.error("link {} cannot be used yet: {}: address={}, port={}", link.link(),
+                    Errno.describe("bind", rc), AddressText.of(link.bindAddress()), link.port());
+            }
+        }
+    }
+
+    private int openSocket() {
+        final boolean ipv6 = link.bindAddress() instanceof Inet6Address;
+        final int opened = UdpSockets.open(ipv6);
+        if (opened < 0) {
+            return opened;
+        }
+        UdpSockets.buffers(opened, BUFFER);
+        UdpSockets.priority(opened);
+        UdpSockets.lowDelay(opened);
+        UdpSockets.coalesce(opened);
+        UdpSockets.wholePackets(opened, ipv6);
+        UdpSockets.tellDrops(opened, ipv6);
+        return UdpSockets.bind(opened, link.bindAddress(), link.port(), UdpSockets.scopeId(link.bindAddress()));
+    }
+
+    boolean isBound() {
+        return fd >= 0;
+    }
+
+    int descriptor() {
+        return fd;
+    }
+
+    /** The kernel reports twice the usable size, to account for its own bookkeeping. */
+    int receiveBufferBytes() {
+        return Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_RCVBUF) / 2;
+    }
+
+    @Override
+    public Endpoint endpoint(final InetAddress peer) {
+        final MemorySegment name = Arena.ofAuto().allocate(SocketAddresses.SOCKADDR_MAX, Long.BYTES);
+        SocketAddresses.setInet(name, 0, peer, link.port(), UdpSockets.scopeId(link.bindAddress()));
+        return new SocketEndpoint(name);
+    }
+
+    @Override
+    public SendResult send(final Endpoint to, final MemorySegment bytes, final int length) {
+        if (!isBound()) {
+            return SendResult.FAILED;
+        }
+        final SendResult result = sendOnce(to, bytes, length);
+        if (result == SendResult.SENT || result == SendResult.BACK_PRESSURED) {
+            return result;
+        }
+        // The error may belong to an earlier datagram.
+        errors.read(fd);
+        return sendOnce(to, bytes, length);
+    }
+
+    private SendResult sendOnce(final Endpoint to, final MemorySegment bytes, final int length) {
+        return resultOf(Sockets.sendto(fd, bytes, 0, length, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL,
+            ((SocketEndpoint)to).segment, addressLength()));
+    }
+
+    private static SendResult resultOf(final long rc) {
+        if (rc >= 0) {
+            return SendResult.SENT;
+        }
+        if (UdpSockets.isNoRoom(rc)) {
+            return SendResult.BACK_PRESSURED;
+        }
+        return rc == -Errno.EMSGSIZE ? SendResult.TOO_LONG : SendResult.FAILED;
+    }
+
+    private int addressLength() {
+        return link.bindAddress() instanceof Inet6Address ? SocketAddresses.SOCKADDR_IN6_SIZE
+            : SocketAddresses.SOCKADDR_IN_SIZE;
+    }
+
+    @Override
+    public int batchCapacity(final int destinations) {
+        return SendBatch.capacity(destinations);
+    }
+
+    @Override
+    public boolean send(final DatagramBatch datagrams) {
+        if (!isBound()) {
+            return true;
+        }
+        if (sending.isStalled()) {
+            return sending.resume(fd);
+        }
+        batch = datagrams;
+        sending.begin(addressLength(), false);
+        for (int i = 0; i < batch.destinationCount(); i++) {
+            sending.addDestination(SocketEndpoint.pointer(batch.destination(i)));
+        }
+        for (int i = 0; i < batch.broadcastCount(); i++) {
+            sending.addFrame(batch.bytes(), batch.offset(i), batch.length(i));
+        }
+        for (int i = batch.broadcastCount(); i < batch.size(); i++) {
+            sending.addToken(SocketEndpoint.pointer(batch.target(i)), batch.bytes(), batch.offset(i), batch.length(i));
+        }
+        return sending.flush(fd);
+    }
+
+    private void onRefused(final long pointer, final int errno) {
+        batch.onFailure(endpointAt(pointer), resultOf(-errno));
+    }
+
+    private Endpoint endpointAt(final long pointer) {
+        for (int i = 0; i < batch.destinationCount(); i++) {
+            if (SocketEndpoint.pointer(batch.destination(i)) == pointer) {
+                return batch.destination(i);
+            }
+        }
+        int i = batch.broadcastCount();
+        while (SocketEndpoint.pointer(batch.target(i)) != pointer) {
+            i++;
+        }
+        return batch.target(i);
+    }
+
+    @Override
+    public void discardBatch() {
+        sending.giveUp();
+    }
+
+    @Override
+    public void disableSegmentation() {
+        sending.sendSingly();
+    }
+
+    @Override
+    public void close() {
+        sending.clear();
+        closeSocket();
+        link = null;
+    }
+
+    private void closeSocket() {
+        if (fd >= 0) {
+            Files.close(fd);
+        }
+        fd = -1;
+    }
+}

@@ -1,0 +1,125 @@
+package org.gatun.engine.transport.knet;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.Random;
+import org.gatun.engine.config.LinkSettings;
+
+/** The network of one node, which queues what the node sends. */
+final class FakeNetwork implements DatagramNetwork {
+    record Address(InetSocketAddress address) implements Endpoint {
+        static Address of(final String ip) {
+            return new Address(new InetSocketAddress(InetAddress.ofLiteral(ip), 5405));
+        }
+
+        @Override
+        public boolean hasSameIp(final Endpoint other) {
+            return address.getAddress().equals(other.address().getAddress());
+        }
+    }
+
+    record Datagram(int link, Endpoint from, Endpoint to, byte[] bytes) {
+    }
+
+    final Queue<Datagram> sent = new ArrayDeque<>();
+    /** The longest datagram that the host accepts, in bytes. */
+    int datagramMax = PathMtuDiscovery.DATAGRAM_MAX;
+    boolean backPressured;
+
+    KnetPorts ports(final long seed) {
+        return ports(seed, new JavaCrypto(null));
+    }
+
+    KnetPorts ports(final long seed, final CryptoLibrary crypto) {
+        return new KnetPorts(this, Arena.ofAuto(), crypto, new Random(seed)::nextBytes, () -> 0);
+    }
+
+    @Override
+    public DatagramPort open(final LinkSettings link) {
+        return new Port(link);
+    }
+
+    @Override
+    public int receiveBufferBytes() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public boolean discardReceived() {
+        return false;
+    }
+
+    private final class Port implements DatagramPort {
+        private final LinkSettings link;
+
+        Port(final LinkSettings link) {
+            this.link = link;
+        }
+
+        @Override
+        public Endpoint endpoint(final InetAddress peer) {
+            return new Address(new InetSocketAddress(peer, link.port()));
+        }
+
+        @Override
+        public SendResult send(final Endpoint to, final MemorySegment bytes, final int length) {
+            if (length > datagramMax) {
+                return SendResult.TOO_LONG;
+            }
+            if (backPressured) {
+                return SendResult.BACK_PRESSURED;
+            }
+            sent.add(new Datagram(link.link(), endpoint(link.bindAddress()), to,
+                bytes.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE)));
+            return SendResult.SENT;
+        }
+
+        @Override
+        public int batchCapacity(final int destinations) {
+            return Integer.MAX_VALUE;
+        }
+
+        @Override
+        public boolean send(final DatagramBatch batch) {
+            if (backPressured) {
+                return false;
+            }
+            for (int destination = 0; destination < batch.destinationCount(); destination++) {
+                for (int i = 0; i < batch.broadcastCount(); i++) {
+                    send(batch, i, batch.destination(destination));
+                }
+            }
+            for (int i = batch.broadcastCount(); i < batch.size(); i++) {
+                send(batch, i, batch.target(i));
+            }
+            return true;
+        }
+
+        private void send(final DatagramBatch batch, final int index, final Endpoint to) {
+            final SendResult result = send(to, batch.bytes().asSlice(batch.offset(index)), batch.length(index));
+            if (result != SendResult.SENT) {
+                batch.onFailure(to, result);
+            }
+        }
+
+        @Override
+        public void discardBatch() {
+            // A batch is sent entirely or not at all, so there is no position to forget.
+        }
+
+        @Override
+        public void disableSegmentation() {
+            // Nothing is segmented.
+        }
+
+        @Override
+        public void close() {
+            // No resources.
+        }
+    }
+}
