@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
  * given seed.
  */
 @Command(name = "chaos", description = "Rings of C corosync and Gatun on test hosts, with faults; needs root.",
-    mixinStandardHelpOptions = true)
+    mixinStandardHelpOptions = true, subcommands = CompareCommand.class)
 public final class ChaosRuns implements Runnable {
     @Option(names = "--minutes", paramLabel = "N", description = "how long; without it one run")
     private int minutes;

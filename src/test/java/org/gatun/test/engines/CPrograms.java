@@ -15,10 +15,12 @@ public final class CPrograms {
     private static Path apiDriver;
     private static Path cpgRecorder;
     private static Path crowd;
+    private static Path delayLine;
     private static Path garbage;
     private static Path hostile;
     private static Path ipcAbuse;
     private static Path observer;
+    private static Path ringProbe;
     private static Path voteDevice;
 
     private CPrograms() {
@@ -53,6 +55,15 @@ public final class CPrograms {
         return crowd;
     }
 
+    /** The frame delayer of {@code delayline.c}. */
+    public static synchronized Path delayLine() {
+        if (delayLine == null) {
+            Requirement.require(Requirement.C_COMPILER);
+            delayLine = build("delayline");
+        }
+        return delayLine;
+    }
+
     static synchronized Path garbage() {
         if (garbage == null) {
             Requirement.require(Requirement.C_COMPILER);
@@ -84,6 +95,15 @@ public final class CPrograms {
             observer = build("observer", "-lcpg", "-lquorum");
         }
         return observer;
+    }
+
+    /** The client of {@code ringprobe.c}. */
+    public static synchronized Path ringProbe() {
+        if (ringProbe == null) {
+            Requirement.require(Requirement.C_COMPILER, Requirement.LIBCPG, Requirement.LIBQUORUM);
+            ringProbe = build("ringprobe", "-lcpg", "-lquorum");
+        }
+        return ringProbe;
     }
 
     /** The quorum device of {@code votedevice.c}. */

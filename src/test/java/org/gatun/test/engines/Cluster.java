@@ -120,6 +120,11 @@ public final class Cluster implements AutoCloseable {
         return (SwitchedNetwork) network;
     }
 
+    /** The network of a cluster that was made by {@link #bridged}. */
+    public BridgedNetwork bridge() {
+        return (BridgedNetwork) network;
+    }
+
     public List<Engine> engines() {
         return List.copyOf(engines);
     }

@@ -14,12 +14,22 @@ public final class BridgedNetwork extends Network {
         final List<String> lines =
             new ArrayList<>(List.of("link add br0 type bridge mcast_snooping 0", "link set br0 up"));
         for (final Host host : hosts()) {
-            final String port = "p" + host.index();
+            final String port = port(host);
             lines.add("link add " + port + " type veth peer name eth0 netns " + host.namespace());
             lines.add("link set " + port + " master br0 up");
         }
         Commands.run(List.of("ip", "-n", bridgeNamespace, "-batch", "-"), String.join("\n", lines) + "\n").orThrow();
         configureHosts();
+    }
+
+    /** Returns the name of the bridge port that leads to the host. */
+    public static String port(final Host host) {
+        return "p" + host.index();
+    }
+
+    /** Wraps a command so that it runs in the network namespace of the bridge. Thread-safe. */
+    public List<String> onBridge(final List<String> command) {
+        return new Host(0, bridgeNamespace).onHost(command);
     }
 
     @Override

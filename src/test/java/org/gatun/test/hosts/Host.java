@@ -22,7 +22,8 @@ public record Host(int index, String namespace) {
         return "fd77::" + Integer.toHexString(index);
     }
 
-    String hardwareAddress() {
+    /** The MAC address of {@code eth0}. */
+    public String hardwareAddress() {
         return String.format("02:67:74:00:00:%02x", index);
     }
 

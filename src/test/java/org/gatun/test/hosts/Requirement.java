@@ -43,6 +43,7 @@ public enum Requirement {
     CHROMIUM("Chromium (package chromium)", () -> isProgram("chromium")),
     PROMETHEUS("Prometheus (package prometheus)", () -> isProgram("prometheus") && isProgram("promtool")),
     SPIN("the Spin model checker (package spin)", () -> isProgram("spin")),
+    NFTABLES("nft (package nftables)", () -> isProgram("nft")),
     STRACE("strace (package strace)", () -> isProgram("strace")),
     SYSTEMD("systemd, and control groups of version 2 for it", () -> Files.isExecutable(Path.of("/lib/systemd/systemd"))
         && Commands.run("unshare", "-m", "mount", "-t", "cgroup2", "cgroup2", "/mnt").isSuccess()),

@@ -1,0 +1,166 @@
+package org.gatun.test.chaos;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.gatun.test.chaos.ScheduledFault.Direction;
+import org.gatun.test.chaos.ScheduledFault.Kind;
+import org.gatun.test.chaos.ScheduledFault.Links;
+import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.Transport;
+
+/**
+ * The configuration and the fault schedule that a seed of {@code bin/chaos compare} stands for. Each episode has one
+ * fault or two overlapping ones, and starts from a complete, stable ring. Immutable.
+ *
+ * @param mixed        the engines of the mixed ring
+ * @param votes        the votes of each node, node 1 first
+ * @param messageBytes the size of the probes' messages
+ */
+record ComparePlan(long seed, Mix mixed, Transport transport, boolean encrypted, int tokenMs, List<Integer> votes,
+    boolean twoNode, boolean tcpBlocked, int messageBytes, List<List<ScheduledFault>> episodes) {
+
+    static final int EPISODES = 4;
+
+    static ComparePlan of(final long seed) {
+        // Random alone gives similar first values for consecutive seeds.
+        final Random random = new Random(new SplittableRandom(seed).nextLong());
+        final int size = pick(random, 2, 2, 3, 3, 3, 3, 4, 5);
+        final Transport transport = pick(random, Transport.KNET_IPV4, Transport.KNET_IPV4, Transport.KNET_IPV4,
+            Transport.KNET_TWO_LINKS, Transport.KNET_TWO_LINKS, Transport.UDPU_IPV4, Transport.UDPU_IPV4,
+            Transport.UDP_MULTICAST_IPV4);
+        final boolean knet = transport == Transport.KNET_IPV4 || transport == Transport.KNET_TWO_LINKS;
+        final int tokenMs = pick(random, 1000, 1000, 1000, 1500);
+        final boolean twoNode = size == 2 && random.nextInt(4) > 0;
+        final boolean weighted = !twoNode && random.nextInt(3) == 0;
+        final List<Integer> votes = IntStream.range(0, size).mapToObj(_ -> weighted ? pick(random, 1, 1, 2, 3) : 1)
+            .toList();
+        final List<String> letters = new ArrayList<>(List.of("C", "G"));
+        while (letters.size() < size) {
+            letters.add(pick(random, "C", "G"));
+        }
+        Collections.shuffle(letters, random);
+        final List<List<ScheduledFault>> episodes = IntStream.range(0, EPISODES)
+            .mapToObj(_ -> episode(random, size, transport == Transport.KNET_TWO_LINKS, tokenMs)).toList();
+        return new ComparePlan(seed, new Mix(String.join("", letters)), transport, knet && random.nextInt(4) > 0,
+            tokenMs, votes, twoNode, random.nextInt(3) == 0, pick(random, 64, 1000, 1000, 3000), episodes);
+    }
+
+    private static List<ScheduledFault> episode(final Random random, final int size, final boolean twoLinks,
+        final int tokenMs) {
+        final ScheduledFault first = fault(random, size, twoLinks, tokenMs, 0);
+        if (random.nextInt(4) > 0) {
+            return List.of(first);
+        }
+        ScheduledFault second;
+        do {
+            second = fault(random, size, twoLinks, tokenMs, random.nextInt(first.durationMs()));
+        } while (second.kind() == first.kind() || first.kind().affectsProcess() && second.kind().affectsProcess()
+            && first.nodes().equals(second.nodes()));
+        return List.of(first, second);
+    }
+
+    private static ScheduledFault fault(final Random random, final int size, final boolean twoLinks, final int tokenMs,
+        final int startMs) {
+        final Kind kind = random.nextInt(4) == 0 ? pick(random, Kind.CUT, Kind.CUT, Kind.REJECT)
+            : pick(random, Kind.values());
+        final List<Integer> ids = new ArrayList<>(IntStream.rangeClosed(1, size).boxed().toList());
+        Collections.shuffle(ids, random);
+        final boolean wholeNode = kind.affectsProcess() || kind == Kind.RATE;
+        final boolean onePath = !wholeNode && random.nextBoolean();
+        final int nodeCount = kind == Kind.CUT && !onePath && size > 3 && random.nextBoolean() ? 2 : 1;
+        final List<Integer> nodes = ids.subList(0, nodeCount).stream().sorted().toList();
+        final List<Integer> peers = ids.subList(nodeCount, onePath ? 2 : size).stream().sorted().toList();
+        final Links links = twoLinks && !wholeNode ? pick(random, Links.ALL, Links.ALL, Links.LINK_0, Links.LINK_0,
+            Links.LINK_1) : Links.ALL;
+        // Shorter than the token timeout less a retransmission; shorter than token + consensus; longer than both.
+        final int percentOfToken = switch (random.nextInt(4)) {
+            case 0 -> random.nextInt(20, 70);
+            case 1 -> random.nextInt(110, 190);
+            default -> random.nextInt(300, 600);
+        };
+        final int amount = switch (kind) {
+            case LOSS -> pick(random, 2, 10, 30, 60, 90);
+            case BURSTS -> pick(random, 2, 5, 20);
+            case LONG_PACKETS -> pick(random, 300, 600, 1200);
+            case RATE -> pick(random, 64, 256, 1000);
+            case DELAY, JITTER -> pick(random, 5, 30, 100, 300);
+            default -> 0;
+        };
+        return new ScheduledFault(kind, nodes, peers, pick(random, Direction.values()), links, startMs,
+            tokenMs * percentOfToken / 100, amount);
+    }
+
+    @SafeVarargs
+    private static <T> T pick(final Random random, final T... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+
+    /** Returns this plan with only the given episodes, counted from 1. */
+    ComparePlan withEpisodes(final List<Integer> numbers) {
+        return new ComparePlan(seed, mixed, transport, encrypted, tokenMs, votes, twoNode, tcpBlocked, messageBytes,
+            numbers.stream().map(number -> episodes.get(number - 1)).toList());
+    }
+
+    int size() {
+        return votes.size();
+    }
+
+    /** Returns the ring in which every node runs the engine with this letter. */
+    Mix pure(final char letter) {
+        return new Mix(String.valueOf(letter).repeat(size()));
+    }
+
+    /** Returns the token timeout plus the default consensus timeout: the time after which C excludes a node. */
+    int exclusionMs() {
+        return tokenMs + tokenMs * 6 / 5;
+    }
+
+    /** Returns the nodes that are suspects of none of the episode's faults. */
+    List<Integer> healthy(final List<ScheduledFault> episode) {
+        return mixed.nodeIds().stream()
+            .filter(id -> episode.stream().noneMatch(fault -> fault.suspects(size(), exclusionMs()).contains(id)))
+            .toList();
+    }
+
+    /** Returns whether the nodes that the episode never stops or kills have enough votes for quorum. */
+    boolean survivorsHaveQuorum(final List<ScheduledFault> episode) {
+        final List<Integer> ended = episode.stream().filter(fault -> fault.kind().endsEngine())
+            .map(fault -> fault.nodes().getFirst()).toList();
+        final int total = votesOf(mixed.nodeIds());
+        return total - votesOf(ended) >= (twoNode ? 1 : total / 2 + 1);
+    }
+
+    private int votesOf(final Collection<Integer> nodes) {
+        return nodes.stream().mapToInt(id -> votes.get(id - 1)).sum();
+    }
+
+    /** Returns the settings. An idle token is held after 5 rotations instead of 30, which saves CPU time. */
+    ClusterSettings settings() {
+        return ClusterSettings.DEFAULT.withTransport(transport).withTokenMs(tokenMs)
+            .with(List.of("token_coefficient: 0", "seqno_unchanged_const: 5"))
+            .with(encrypted ? ClusterSettings.crypto("openssl", "aes256", "sha256") : List.of());
+    }
+
+    /** Adds the votes and {@code two_node} to the text of a configuration made from {@link #settings}. */
+    String withQuorumOptions(final String configuration) {
+        String text = configuration;
+        for (final int id : mixed.nodeIds()) {
+            final String line = "        nodeid: " + id + "\n";
+            text = text.replace(line, line + "        quorum_votes: " + votes.get(id - 1) + "\n");
+        }
+        return twoNode ? text.replace("quorum {\n", "quorum {\n    two_node: 1\n") : text;
+    }
+
+    @Override
+    public String toString() {
+        return "seed " + seed + " (" + mixed + ", " + transport + (encrypted ? ", encrypted" : "") + ", token "
+            + tokenMs + " ms, votes " + votes + (twoNode ? ", two_node" : "") + (tcpBlocked ? ", TCP blocked" : "")
+            + ", " + messageBytes + "-byte messages)";
+    }
+}
