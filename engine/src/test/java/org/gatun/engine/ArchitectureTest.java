@@ -29,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.security.DigestException;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.Provider;
 import java.util.Calendar;
 import java.util.Collections;
@@ -67,8 +68,10 @@ final class ArchitectureTest {
 
     private static final DescribedPredicate<JavaClass> CORE_MAY_USE =
         resideInAnyPackage(TOTEM, "java.lang", "java.lang.foreign", "java.lang.invoke", "java.lang.runtime",
-        "java.util", "java.util.function", "java.nio", "java.nio.charset")
+        "java.util", "java.util.function", "java.util.stream", "java.nio", "java.nio.charset")
         .or(describe("the ring's parameters", type -> type.isEquivalentTo(TotemParameters.class)))
+        .or(describe("hash functions", type -> type.isEquivalentTo(MessageDigest.class)
+            || type.isEquivalentTo(NoSuchAlgorithmException.class)))
         .or(describe("ids of rings", type -> type.isEquivalentTo(RingId.class)))
         .or(describe("arrays of primitives", type -> type.isArray() && type.getBaseComponentType().isPrimitive()))
         .or(describe("primitives", JavaClass::isPrimitive));

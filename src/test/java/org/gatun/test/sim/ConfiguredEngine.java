@@ -128,7 +128,6 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
         fresh.commit(file.keys());
         ring.updateParameters(inForce.totem().parameters());
         transport.reconfigure(inForce.totem());
-        ring.nodelistChanged();
         return new Reload(CsError.OK, crypto == Sealing.Load.LOADED);
     }
 

@@ -13,7 +13,7 @@ import org.gatun.engine.config.GatunSettings;
 import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.service.cpg.CpgService;
-import org.gatun.engine.totem.PeerEvidence;
+import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.srp.RingOptions;
 import org.gatun.engine.totem.srp.RingState;
 import org.gatun.engine.transport.RingTransport;
@@ -98,7 +98,7 @@ final class SafetyHost implements SimWorld.Host {
     }
 
     private RingOptions options(final GatunSettings gatun, final RingTransport transport) {
-        return new RingOptions(arena, random::nextInt, 0, transport, EnumSet.noneOf(PeerEvidence.class), () -> { });
+        return new RingOptions(arena, random::nextInt, 0, transport, EnumSet.allOf(Capability.class), null, () -> { });
     }
 
     /** Ends the engine by a fault. */

@@ -1,10 +1,10 @@
 package org.gatun.test.sim;
 
 import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
-import org.gatun.engine.totem.PeerEvidence;
 
 /**
  * What a ring takes by the number of its nodes, on the cluster's clock: only the network takes time there, and what
@@ -23,7 +23,7 @@ record ScaleRun(int nodes, long formingMs, double joins, long messages, long tol
     static final String HEAD =
         "nodes  one ring after  joins a node  messages a second  without a killed node  by timeouts alone";
 
-    /** As the transport sees it: after 40 ms of silence, by two pings. */
+    /** From the kill until the exit notice is sent. */
     private static final long SEEN_MS = 50;
     /**
      * In the timeouts, which grow with the nodes, each node sends all others a join every 50 ms: that many more nodes
@@ -34,7 +34,7 @@ record ScaleRun(int nodes, long formingMs, double joins, long messages, long tol
 
     static ScaleRun of(final int nodes) {
         final SimPlan plan = new SimPlan(1, nodes, 0, 0, false, false, Load.SMALL, false, false, 2500, false,
-            1_000_000, false, false, true);
+            1_000_000, true, false, true);
         final long[] joins = new long[1];
         final ScaleRun[] figures = new ScaleRun[1];
         final SimResult result = Simulation.run(plan, new SimObserver() {
@@ -50,9 +50,10 @@ record ScaleRun(int nodes, long formingMs, double joins, long messages, long tol
             cluster.nodes().forEach(node -> node.wantToSend(MESSAGES));
             final long messages = 1000L * MESSAGES * nodes / ms(cluster,
                 () -> cluster.nodes().stream().allMatch(SimNode::clientsAreDone));
+            final byte[] notice = cluster.node(nodes).engine.exitNotice.text().getBytes(StandardCharsets.US_ASCII);
             cluster.node(nodes).crash();
             cluster.run(SEEN_MS);
-            cluster.node(nodes - 1).sees(nodes, PeerEvidence.CLOSED);
+            cluster.multicast(cluster.node(nodes), MemorySegment.ofArray(notice), 0, notice.length);
             final long toldMs = SEEN_MS + ringMs(cluster, cluster.nodes().subList(0, nodes - 1));
             long untoldMs = -1;
             if (nodes <= UNTOLD_NODES_MAX) {

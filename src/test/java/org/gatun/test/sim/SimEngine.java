@@ -3,7 +3,9 @@ package org.gatun.test.sim;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -20,9 +22,12 @@ import org.gatun.engine.service.cmap.CmapService;
 import org.gatun.engine.service.cpg.CpgService;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingIdStore;
+import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
@@ -49,6 +54,7 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
     final GroupLayer groups;
     final RingRecorder recorder;
     final ServiceManager services;
+    final ExitNotice exitNotice;
     private final Rate[] rates = new Rate[64];
     private final int nodeId;
     private boolean synchronised;
@@ -57,13 +63,17 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
         final TotemTransport transport, final RingIdStore store, final RingTrace log, final IntUnaryOperator random,
         final ProcessTrace trace, final BiConsumer<ConfigurationId, int[]> installed) {
         this(parameters(nodeId, plan), configuration(plan, nodeId), transport, store, log,
-            new RingOptions(arena, random, plan.firstSeq()), trace, installed);
+            new RingOptions(arena, random, plan.firstSeq(), TotemNetwork.NONE,
+                plan.watching() ? EnumSet.allOf(Capability.class) : EnumSet.of(Capability.SAFE_DELIVERY),
+                new ExitNotice(ByteBuffer.allocate(ExitNotice.SECRET_LENGTH).putInt(nodeId).array()), () -> { }),
+            trace, installed);
     }
 
     SimEngine(final TotemParameters parameters, final ConfigMap keys, final TotemTransport transport,
         final RingIdStore store, final RingTrace log, final RingOptions options, final ProcessTrace trace,
         final BiConsumer<ConfigurationId, int[]> installed) {
         nodeId = parameters.nodeId();
+        exitNotice = options.exitNotice();
         groups = new GroupLayer(options.arena(), nodeId, parameters.netMtu(), this, new GroupCounters());
         recorder = new RingRecorder(groups, trace, nodeId, installed);
         ring = new SingleRing(parameters, transport, store, recorder, new RingCounters(() -> 0), log, options);

@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.gatun.engine.service.cpg.CpgService;
-import org.gatun.engine.totem.PeerEvidence;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.srp.RingState;
 import org.gatun.sim.SimWorld;
@@ -250,12 +249,6 @@ final class SimNode implements TotemTransport, SimWorld.Host {
     void interfaceChanged() {
         touched = true;
         engine.ring.onInterfaceChange(true, localNs());
-    }
-
-    /** Its transport has seen something of another node. */
-    void sees(final int other, final PeerEvidence kind) {
-        touched = true;
-        engine.ring.onPeerEvidence(other, kind, localNs());
     }
 
     /** One of its clients leaves its group, or dies; another takes its place. */

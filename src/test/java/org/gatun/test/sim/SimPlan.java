@@ -19,7 +19,7 @@ import java.util.Random;
  * @param split before the end, the healed cluster falls into two sides once more, of which each must find its own ring
  *     and quorum
  * @param wakingNs what a node that waits for a timer wakes up too late at most
- * @param watching transports tell the rings whom they do not reach, not always rightly
+ * @param watching nodes have all capabilities; otherwise they form rings by C corosync's rules
  * @param safe the clients of one of the two groups ask for safe delivery
  * @param usualTimeouts those of a cluster without settings, which grow with its nodes; else a token is lost after a
  *     second
@@ -28,7 +28,6 @@ import java.util.Random;
 public record SimPlan(long seed, int nodes, int steps, int firstSeq, boolean corrupting, boolean forgetful,
     Load load, boolean waitForAll, boolean autoTieBreaker, int failRecv, boolean split, int wakingNs, boolean watching,
     boolean safe, boolean usualTimeouts) {
-
     /** With none, rings that interrupt each other do so in step for ever. */
     private static final int WAKING_NS = 1_000_000;
     private static final int[] FIRST_SEQS = {0, 0, 0, 0x7ffff000, 0xfffff000, -40};

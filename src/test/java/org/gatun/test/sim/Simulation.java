@@ -54,7 +54,6 @@ public final class Simulation implements SimNetwork.Receiver {
     private final SimNetwork network;
     private final SimObserver observer;
     private final Chaos chaos;
-    private final SimWatch watch;
     private long digest = 17;
     private int frames;
     /** When a node installed a ring last. */
@@ -73,10 +72,6 @@ public final class Simulation implements SimNetwork.Receiver {
             nodes.add(new SimNode(this, id, random));
         }
         chaos = new Chaos(this, random);
-        watch = new SimWatch(this);
-        if (plan.watching()) {
-            watch.start();
-        }
     }
 
     /** Runs what the seed says; throws nothing: what went wrong is in the result. */
@@ -116,7 +111,6 @@ public final class Simulation implements SimNetwork.Receiver {
             run(1 + (random.nextBoolean() ? random.nextInt(60) : random.nextInt(2500)));
         }
         chaos.end();
-        watch.endErrors();
         long healedNs = nowNs();
         run(AFTERMATH_MS);
         if (plan.corrupting()) {
@@ -290,10 +284,6 @@ public final class Simulation implements SimNetwork.Receiver {
 
     List<SimNode> nodes() {
         return nodes;
-    }
-
-    SimWatch watch() {
-        return watch;
     }
 
     SimNetwork network() {

@@ -1,6 +1,5 @@
 package org.gatun.test.tools;
 
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -110,11 +109,11 @@ class LiveKeysTest {
             .with(ClusterSettings.crypto("openssl", "aes256", "sha256"))
             .with(List.of("knet_compression_model: zlib", "knet_compression_threshold: 200"));
         try (Cluster cluster = new Cluster(new Mix(mix), settings, 84)) {
-            // By evidence a member fails before anybody counts a timeout.
+            // An exit notice would exclude the member before any timeout is counted.
             cluster.engines()
                 .forEach(engine ->
                 engine.editConfiguration(text -> text
-                + "gatun {\nfailover: timeouts\n}\nresources {\nsystem {\nmemory_used {\nmax: 100\n"
+                + "gatun {\nfailure_detection: timeout\n}\nresources {\nsystem {\nmemory_used {\nmax: 100\n"
                 + "poll_period: 500\n}\nload_15min {\nmax: 1000\npoll_period: 500\n}\n}\n}\n"));
             cluster.start();
             try (RecorderGroup group = new RecorderGroup(cluster, "live").join(List.of(1, 2))) {

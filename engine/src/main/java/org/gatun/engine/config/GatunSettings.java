@@ -21,18 +21,17 @@ import java.util.Locale;
  *     openssl}, {@code java} or {@code bouncycastle}
  * @param tokenStay {@code token_stay}: whether the token waits for clients, for some rotations at most: {@code on}
  *     (default) or {@code off}
- * @param failover {@code failover}: what tells that a member has failed: {@code evidence} (default), {@code eager}, or
- *     {@code timeouts} alone, as with corosync
+ * @param failureDetection {@code failure_detection}: {@code fast} (default) or {@code timeout}
  */
 public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading threading,
-    Idle idle, Switch recorder, Knet knet, Crypto crypto, Switch tokenStay, Failover failover) {
+    Idle idle, Switch recorder, Knet knet, Crypto crypto, Switch tokenStay, FailureDetection failureDetection) {
     /** The lock file when none is configured. */
     public static final Path DEFAULT_PID_FILE = Path.of("/run/corosync.pid");
 
     private static final String PREFIX = "gatun.";
     private static final List<String> NAMES =
         List.of("ipc_name_suffix", "pid_file", "threading", "idle_strategy", "flight_recorder", "knet_engine",
-        "crypto_library", "token_stay", "failover", "json_log");
+        "crypto_library", "token_stay", "failure_detection", "json_log");
 
     /** All keys. */
     static List<String> keys() {
@@ -65,17 +64,12 @@ public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading thread
         ON
     }
 
-    /** What tells that a member has failed. */
-    public enum Failover {
-        /** The timeouts of token and consensus, or before them its host, which says that the engine has ended. */
-        EVIDENCE,
-        /**
-         * That, and silence: a member that answers on no link when the token is lost, be it dead or cut off for a
-         * moment.
-         */
-        EAGER,
-        /** The timeouts alone. */
-        TIMEOUTS
+    /** How the failure of a member is detected. */
+    public enum FailureDetection {
+        /** By the token and consensus timeouts, or earlier by an authenticated notice that its engine has exited. */
+        FAST,
+        /** By the token and consensus timeouts only, as in C corosync. */
+        TIMEOUT
     }
 
     /** Who speaks knet on the wire. */
@@ -126,7 +120,7 @@ public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading thread
             choice(file, "knet_engine", Knet.values(), Knet.AUTO),
             choice(file, "crypto_library", Crypto.values(), Crypto.AUTO),
             choice(file, "token_stay", Switch.values(), Switch.ON),
-            choice(file, "failover", Failover.values(), Failover.EVIDENCE));
+            choice(file, "failure_detection", FailureDetection.values(), FailureDetection.FAST));
     }
 
     /**

@@ -23,7 +23,7 @@ import org.gatun.engine.service.pload.PloadService;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.engine.service.stats.SchedulingMisses;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.engine.totem.PeerEvidence;
+import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.pg.Unpacker;
@@ -108,7 +108,7 @@ final class Engine implements EngineControl {
             ? unpacker : dedicated.deliveries(), groupCounters);
         ring = new SingleRing(parameters, transport, process.ringIds(parameters.nodeId(), releases),
             groups, ringCounters, ringLog, new RingOptions(arena, Randoms::upTo, 0, transport,
-                believed(gatun.failover()), dedicated == null ? () -> wakeClients() : () -> { }));
+                capabilities(gatun), null, dedicated == null ? () -> wakeClients() : () -> { }));
         groups.bind(ring);
         final BackgroundThread clientFiles = releases.add(backgroundThread("ended-clients"), BackgroundThread::finish);
         server = releases.add(new IpcServer(waiter.clients().descriptor(), CLIENTS,
@@ -173,12 +173,12 @@ final class Engine implements EngineControl {
         return ring.parameters();
     }
 
-    private static Set<PeerEvidence> believed(final GatunSettings.Failover failover) {
-        return switch (failover) {
-            case EVIDENCE -> EnumSet.complementOf(EnumSet.of(PeerEvidence.SILENT, PeerEvidence.GONE));
-            case EAGER -> EnumSet.allOf(PeerEvidence.class);
-            case TIMEOUTS -> EnumSet.noneOf(PeerEvidence.class);
-        };
+    private static Set<Capability> capabilities(final GatunSettings gatun) {
+        final Set<Capability> capabilities = EnumSet.allOf(Capability.class);
+        if (gatun.failureDetection() == GatunSettings.FailureDetection.TIMEOUT) {
+            capabilities.remove(Capability.EXIT_NOTICE);
+        }
+        return capabilities;
     }
 
     /**

@@ -255,7 +255,6 @@ final class LiveConfiguration {
                 } else {
                     transport.reconfigure(now.totem());
                 }
-                ring.nodelistChanged();
             });
         }
         if (!now.isOfSameFile(old)) {

@@ -10,7 +10,6 @@ import java.util.Map;
 import org.gatun.engine.service.history.Departure;
 import org.gatun.engine.service.history.HistoryService;
 import org.gatun.engine.service.history.RingChange;
-import org.gatun.engine.totem.PeerEvidence;
 import org.gatun.engine.totem.srp.GatherReason;
 import org.gatun.ipc.message.RingId;
 
@@ -47,8 +46,8 @@ final class RingHistory {
         isDeaf |= reason == GatherReason.FAILED_TO_RECEIVE;
     }
 
-    void failed(final int nodeId, final PeerEvidence kind) {
-        failed.put(nodeId, kind == PeerEvidence.CLOSED ? Departure.ENDED : Departure.SILENT);
+    void exited(final int nodeId) {
+        failed.put(nodeId, Departure.ENDED);
     }
 
     void stoodStill(final long ms) {

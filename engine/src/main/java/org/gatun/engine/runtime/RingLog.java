@@ -5,7 +5,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.TotemParameters;
-import org.gatun.engine.totem.PeerEvidence;
 import org.gatun.engine.totem.srp.GatherReason;
 import org.gatun.engine.totem.srp.RingState;
 import org.gatun.engine.totem.srp.RingTrace;
@@ -113,16 +112,10 @@ final class RingLog implements RingTrace {
     }
 
     @Override
-    public void peerEvidence(final int nodeId, final PeerEvidence kind) {
-        LOG.debug("Knet host change callback. nodeid: {} reachable: {}", nodeId, kind == PeerEvidence.ANSWERS ? 1 : 0);
-    }
-
-    @Override
-    public void failedByEvidence(final int nodeId, final PeerEvidence kind) {
-        history.failed(nodeId, kind);
-        LOG.info(LogMarkers.NOTICE, "A processor failed, forming new configuration without node {}: {}.",
-            Integer.toUnsignedString(nodeId), kind == PeerEvidence.CLOSED ? "its host says that no engine listens there"
-            : "it answers on no link, and sends no joins");
+    public void memberExited(final int nodeId) {
+        history.exited(nodeId);
+        LOG.info(LogMarkers.NOTICE, "A processor failed, forming new configuration: received the exit notice of node {}.",
+            Integer.toUnsignedString(nodeId));
     }
 
     @Override

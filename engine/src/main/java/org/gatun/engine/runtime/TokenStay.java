@@ -5,7 +5,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.LongToIntFunction;
-import org.gatun.engine.totem.PeerEvidence;
 import org.gatun.engine.totem.TokenHolder;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.totem.srp.SingleRing;
@@ -286,10 +285,5 @@ final class TokenStay implements TotemInput {
     @Override
     public void onInterfaceChange(final boolean up, final long nowNs) {
         ring.onInterfaceChange(up, nowNs);
-    }
-
-    @Override
-    public void onPeerEvidence(final int nodeId, final PeerEvidence kind, final long nowNs) {
-        ring.onPeerEvidence(nodeId, kind, nowNs);
     }
 }

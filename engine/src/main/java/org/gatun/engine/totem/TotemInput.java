@@ -12,8 +12,4 @@ public interface TotemInput {
      * itself, there is no other.
      */
     void onInterfaceChange(boolean up, long nowNs);
-
-    /** Something was seen of another node. The ring alone decides who is a member. */
-    default void onPeerEvidence(final int nodeId, final PeerEvidence kind, final long nowNs) {
-    }
 }

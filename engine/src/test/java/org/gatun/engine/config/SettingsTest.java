@@ -108,7 +108,7 @@ class SettingsTest {
     void shouldBehaveAsCorosyncWithoutGatunSection() throws ConfigurationException {
         assertEquals(new GatunSettings("", Path.of("/run/corosync.pid"),
             GatunSettings.Threading.SHARED, GatunSettings.Idle.BLOCK, GatunSettings.Switch.OFF, GatunSettings.Knet.AUTO,
-            GatunSettings.Crypto.AUTO, GatunSettings.Switch.ON, GatunSettings.Failover.EVIDENCE),
+            GatunSettings.Crypto.AUTO, GatunSettings.Switch.ON, GatunSettings.FailureDetection.FAST),
             GatunSettings.read(section("totem", "")));
     }
 
@@ -117,9 +117,9 @@ class SettingsTest {
         assertEquals(
             new GatunSettings("-n1", Path.of("run.pid"), GatunSettings.Threading.DEDICATED, GatunSettings.Idle.SPIN,
                 GatunSettings.Switch.ON, GatunSettings.Knet.AUTO,
-                GatunSettings.Crypto.BOUNCYCASTLE, GatunSettings.Switch.OFF, GatunSettings.Failover.TIMEOUTS),
+                GatunSettings.Crypto.BOUNCYCASTLE, GatunSettings.Switch.OFF, GatunSettings.FailureDetection.TIMEOUT),
             GatunSettings.read(section("gatun", "ipc_name_suffix: -n1/pid_file: run.pid/threading: dedicated"
-                + "/idle_strategy: spin/flight_recorder: on/crypto_library: bouncycastle/token_stay: off/failover: timeouts")));
+                + "/idle_strategy: spin/flight_recorder: on/crypto_library: bouncycastle/token_stay: off/failure_detection: timeout")));
     }
 
     @ParameterizedTest

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import org.gatun.engine.service.history.Departure;
 import org.gatun.engine.service.history.RingChange;
-import org.gatun.engine.totem.PeerEvidence;
 import org.gatun.engine.totem.srp.GatherReason;
 import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,7 @@ class RingHistoryTest {
         history.gathers(GatherReason.INTERFACE_CHANGE, 1000);
         history.formed(new RingId(1, 4), new int[] {1, 2, 3, 4, -1}, new int[] {2, 3, 4, -1}, NOBODY, NOBODY);
         history.gathers(GatherReason.TOKEN_LOST_IN_OPERATIONAL, 1000);
-        history.failed(3, PeerEvidence.CLOSED);
+        history.exited(3);
         history.formed(new RingId(1, 8), new int[] {1}, NOBODY, new int[] {2, 3, 4, -1}, new int[] {3, -1});
         final List<RingChange> changes = RingChange.parseAll(history.text());
         assertEquals(List.of(1, 2, 3, 4, -1), changes.getFirst().members());

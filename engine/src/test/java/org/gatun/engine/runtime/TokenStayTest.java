@@ -8,7 +8,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.totem.PeerEvidence;
 import org.gatun.engine.totem.TokenHolder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,10 +86,6 @@ final class TokenStayTest {
             done.add(up ? "up" : "down");
         }
 
-        @Override
-        public void onPeerEvidence(final int nodeId, final PeerEvidence kind, final long nowNs) {
-            done.add("node " + nodeId + " " + kind);
-        }
     }
 
     /** A client that needs some time for its answer. */
@@ -264,9 +259,8 @@ final class TokenStayTest {
     }
 
     @Test
-    void shouldHandOnReportsOfInterfaceAndNodes() {
+    void shouldHandOnReportsOfTheInterface() {
         gate.onInterfaceChange(true, 0);
-        gate.onPeerEvidence(3, PeerEvidence.SILENT, 0);
-        assertEquals(List.of("up", "node 3 SILENT"), done);
+        assertEquals(List.of("up"), done);
     }
 }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.gatun.engine.config.ConfigFile;
-import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.ConfigurationException;
 import org.gatun.engine.config.CryptoReader;
 import org.gatun.engine.config.GatunSettings;
@@ -23,7 +22,6 @@ import org.gatun.engine.config.NodeEntry;
 import org.gatun.engine.config.SystemSettings;
 import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.config.TotemSettings;
-import org.gatun.engine.config.TotemTunables;
 import org.gatun.engine.service.MemberKeys;
 import org.gatun.engine.service.votequorum.VoteForecast;
 
@@ -85,9 +83,10 @@ public final class Adoption {
             return;
         }
         final RunningEngine running = engine.get();
-        if (own.failover() != GatunSettings.Failover.TIMEOUTS && !running.isGatun()) {
-            findings.add(Finding.note("failover", "with Gatun, a node whose engine has ended is out of the ring in a"
-                + " tenth of a second, not after " + Timers.of(running.keys()).failoverMs() / 1000.0 + " s"));
+        if (own.failureDetection() == GatunSettings.FailureDetection.FAST && !running.isGatun()) {
+            findings.add(Finding.note("failover", "once all nodes run Gatun, a node whose engine has exited is"
+                + " excluded in a tenth of a second, not after " + Timers.of(running.keys()).failoverMs() / 1000.0
+                + " s"));
         }
         peers(totem, running);
         quorum(totem.localNode().nodeId(), running);

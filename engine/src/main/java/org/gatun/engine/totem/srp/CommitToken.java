@@ -1,7 +1,9 @@
 package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
+import org.gatun.engine.totem.ExitNotice;
 
 /**
  * The commit token.
@@ -18,11 +20,16 @@ import java.util.Arrays;
  *                                        u32 received_flg
  * </pre>
  * Source: corosync exec/totemsrp.c, struct memb_commit_token.
+ *
+ * <p>An {@link Envelope} may follow, with the capabilities that all members so far support and then, 16 bytes for each
+ * member, the commitment to its {@link ExitNotice} or zeros. A C node forwards the token without it. On the second
+ * rotation all members therefore see the same intersection, which is empty if any of them runs C corosync.
  */
 final class CommitToken {
     static final int LENGTH = 41;
     static final int ENTRY_LENGTH = 24;
-    static final int LENGTH_MAX = LENGTH + (4 + ENTRY_LENGTH) * NodeSet.MAX;
+    static final int LENGTH_MAX = LENGTH + Envelope.CAPABILITIES_LENGTH
+        + (4 + ENTRY_LENGTH + ExitNotice.COMMITMENT_LENGTH) * NodeSet.MAX;
 
     int tokenSeq;
     int ringRep;
@@ -34,6 +41,8 @@ final class CommitToken {
     final int[] aru = new int[NodeSet.MAX];
     final int[] highDelivered = new int[NodeSet.MAX];
     final int[] received = new int[NodeSet.MAX];
+    int capabilities;
+    final byte[] commitments = new byte[ExitNotice.COMMITMENT_LENGTH * NodeSet.MAX];
 
     /**
      * Reads a token; {@code false} if counts, order, length or representative are wrong: the contents are undefined
@@ -71,6 +80,13 @@ final class CommitToken {
             highDelivered[i] = Wire.getInt(s, entry + 16, big);
             received[i] = Wire.getInt(s, entry + 20, big);
         }
+        final int end = LENGTH + (4 + ENTRY_LENGTH) * count;
+        final int commitmentsLength = ExitNotice.COMMITMENT_LENGTH * count;
+        capabilities = Envelope.capabilities(s, o + end, length - end - commitmentsLength, big);
+        if (capabilities != 0) {
+            MemorySegment.copy(s, ValueLayout.JAVA_BYTE, o + end + Envelope.CAPABILITIES_LENGTH, commitments, 0,
+                commitmentsLength);
+        }
         return true;
     }
 
@@ -87,6 +103,8 @@ final class CommitToken {
         Arrays.fill(aru, 0);
         Arrays.fill(highDelivered, 0);
         Arrays.fill(received, 0);
+        capabilities = 0;
+        Arrays.fill(commitments, (byte)0);
     }
 
     /** Writes the token; its length. */
@@ -108,7 +126,10 @@ final class CommitToken {
             Wire.putInt(s, entry + 16, highDelivered[i]);
             Wire.putInt(s, entry + 20, received[i]);
         }
-        return LENGTH + (4 + ENTRY_LENGTH) * count;
+        final int end = Envelope.appendCapabilities(s, LENGTH + (4 + ENTRY_LENGTH) * count, capabilities);
+        final int commitmentsLength = capabilities == 0 ? 0 : ExitNotice.COMMITMENT_LENGTH * count;
+        MemorySegment.copy(commitments, 0, s, ValueLayout.JAVA_BYTE, end, commitmentsLength);
+        return end + commitmentsLength;
     }
 
     /** Whether member {@code i} comes from the ring with this id. */

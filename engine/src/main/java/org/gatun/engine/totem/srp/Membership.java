@@ -2,7 +2,7 @@ package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.TotemParameters;
-import org.gatun.engine.totem.PeerEvidence;
+import org.gatun.engine.totem.ExitNotice;
 
 /** Gather and commit: joins, consensus, the commit token. One thread. */
 final class Membership {
@@ -29,6 +29,7 @@ final class Membership {
     private final OldRing oldRing;
     private final MemorySegment joinBytes;
     private final MemorySegment commitBytes;
+    private final byte[] commitment;
     private final Join join = new Join();
     private final CommitToken incoming = new CommitToken();
     private final CommitToken token = new CommitToken();
@@ -58,6 +59,8 @@ final class Membership {
         this.oldRing = ring.oldRing;
         this.joinBytes = ring.options.arena().allocate(Join.LENGTH_MAX, 8);
         this.commitBytes = ring.options.arena().allocate(CommitToken.LENGTH_MAX, 8);
+        final ExitNotice notice = ring.options.exitNotice();
+        this.commitment = notice == null ? new byte[ExitNotice.COMMITMENT_LENGTH] : notice.commitment();
     }
 
     void enterGather(final GatherReason reason, final long nowNs) {
@@ -73,7 +76,6 @@ final class Membership {
         ring.timers.cancel(RingTimers.TOKEN_WARNING);
         ring.timers.cancel(RingTimers.MERGE_DETECT);
         ring.timers.cancel(RingTimers.HEARTBEAT);
-        ring.timers.cancel(RingTimers.PROOF);
         consensus.clear();
         consensus.add(ring.myId);
         ring.enter(RingState.GATHER, reason);
@@ -113,19 +115,9 @@ final class Membership {
         ring.transport.flush();
     }
 
-    /**
-     * A node that does not answer and has sent no join either since the last one from here is not waited for any
-     * longer, nor is one with whom there can be no ring.
-     */
     void onJoinTimer(final long nowNs) {
-        if (ring.state() == RingState.GATHER && fail(ring.evidence.silent(nowNs))) {
-            enterGather(GatherReason.MEMBER_ENDED, nowNs);
-        } else if (ring.state() == RingState.GATHER && leaveOut()) {
-            enterGather(GatherReason.LINKS_MISSING, nowNs);
-        } else {
-            sendJoin(nowNs);
-            ring.timers.arm(RingTimers.JOIN, ring.parameters().join(), nowNs);
-        }
+        sendJoin(nowNs);
+        ring.timers.arm(RingTimers.JOIN, ring.parameters().join(), nowNs);
     }
 
     void onConsensusTimer(final long nowNs) {
@@ -146,10 +138,6 @@ final class Membership {
             consensus.add(ring.myId);
             ring.tokenTimers.arm(nowNs);
             ring.timers.cancel(RingTimers.TOKEN_RETRANSMIT);
-            return;
-        }
-        if (leaveOut()) {
-            enterGather(GatherReason.CONSENSUS_TIMEOUT, nowNs);
             return;
         }
         for (int i = 0; i < procList.size(); i++) {
@@ -188,45 +176,9 @@ final class Membership {
         }
     }
 
-    /**
-     * These have ended. Members of a ring fail at once; a new ring begins again, and waits for their joins.
-     */
-    void onEnded(final NodeSet nodes, final long nowNs) {
-        if (isForming() || fail(nodes)) {
-            enterGather(GatherReason.MEMBER_ENDED, nowNs);
-        }
-    }
-
     /** Whether a new ring is agreed on, and not yet installed. */
     private boolean isForming() {
         return ring.state() == RingState.COMMIT || ring.state() == RingState.RECOVERY;
-    }
-
-    /**
-     * The token has not come by to speak for those who seem to have failed. Who is only silent has the time between two
-     * joins to send one.
-     */
-    void onProofMissing(final long nowNs) {
-        if (fail(ring.evidence.closed())) {
-            enterGather(GatherReason.MEMBER_ENDED, nowNs);
-        } else if (ring.evidence.isAnyGone(ring.members(), nowNs)) {
-            enterGather(GatherReason.MEMBER_SILENT, nowNs);
-        }
-    }
-
-    /** Fails members of the last ring; whether there was anybody who had not failed before. */
-    private boolean fail(final NodeSet nodes) {
-        boolean news = false;
-        for (int i = 0; i < nodes.size(); i++) {
-            final int nodeId = nodes.get(i);
-            if (nodeId != ring.myId && ring.members().contains(nodeId) && procList.contains(nodeId) && !isWithdrawn()
-                && failedList.add(nodeId)) {
-                ring.trace.failedByEvidence(nodeId, ring.evidence.closed().contains(nodeId)
-                    ? PeerEvidence.CLOSED : PeerEvidence.SILENT);
-                news = true;
-            }
-        }
-        return news;
     }
 
     void failedToReceive(final long nowNs) {
@@ -236,32 +188,8 @@ final class Membership {
         enterGather(GatherReason.FAILED_TO_RECEIVE, nowNs);
     }
 
-    /**
-     * Not all nodes that run reach each other. A ring that misses one of its nodes goes on while the token comes round;
-     * one of which another, larger set is to take nodes is left for that.
-     */
-    void onAdjacencies(final long nowNs) {
-        final NodeSet companions = ring.links.companions();
-        if (ring.state() == RingState.OPERATIONAL && !ring.links.isWhole() && ring.links.isComplete()
-            && companions.size() > ring.members().size()
-            && !ring.members().isSubsetOf(companions)) {
-            procList.merge(companions);
-            leaveOut();
-            enterGather(GatherReason.LINKS_MISSING, nowNs);
-        }
-    }
-
-    /** Fails those with whom this node can't be in a ring; whether there was anybody who had not failed before. */
-    private boolean leaveOut() {
-        boolean news = false;
-        for (int i = 0; i < procList.size() && ring.links.isComplete() && !isWithdrawn(); i++) {
-            news |= ring.links.isApart(procList.get(i)) && failedList.add(procList.get(i));
-        }
-        return news;
-    }
-
     void onForeignMcast(final int systemFrom, final long nowNs) {
-        if (isStranger(systemFrom) || isApart(systemFrom)) {
+        if (isStranger(systemFrom)) {
             return;
         }
         comeBack();
@@ -280,7 +208,7 @@ final class Membership {
     }
 
     void onForeignMergeDetect(final int systemFrom, final long nowNs) {
-        if (isStranger(systemFrom) || isApart(systemFrom)) {
+        if (isStranger(systemFrom)) {
             return;
         }
         comeBack();
@@ -301,15 +229,9 @@ final class Membership {
         if (!(join.leave && ring.members().contains(join.systemFrom)) && isStranger(join.systemFrom)) {
             return;
         }
-        if (isStaleAfterPause(nowNs) || isApart(join.systemFrom)) {
+        if (isStaleAfterPause(nowNs)) {
             return;
         }
-        for (int i = 0; i < join.proc.size(); i++) {
-            if (!join.failed.contains(join.proc.get(i))) {
-                ring.links.heardOf(join.proc.get(i), nowNs);
-            }
-        }
-        ring.evidence.answers(join.systemFrom);
         if (Long.compareUnsigned(ring.tokenRingSeq(), join.ringSeq) < 0) {
             ring.noteRingSeq(join.ringSeq);
         }
@@ -353,17 +275,6 @@ final class Membership {
             ring.counters.rxMsgDropped++;
         }
         return isStranger;
-    }
-
-    /**
-     * Whether there is to be no ring with a node, or not yet. One that stands goes on with its members while its token
-     * comes round.
-     */
-    private boolean isApart(final int nodeId) {
-        if (ring.state() != RingState.OPERATIONAL) {
-            return ring.links.isApart(nodeId);
-        }
-        return !ring.members().contains(nodeId) && (ring.links.isApart(nodeId) || ring.links.isToWait(nodeId));
     }
 
     /**
@@ -574,6 +485,7 @@ final class Membership {
             ringSeq += ring.options.random().applyAsInt(LOTS);
         }
         token.create(ring.myId, ringSeq, candidates);
+        token.capabilities = ring.ownCapabilities;
         enterCommit(nowNs);
     }
 
@@ -615,6 +527,8 @@ final class Membership {
                 token.received[i] = 0;
             }
         }
+        token.capabilities &= ring.ownCapabilities;
+        System.arraycopy(commitment, 0, token.commitments, mine * commitment.length, commitment.length);
         token.index = mine + 1;
     }
 
@@ -680,7 +594,5 @@ final class Membership {
         leaving.clear();
         listsClosed = false;
         ring.standstill.passOver(nowNs);
-        ring.evidence.answered(ring.newMembers());
-        ring.links.installed(ring.id());
     }
 }

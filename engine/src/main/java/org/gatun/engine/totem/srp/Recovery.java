@@ -2,7 +2,6 @@ package org.gatun.engine.totem.srp;
 
 import org.gatun.ipc.message.RingId;
 
-
 /** Recovery of the old ring's messages on the new one, and the step to operational. One thread. */
 final class Recovery {
     private final Ring ring;
@@ -16,6 +15,7 @@ final class Recovery {
     private final NodeSet silent = new NodeSet();
     /** The last message of the old ring that one of them has delivered: if it was a safe one, all had it. */
     private int highDelivered;
+    private int capabilities;
     private int installSeq;
     private int retransFlgCount;
     private int rotationCounter;
@@ -32,6 +32,7 @@ final class Recovery {
         reception.beginRecovery();
         sending.beginRecovery();
         ring.network.membershipSize(token.members.size());
+        capabilities = token.capabilities;
         transMembers.clear();
         for (int i = 0; i < ring.members().size(); i++) {
             final int at = token.members.indexOf(ring.members().get(i));
@@ -123,7 +124,7 @@ final class Recovery {
         left.setDifference(ring.members(), transMembers);
         joined.setDifference(ring.newMembers(), transMembers);
         silent.setDifference(left, leaving);
-        ring.install();
+        ring.install(capabilities);
         final RingId id = ring.id();
         ring.listener.onConfigurationChange(true, id, transMembers.toArray(), left.toArray(), new int[0]);
         sending.synchronising();

@@ -2,6 +2,7 @@ package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
@@ -22,14 +23,14 @@ final class Ring {
     final RingTimers timers = new RingTimers();
     final TokenTimers tokenTimers = new TokenTimers(this);
     final Standstill standstill = new Standstill(this);
-    final FailureEvidence evidence = new FailureEvidence(this);
-    final Adjacencies links;
     final FrameStore frames;
     final LoopBack loopBack;
     final LastToken lastToken;
     final OldRing oldRing = new OldRing();
     final int myId;
     final int firstSeq;
+    /** The wire mask of the capabilities that this node offers. */
+    final int ownCapabilities;
 
     private final NodeSet members = new NodeSet();
     private final NodeSet newMembers = new NodeSet();
@@ -38,6 +39,7 @@ final class Ring {
     private int ringRep;
     private long ringSeq;
     private long tokenRingSeq;
+    private int capabilities;
 
     Ring(final TotemParameters parameters, final TotemTransport transport, final RingIdStore store,
         final RingListener listener, final RingCounters counters, final RingTrace trace, final RingOptions options) {
@@ -51,7 +53,8 @@ final class Ring {
         this.options = options;
         this.myId = parameters.nodeId();
         this.firstSeq = options.firstSeq();
-        this.links = new Adjacencies(this);
+        this.ownCapabilities = Capability.mask(options.capabilities());
+        this.capabilities = ownCapabilities;
         this.frames = new FrameStore(options.arena());
         this.loopBack = new LoopBack(frames);
         this.lastToken = new LastToken(this);
@@ -99,6 +102,16 @@ final class Ring {
         return tokenRingSeq;
     }
 
+    /** Returns the wire mask of the capabilities that all of {@link #members} support. */
+    int capabilities() {
+        return capabilities;
+    }
+
+    /** Returns true if all of {@link #members} support the capability. */
+    boolean supports(final Capability capability) {
+        return capability.isIn(capabilities);
+    }
+
     boolean isRep() {
         return ringRep == myId;
     }
@@ -128,8 +141,9 @@ final class Ring {
     }
 
     /** The ring that was being formed stands. */
-    void install() {
+    void install(final int agreedCapabilities) {
         members.set(newMembers);
+        capabilities = agreedCapabilities;
     }
 
     /** Takes note of the sequence that a ring has: new ones are above it, in this life of the node and the next. */

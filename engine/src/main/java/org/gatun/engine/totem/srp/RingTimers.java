@@ -12,9 +12,8 @@ final class RingTimers {
     static final int PAUSE = 7;
     static final int HEARTBEAT = 8;
     static final int SEND_JOIN = 9;
-    static final int PROOF = 10;
-    static final int ADJACENCIES = 11;
-    static final int COUNT = 12;
+    static final int PROBE = 10;
+    static final int COUNT = 11;
 
     private final long[] deadlines = new long[COUNT];
     private int armed;

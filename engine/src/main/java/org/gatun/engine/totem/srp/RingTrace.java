@@ -1,6 +1,5 @@
 package org.gatun.engine.totem.srp;
 
-import org.gatun.engine.totem.PeerEvidence;
 import org.gatun.ipc.message.RingId;
 
 /** What happens on the ring, for the log. Called on the ring's thread; must not call back. */
@@ -42,12 +41,8 @@ public interface RingTrace {
      */
     void badFrame(int length);
 
-    /** The transport has seen something of another node. */
-    default void peerEvidence(final int nodeId, final PeerEvidence kind) {
-    }
-
-    /** The ring goes on without a node for what was seen of it, and does not wait for its timeouts. */
-    default void failedByEvidence(final int nodeId, final PeerEvidence kind) {
+    /** A valid exit notice arrived: the member is excluded without waiting for any timeout. */
+    default void memberExited(final int nodeId) {
     }
 
     /**

@@ -2,7 +2,7 @@ package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.TotemParameters;
-import org.gatun.engine.totem.PeerEvidence;
+import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TokenHolder;
 import org.gatun.engine.totem.TotemTransport;
@@ -67,36 +67,6 @@ public final class SingleRing implements TokenHolder {
     }
 
     @Override
-    public void onPeerEvidence(final int nodeId, final PeerEvidence kind, final long nowNs) {
-        ring.trace.peerEvidence(nodeId, kind);
-        if (!ring.options.believed().isEmpty()) {
-            ring.links.note(nodeId, kind, nowNs);
-        }
-        if (!ring.options.believed().contains(kind)) {
-            return;
-        }
-        if (!ring.evidence.note(nodeId, kind, nowNs) || !started) {
-            return;
-        }
-        switch (ring.state()) {
-            case OPERATIONAL, GATHER -> {
-                if (kind == PeerEvidence.ENDED) {
-                    membership.onEnded(ring.evidence.ended(), nowNs);
-                } else if (ring.state() == RingState.OPERATIONAL && ring.members().contains(nodeId)) {
-                    ring.evidence.awaitProof(nowNs);
-                    tokenPass.goRound();
-                }
-                // While a ring is being formed, the next join timer asks for those without a proof.
-            }
-            case COMMIT, RECOVERY -> {
-                if (ring.newMembers().contains(nodeId)) {
-                    membership.onEnded(ring.evidence.closed(), nowNs);
-                }
-            }
-        }
-    }
-
-    @Override
     public void onFrame(final MemorySegment s, final long o, final int length, final long nowNs) {
         if (!started) {
             return;
@@ -129,12 +99,14 @@ public final class SingleRing implements TokenHolder {
                 membership.onCommitToken(s, o, length, big, nowNs, tokenPass);
             }
             case TotemHeader.HOLD_CANCEL -> {
-                ring.counters.tokenHoldCancelRx++;
-                final Adjacency state = Adjacency.decode(s, o, length, big);
-                if (state == null) {
-                    tokenPass.onHoldCancel(s, o, length, big, nowNs);
-                } else {
-                    ring.links.take(state, nowNs);
+                switch (Envelope.frameType(s, o, length, big)) {
+                    case Envelope.NONE -> {
+                        ring.counters.tokenHoldCancelRx++;
+                        tokenPass.onHoldCancel(s, o, length, big, nowNs);
+                    }
+                    default -> {
+                        // An extension of a later version.
+                    }
                 }
             }
             default -> {
@@ -202,15 +174,6 @@ public final class SingleRing implements TokenHolder {
             case RingTimers.JOIN -> membership.onJoinTimer(nowNs);
             case RingTimers.CONSENSUS -> membership.onConsensusTimer(nowNs);
             case RingTimers.SEND_JOIN -> membership.sendJoinNow(nowNs);
-            case RingTimers.PROOF -> {
-                if (ring.evidence.isProofMissing(nowNs)) {
-                    membership.onProofMissing(nowNs);
-                }
-            }
-            case RingTimers.ADJACENCIES -> {
-                ring.links.onTimer(nowNs);
-                membership.onAdjacencies(nowNs);
-            }
             case RingTimers.PAUSE -> ring.standstill.onTick(nowNs);
             default -> throw new IllegalStateException("no such timer: timer=" + timer);
         }
@@ -314,11 +277,6 @@ public final class SingleRing implements TokenHolder {
         ring.updateParameters(parameters);
     }
 
-    /** The network has taken another nodelist. */
-    public void nodelistChanged() {
-        ring.links.forgetStrangers();
-    }
-
     @Override
     public long lastTokenNs() {
         return ring.counters.lastTokenRxNs;
@@ -333,6 +291,11 @@ public final class SingleRing implements TokenHolder {
     public boolean expectsToken(final long nowNs, final long withinNs) {
         return ring.state() == RingState.OPERATIONAL && !tokenPass.isHoldExpected()
             && nowNs - ring.counters.lastTokenRxNs < withinNs;
+    }
+
+    /** Returns true if every member of the last installed ring supports the capability. */
+    public boolean supports(final Capability capability) {
+        return ring.supports(capability);
     }
 
     public RingState state() {

@@ -12,8 +12,6 @@ final class Standstill {
     private long tickNs;
     /** Length of a pause that the last tick has found, 0 if it was in time. */
     private long lateNs;
-    private boolean woke;
-    private long wokeNs;
 
     Standstill(final Ring ring) {
         this.ring = ring;
@@ -30,7 +28,6 @@ final class Standstill {
      */
     void onTick(final long nowNs) {
         lateNs = ifLong(nowNs - tickNs);
-        wake(lateNs, nowNs);
         start(nowNs);
     }
 
@@ -48,21 +45,8 @@ final class Standstill {
         tickNs = nowNs;
     }
 
-    /** Whether a pause ended less than half a token timeout ago: others may not have been heard again yet. */
-    boolean isWaking(final long nowNs) {
-        return lengthNs(nowNs) > 0 || woke && ifLong(nowNs - wokeNs) == 0;
-    }
-
-    private void wake(final long pauseNs, final long nowNs) {
-        if (pauseNs > 0) {
-            woke = true;
-            wokeNs = nowNs;
-        }
-    }
-
     /** Nor is any longer what a tick has found. */
     void forget(final long nowNs) {
-        wake(lengthNs(nowNs), nowNs);
         passOver(nowNs);
         lateNs = 0;
     }

@@ -157,7 +157,6 @@ final class TokenPass {
     private void accept(final boolean isHolder, final long nowNs) {
         lastToken.enter(TokenState.VISITING);
         ring.counters.tokenReceived(nowNs, token.backlog);
-        ring.evidence.tokenPassed();
         ring.listener.onTokenReceived();
         final int aruBefore = lastAru;
         lastAru = token.aru;
@@ -374,12 +373,6 @@ final class TokenPass {
     private void askForToken() {
         ring.counters.tokenHoldCancelTx++;
         ring.multicastControl(control, HoldCancel.encode(control, ring.myId, ring.rep(), ring.seq()));
-    }
-
-    /** Has the token go round for some time, though there is nothing to send: it tells who is there. */
-    void goRound() {
-        // All begin to count anew, this node included: it would rest with another.
-        askForToken();
     }
 
     /** Another node has sent a message: it has woken the ring, and the token comes without being asked for. */

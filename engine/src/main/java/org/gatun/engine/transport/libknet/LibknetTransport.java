@@ -7,7 +7,6 @@ import org.gatun.engine.config.KnetSettings;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.NodeEntry;
 import org.gatun.engine.config.TotemSettings;
-import org.gatun.engine.totem.PeerEvidence;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.RingTransport;
@@ -310,13 +309,8 @@ public final class LibknetTransport implements RingTransport {
 
     private void take(final KnetRouting.Notice notice, final long nowNs) {
         switch (notice) {
-            case KnetRouting.Notice.Host host -> {
-                // libknet tells of this node, too.
-                if (host.nodeId() != settings.localNode().nodeId()) {
-                    input.onPeerEvidence(host.nodeId(), host.reachable() ? PeerEvidence.ANSWERS : PeerEvidence.SILENT,
-                        nowNs);
-                }
-            }
+            case KnetRouting.Notice.Host host ->
+                LOG.debug("Knet host change callback. nodeid: {} reachable: {}", host.nodeId(), host.reachable() ? 1 : 0);
             case KnetRouting.Notice.Mtu mtu -> LOG.debug("Knet pMTU change: {}", mtu.bytes());
             case KnetRouting.Notice.SocketFailed failed -> {
                 final boolean full = failed.result() < 0 && failed.errno() == Errno.EAGAIN;

@@ -9,7 +9,6 @@ import org.gatun.engine.config.AddressText;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.RepeatLimit;
 import org.gatun.engine.config.TotemSettings;
-import org.gatun.engine.totem.PeerEvidence;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
@@ -85,18 +84,13 @@ public abstract class SocketTransport implements RingTransport {
     /** Of the message being handed over: bytes behind the datagram in hand, and the length of its datagrams. */
     private int bytesLeft;
     private int segmentInHand = 1;
-    /** The beginning of the last token that was sent, and to whom. */
-    private final MemorySegment token = arena.allocate(SocketErrors.QUOTED, 8);
-    private int tokenLength;
-    private int tokenTo;
-    private boolean tokenRefused;
 
     SocketTransport(final UdpTransportParameters parameters, final InterfaceLookup interfaces) {
         this.parameters = parameters;
         this.interfaces = interfaces;
         this.port = parameters.port();
         this.members = new MemberTable(arena, port);
-        this.errors = new SocketErrors(arena, this::onNobodyListens);
+        this.errors = new SocketErrors(arena, (names, name, quoted, length) -> { });
         this.sending = new SendBatch(arena, counters.sending, (address, errno) -> { }, errors);
         this.blockUnlistedIps = parameters.blockUnlistedIps();
         this.downcheckNs = parameters.downcheckMs() * MS;
@@ -148,9 +142,7 @@ public abstract class SocketTransport implements RingTransport {
      */
     public final int receive(final long nowNs) {
         lastNowNs = nowNs;
-        final int taken = open ? receiveAll(nowNs) : 0;
-        tellRefusal(nowNs);
-        return taken;
+        return open ? receiveAll(nowNs) : 0;
     }
 
     @Override
@@ -164,7 +156,6 @@ public abstract class SocketTransport implements RingTransport {
     @Override
     public final int doWork(final long nowNs) {
         lastNowNs = nowNs;
-        tellRefusal(nowNs);
         if (!checkArmed || checkNs - nowNs > 0) {
             return 0;
         }
@@ -175,7 +166,7 @@ public abstract class SocketTransport implements RingTransport {
 
     @Override
     public final long nextDeadlineNs() {
-        return tokenRefused ? lastNowNs : checkArmed ? checkNs : Long.MAX_VALUE;
+        return checkArmed ? checkNs : Long.MAX_VALUE;
     }
 
     @Override
@@ -297,24 +288,6 @@ public abstract class SocketTransport implements RingTransport {
             flush();
         }
         sending.addToken(members.address(index), segment, offset, length);
-        tokenLength = Math.min(length, SocketErrors.QUOTED);
-        tokenTo = nodeId;
-        MemorySegment.copy(segment, offset, token, 0, tokenLength);
-    }
-
-    /** Whoever can send packets can say so; but only who saw the last token can quote it. */
-    private void onNobodyListens(final MemorySegment names, final long name, final MemorySegment quoted,
-        final int length) {
-        tokenRefused |= tokenLength > 0 && length >= tokenLength
-            && MemorySegment.mismatch(quoted, 0, tokenLength, token, 0, tokenLength) < 0;
-    }
-
-    private void tellRefusal(final long nowNs) {
-        if (tokenRefused) {
-            tokenRefused = false;
-            tokenLength = 0;
-            input.onPeerEvidence(tokenTo, PeerEvidence.REFUSED, nowNs);
-        }
     }
 
     @Override

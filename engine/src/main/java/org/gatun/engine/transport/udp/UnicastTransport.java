@@ -11,8 +11,7 @@ import org.gatun.engine.transport.udp.InterfaceLookup.LocalInterface;
  * everything: a copy of each multicast to each member, in nodelist order, and tokens.
  *
  * <p>The C engine sends multicasts from further sockets, one a member, with ports of their own; receivers look at no
- * source port. With one socket the kernel keeps multicasts and the token behind them in order. When a member's host
- * refuses the token, as nobody listens there, the ring is told.
+ * source port. With one socket the kernel keeps multicasts and the token behind them in order.
  */
 final class UnicastTransport extends SocketTransport {
     private static final int BUFFER = 16 * 136_192;

@@ -3,7 +3,6 @@ package org.gatun.engine.totem.srp;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
@@ -12,7 +11,6 @@ import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -94,22 +92,6 @@ final class CodecTest {
                 HoldCancel.encode(out, TotemHeader.nodeId(in, 1, big), HoldCancel.ringRep(in, 1, big),
                 HoldCancel.ringSeq(in, 1, big)));
         }
-    }
-
-    @Test
-    void shouldDecodeAsEncodedWhenAdjacency() {
-        final NodeSet reached = new NodeSet();
-        reached.add(7);
-        reached.add(-1);
-        final MemorySegment s = MemorySegment.ofArray(new byte[Adjacency.LENGTH_MAX]);
-        final int length = new Adjacency(3, -5, new RingId(1, 8), true, reached).encode(s, 2);
-        final Adjacency state = Adjacency.decode(s, 0, length, false);
-        assertEquals("3 -5 1.8 7 4294967295", state.origin() + " " + state.timeNs() + " "
-            + state.ring() + " " + state.reached());
-        assertEquals("0 0", HoldCancel.ringRep(s, 0, false) + " " + HoldCancel.ringSeq(s, 0, false));
-        assertNull(Adjacency.decode(s, 0, length - 1, false));
-        assertNull(Adjacency.decode(s, 0, length + 4, false));
-        assertNull(Adjacency.decode(s, 0, HoldCancel.LENGTH, false));
     }
 
     @ParameterizedTest

@@ -3,16 +3,19 @@ package org.gatun.engine.totem.srp;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.engine.totem.PeerEvidence;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
@@ -179,6 +182,10 @@ final class RingCluster implements AutoCloseable {
         GroupLayer layer;
         long stored;
         boolean diskFull;
+        /** Offered from the next start on. */
+        Set<Capability> capabilities = EnumSet.allOf(Capability.class);
+        /** Of the current incarnation. */
+        ExitNotice exitNotice;
         /** Its host's network has no room for what it sends. */
         boolean waits;
         /** A node that is not in this one's list, 0 = none. */
@@ -213,13 +220,15 @@ final class RingCluster implements AutoCloseable {
             alive = true;
             paused = false;
             incarnation++;
+            exitNotice = new ExitNotice(ByteBuffer.allocate(ExitNotice.SECRET_LENGTH).putInt(id).putInt(incarnation)
+                .array());
             inbox.clear();
             events.clear();
             counters = new RingCounters(() -> nowNs() + TOKEN_KEPT_MS * MS);
             layer = grouped ? new GroupLayer(arena, id, parameters.netMtu(), this, new GroupCounters()) : null;
             ring = new SingleRing(parameters, this, this, grouped ? layer : this, counters, this,
                 new RingOptions(arena, bound -> bound / 2, firstSeq, this,
-                EnumSet.allOf(PeerEvidence.class), () -> { }));
+                capabilities, exitNotice, () -> { }));
             if (grouped) {
                 layer.bind(ring);
             }

@@ -12,9 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -23,7 +21,6 @@ import org.gatun.engine.config.ConfigurationException;
 import org.gatun.engine.config.HostNames;
 import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.config.TotemSettings;
-import org.gatun.engine.totem.PeerEvidence;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.RingTransport;
 
@@ -39,10 +36,6 @@ public final class KnetNode implements AutoCloseable, TotemInput {
 
     final List<byte[]> frames = new ArrayList<>();
     final List<String> reports = new ArrayList<>();
-    /** The other nodes that answer, as the transport says. */
-    final Set<Integer> answering = new HashSet<>();
-    /** Those that have ended, as the transport says. */
-    final Set<Integer> closed = new HashSet<>();
     /** {@code null} if another transport was given. */
     final LibknetTransport transport;
     private final RingTransport wire;
@@ -140,15 +133,6 @@ public final class KnetNode implements AutoCloseable, TotemInput {
     @Override
     public void onInterfaceChange(final boolean up, final long nowNs) {
         reports.add(up ? "up" : "down");
-    }
-
-    @Override
-    public void onPeerEvidence(final int nodeId, final PeerEvidence kind, final long nowNs) {
-        if (kind == PeerEvidence.CLOSED) {
-            closed.add(nodeId);
-        }
-        assertTrue(kind == PeerEvidence.ANSWERS ? answering.add(nodeId) : answering.remove(nodeId),
-            () -> nodeId + " " + kind);
     }
 
     @Override

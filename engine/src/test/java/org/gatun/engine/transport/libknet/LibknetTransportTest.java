@@ -18,7 +18,6 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
@@ -267,12 +266,10 @@ class LibknetTransportTest {
         final AtomicInteger woken = new AtomicInteger();
         one.transport.register(epoll, 0, woken::incrementAndGet);
         final KnetNode two = new KnetNode(settings(2, 2, ""));
-        KnetNode.await(() -> one.answering.equals(Set.of(2)), one, two);
+        KnetNode.await(() -> one.transport.knetLinks().isReachable(2) && woken.get() > 0, one, two);
         final int before = woken.get();
-        assertTrue(before > 0);
         two.close();
-        KnetNode.await(() -> one.answering.isEmpty(), one);
-        assertTrue(woken.get() > before);
+        KnetNode.await(() -> !one.transport.knetLinks().isReachable(2) && woken.get() > before, one);
         Files.close(epoll);
     }
 

@@ -4,7 +4,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.totem.PeerEvidence;
 import org.gatun.engine.totem.TotemInput;
 
 /** Keeps what a transport hands in: frames as bytes, reports as text; and lets a test act inside of a frame. */
@@ -24,11 +23,6 @@ class RecordingInput implements TotemInput {
     @Override
     public void onInterfaceChange(final boolean up, final long nowNs) {
         reports.add(up ? "up" : "down");
-    }
-
-    @Override
-    public void onPeerEvidence(final int nodeId, final PeerEvidence kind, final long nowNs) {
-        reports.add(nodeId + " " + kind);
     }
 
     /** The first byte of each frame. */

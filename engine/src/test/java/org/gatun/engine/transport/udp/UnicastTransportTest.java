@@ -61,20 +61,6 @@ class UnicastTransportTest {
         assertEquals(4, two.transport.counters().received());
     }
 
-    @Test
-    void shouldTellWhoseHostRefusesTheToken() {
-        final Node one = node(1);
-        one.multicast(1, 100);
-        one.transport.flush();
-        one.transport.receive(0);
-        one.transport.receive(0);
-        assertEquals(List.of("up"), one.input.reports);
-        one.token(2, 3, 73);
-        one.transport.flush();
-        one.await("a refusal", () -> one.input.reports.size() > 1);
-        assertEquals(List.of("up", "2 REFUSED"), one.input.reports);
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 12, 13, 1410, 1500, 9000, 65_507})
     void shouldCarryFramesOfAnySize(final int length) {

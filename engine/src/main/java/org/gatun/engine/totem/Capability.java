@@ -1,0 +1,46 @@
+package org.gatun.engine.totem;
+
+import java.util.Set;
+
+/**
+ * A protocol extension that C corosync lacks. A ring uses an extension only if every member supports it; the members
+ * agree on that in the commit token, before the ring is installed.
+ *
+ * <p>On the wire a set of capabilities is a 32-bit mask. A bit is never reused: an incompatible change to an extension
+ * takes a new bit. Unknown bits drop out of the intersection.
+ */
+public enum Capability {
+    /** Messages of {@link MessageKind#SAFE} are delivered only when every member has received them. */
+    SAFE_DELIVERY(0),
+    /** A held token goes directly to the node that requests it, or is relayed along the ring if that path fails. */
+    TOKEN_HAND_OFF(1),
+    /** Nodes exchange link state and choose the next ring from it. */
+    LINK_STATE(2),
+    /** A member is excluded as soon as its {@link ExitNotice} arrives. Requires {@link #LINK_STATE}. */
+    EXIT_NOTICE(3);
+
+    private final int bit;
+
+    Capability(final int position) {
+        bit = 1 << position;
+    }
+
+    /** Returns the wire mask of a set of capabilities. */
+    public static int mask(final Set<Capability> capabilities) {
+        int mask = 0;
+        for (final Capability capability : capabilities) {
+            mask |= capability.bit;
+        }
+        return mask;
+    }
+
+    /** Returns true if the wire mask contains this capability. */
+    public boolean isIn(final int mask) {
+        return (mask & bit) != 0;
+    }
+
+    /** Returns the wire mask without this capability. */
+    public int removeFrom(final int mask) {
+        return mask & ~bit;
+    }
+}

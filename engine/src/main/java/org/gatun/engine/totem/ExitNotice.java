@@ -1,0 +1,76 @@
+package org.gatun.engine.totem;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.HexFormat;
+
+/**
+ * Proof that one incarnation of an engine has exited.
+ *
+ * <p>The notice is a secret that the engine draws at start. The engine publishes only its hash, the <em>commitment</em>,
+ * in the commit token of each ring. A companion process reveals the notice after the engine has exited. The notice
+ * therefore needs no encryption and survives a key change. It cannot be forged, and a recorded notice says nothing
+ * about a later incarnation. This is a one-time signature as in Lamport, "Constructing Digital Signatures from a One
+ * Way Function" (1979).
+ *
+ * <p>The datagram is printable ASCII, so that a shell can send it:
+ * <pre>
+ *  offset  size  field   meaning
+ *       0    13  prefix  "gatun-exit-1:"
+ *      13    32  secret  128 random bits in hexadecimal
+ * </pre>
+ * Immutable.
+ */
+public final class ExitNotice {
+    /** Length of the secret in bytes. */
+    public static final int SECRET_LENGTH = 16;
+    /** Length of a commitment in bytes: the start of the datagram's SHA-256 hash. */
+    public static final int COMMITMENT_LENGTH = 16;
+
+    private static final String PREFIX = "gatun-exit-1:";
+    private static final MemorySegment PREFIX_BYTES = MemorySegment.ofArray(PREFIX.getBytes(StandardCharsets.US_ASCII));
+    private static final int LENGTH = PREFIX.length() + 2 * SECRET_LENGTH;
+
+    private final String text;
+
+    /**
+     * @param secret {@value #SECRET_LENGTH} bytes from a cryptographically strong generator, new for each incarnation
+     * @throws IllegalArgumentException if the secret has another length
+     */
+    public ExitNotice(final byte[] secret) {
+        if (secret.length != SECRET_LENGTH) {
+            throw new IllegalArgumentException("secret must have " + SECRET_LENGTH + " bytes: length=" + secret.length);
+        }
+        text = PREFIX + HexFormat.of().formatHex(secret);
+    }
+
+    /** Returns the datagram. It must stay secret while the engine runs. */
+    public String text() {
+        return text;
+    }
+
+    /** Returns the commitment to this notice. */
+    public byte[] commitment() {
+        return commitmentOf(MemorySegment.ofArray(text.getBytes(StandardCharsets.US_ASCII)), 0);
+    }
+
+    /** Returns true if a datagram has the form of a notice. This does not authenticate it. */
+    public static boolean matches(final MemorySegment segment, final long offset, final int length) {
+        return length == LENGTH
+            && MemorySegment.mismatch(segment, offset, offset + PREFIX.length(), PREFIX_BYTES, 0, PREFIX.length()) < 0;
+    }
+
+    /** Returns the commitment that a datagram which {@link #matches} opens. */
+    public static byte[] commitmentOf(final MemorySegment segment, final long offset) {
+        try {
+            final byte[] datagram = segment.asSlice(offset, LENGTH).toArray(ValueLayout.JAVA_BYTE);
+            return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(datagram), COMMITMENT_LENGTH);
+        } catch (final NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime provides SHA-256", e);
+        }
+    }
+}

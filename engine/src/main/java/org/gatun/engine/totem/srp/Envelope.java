@@ -1,0 +1,85 @@
+package org.gatun.engine.totem.srp;
+
+import java.lang.foreign.MemorySegment;
+
+/**
+ * The one format for data that only Gatun nodes read. An envelope follows a complete Totem frame, where C corosync
+ * ignores it without a log message.
+ * <pre>
+ *  offset  size  field    type  meaning
+ *       0     4  magic    u32   "Gatn" in a little-endian frame
+ *       4     1  version  u8    1
+ *       5     1  type     u8    selects the layout of the body
+ *       6     2  (zeros)
+ *       8     n  body           extends to the end of the frame
+ * </pre>
+ * Joins, merge detects and commit tokens carry an envelope of type {@link #CAPABILITIES}. Every other envelope is a
+ * frame of its own: its carrier is a {@link HoldCancel} for ring 0, which no node is a member of. Receivers ignore
+ * unknown versions and types. Stateless.
+ */
+final class Envelope {
+    /** Not an envelope, or one of an unknown version. */
+    static final int NONE = 0;
+    /** The body starts with a u32 mask of capabilities. */
+    static final int CAPABILITIES = 1;
+    /** The body is a link-state probe. */
+    static final int PROBE = 2;
+    /** The body is a token on its way to a node that the direct path does not reach. */
+    static final int TOKEN_RELAY = 3;
+    /** No body. An isolated node announces itself without disturbing any ring. */
+    static final int BEACON = 4;
+
+    static final int HEADER_LENGTH = 8;
+    /** Offset of the body in an envelope that is a frame of its own. */
+    static final int BODY = HoldCancel.LENGTH + HEADER_LENGTH;
+    /** Length of an envelope that holds only a mask of capabilities. */
+    static final int CAPABILITIES_LENGTH = HEADER_LENGTH + Integer.BYTES;
+
+    private static final int MAGIC = 0x6e746147;
+    private static final int VERSION = 1;
+
+    private Envelope() {
+    }
+
+    /** Writes the carrier and header of a frame of its own; the body follows at {@link #BODY}. */
+    static void beginFrame(final MemorySegment s, final int nodeId, final int type) {
+        writeHeader(s, HoldCancel.encode(s, nodeId, 0, 0), type);
+    }
+
+    /** Returns the type of the envelope in a received hold cancel, or {@link #NONE} for an ordinary hold cancel. */
+    static int frameType(final MemorySegment s, final long o, final int length, final boolean big) {
+        return typeAt(s, o + HoldCancel.LENGTH, length - HoldCancel.LENGTH, big);
+    }
+
+    /**
+     * Appends a mask of capabilities to a frame. An empty mask is not written.
+     *
+     * @return the new length of the frame
+     */
+    static int appendCapabilities(final MemorySegment s, final int length, final int capabilities) {
+        if (capabilities == 0) {
+            return length;
+        }
+        writeHeader(s, length, CAPABILITIES);
+        Wire.putInt(s, length + HEADER_LENGTH, capabilities);
+        return length + CAPABILITIES_LENGTH;
+    }
+
+    /** Returns the capabilities in the {@code remaining} bytes after a Totem frame, or 0 if there are none. */
+    static int capabilities(final MemorySegment s, final long o, final int remaining, final boolean big) {
+        return remaining >= CAPABILITIES_LENGTH && typeAt(s, o, remaining, big) == CAPABILITIES
+            ? Wire.getInt(s, o + HEADER_LENGTH, big) : 0;
+    }
+
+    private static void writeHeader(final MemorySegment s, final long o, final int type) {
+        Wire.putInt(s, o, MAGIC);
+        Wire.putByte(s, o + 4, VERSION);
+        Wire.putByte(s, o + 5, type);
+        Wire.putShort(s, o + 6, 0);
+    }
+
+    private static int typeAt(final MemorySegment s, final long o, final int remaining, final boolean big) {
+        return remaining >= HEADER_LENGTH && Wire.getInt(s, o, big) == MAGIC && Wire.getByte(s, o + 4) == VERSION
+            ? Wire.getByte(s, o + 5) : NONE;
+    }
+}
