@@ -12,23 +12,23 @@ import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.srp.RingOptions;
 import org.gatun.engine.totem.srp.RingTrace;
-import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.ipc.message.CsError;
 import org.gatun.test.evs.ProcessTrace;
 
 /**
- * One incarnation of an engine that is set up from a {@code corosync.conf} and drives a {@link RingTransport}, as the
+ * One incarnation of an engine that is set up from a {@code corosync.conf} and drives a {@link SimTransport}, as the
  * daemon does. Not thread-safe.
  */
 final class ConfiguredEngine extends SimEngine implements TotemInput {
-    final RingTransport transport;
+    final SimTransport transport;
     private final SafetyHost host;
     private final ConfigFile file;
     private SettingsInForce inForce;
 
     /** Shows the ring's outgoing frames to its recorder. */
-    private record RecordingTransport(RingTransport target, SafetyHost host) implements TotemTransport {
+    private record RecordingTransport(TotemTransport target, SafetyHost host) implements TotemTransport {
         @Override
         public void multicast(final MemorySegment segment, final long offset, final int length) {
             host.engine().recorder.leaves(segment, offset, length);
@@ -63,9 +63,9 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
     }
 
     ConfiguredEngine(final SafetyHost host, final ConfigFile file, final TotemSettings totem,
-        final RingTransport transport, final RingOptions options, final ProcessTrace trace) {
-        super(totem.parameters(), file.keys(), new RecordingTransport(transport, host), host.disk, RingTrace.NONE,
-            options, trace, host::onInstalled);
+        final SimTransport transport, final RingOptions options, final ProcessTrace trace) {
+        super(totem.parameters(), file.keys(), new RecordingTransport(transport.output(), host), host.disk,
+            RingTrace.NONE, options, trace, host::onInstalled);
         this.host = host;
         this.file = file;
         this.transport = transport;
@@ -85,7 +85,7 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
         recorder.arrives(MemorySegment.NULL);
         transport.doWork(localNs);
         ring.doWork(localNs);
-        transport.flush();
+        transport.output().flush();
         services.doWork(localNs);
     }
 
@@ -119,7 +119,7 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
             throw new AssertionError("the generated configuration is refused: " + e.getMessage(), e);
         }
         inForce = fresh.inForce();
-        final Sealing sealing = transport.sealing();
+        final Sealing sealing = knet().sealing();
         sealing.prepare(inForce.totem().knet().crypto());
         final Sealing.Load crypto = sealing.load(inForce.totem().knet().crypto());
         if (crypto == Sealing.Load.REFUSED) {
@@ -127,16 +127,21 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
         }
         fresh.commit(file.keys());
         ring.updateParameters(inForce.totem().parameters());
-        transport.reconfigure(inForce.totem());
+        knet().reconfigure(inForce.totem());
         return new Reload(CsError.OK, crypto == Sealing.Load.LOADED);
+    }
+
+    /** Only clusters with knet reload. */
+    private KnetProtocol knet() {
+        return ((SimKnet)transport).protocol;
     }
 
     @Override
     public void switchCrypto(final CryptoPhase phase) {
         switch (phase) {
-            case HOLD -> transport.sealing().hold();
-            case ACTIVATE -> transport.sealing().activate();
-            case CLEAN_UP -> transport.sealing().cleanUp();
+            case HOLD -> knet().sealing().hold();
+            case ACTIVATE -> knet().sealing().activate();
+            case CLEAN_UP -> knet().sealing().cleanUp();
         }
     }
 }

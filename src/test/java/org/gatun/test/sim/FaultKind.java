@@ -24,6 +24,10 @@ enum FaultKind {
     DUPLICATION,
     /** A slow line behind a finite queue. */
     LINE_RATE,
+    /** A slow interface of the sender: when its queue is full, the send fails with {@code ENOBUFS}. */
+    SLOW_INTERFACE,
+    /** The sender's interface has a smaller MTU: the send of a longer datagram fails with {@code EMSGSIZE}. */
+    SMALL_MTU,
     /** Datagrams above a size are dropped silently. */
     MTU_BLACK_HOLE,
     /** The engine is not scheduled. Its sockets keep what fits. */
@@ -36,7 +40,7 @@ enum FaultKind {
     SHUTDOWN,
     /** A host without the key sends datagrams with the source address of a node. */
     FORGERY,
-    /** All nodes reload a configuration with other link priorities and compression. */
+    /** All nodes reload a configuration with other links, link priorities and compression. */
     RELOAD,
     /** All nodes reload a configuration with another key, cipher and hash. */
     KEY_CHANGE;

@@ -13,6 +13,8 @@ final class FaultSchedule {
         FaultKind.DELAY, FaultKind.JITTER, FaultKind.REORDERING, FaultKind.DUPLICATION, FaultKind.LINE_RATE,
         FaultKind.MTU_BLACK_HOLE, FaultKind.PAUSE, FaultKind.PAUSE, FaultKind.KILL, FaultKind.KILL,
         FaultKind.KILL_NOTICE_LOST, FaultKind.SHUTDOWN);
+    /** They affect all that a node sends. The plain transport does not model what {@code udpu} does about them. */
+    private static final List<FaultKind> INTERFACE_FAULTS = List.of(FaultKind.SLOW_INTERFACE, FaultKind.SMALL_MTU);
 
     private final SafetyPlan plan;
     private final SafetyChecker.Cluster cluster;
@@ -37,7 +39,8 @@ final class FaultSchedule {
         final boolean brief = random.nextInt(4) == 0;
         final List<InjectedFault> faults = new ArrayList<>();
         for (int left = random.nextInt(3) == 0 ? 2 + random.nextInt(2) : 1; left > 0; left--) {
-            final FaultKind kind = SafetyPlan.pick(random, OUTAGES);
+            final FaultKind kind = plan.isKnet() && random.nextInt(12) == 0
+                ? SafetyPlan.pick(random, INTERFACE_FAULTS) : SafetyPlan.pick(random, OUTAGES);
             final int offsetMs = faults.isEmpty() ? 0 : random.nextInt(brief ? toleratedMs / 2 : cluster.exclusionMs());
             final int endMs = brief && !kind.stopsEngine()
                 ? toleratedMs - (random.nextBoolean() ? 0 : random.nextInt(toleratedMs - offsetMs))
@@ -80,7 +83,7 @@ final class FaultSchedule {
         final int peer = 1 + (node + random.nextInt(plan.nodes() - 1)) % plan.nodes();
         // Bits by node id: a set that has the peer and lacks the node.
         final int some = (random.nextInt() | 1 << peer) & ~(1 << node);
-        final int shape = random.nextInt(9);
+        final int shape = INTERFACE_FAULTS.contains(kind) ? 3 : random.nextInt(9);
         final List<Path> paths = paths((from, to) -> switch (shape) {
             case 0, 1 -> from == node || to == node;
             case 2 -> to == node;
@@ -101,8 +104,8 @@ final class FaultSchedule {
             case LOSS, REORDERING, DUPLICATION -> 1 + random.nextInt(95);
             case BURSTS -> logUniform(10, cluster.exclusionMs());
             case DELAY, JITTER -> logUniform(2, cluster.tokenMs());
-            case LINE_RATE -> logUniform(64, 10_000);
-            case MTU_BLACK_HOLE -> 576 + random.nextInt(850);
+            case LINE_RATE, SLOW_INTERFACE -> logUniform(64, 10_000);
+            case SMALL_MTU, MTU_BLACK_HOLE -> 576 + random.nextInt(850);
             default -> 0;
         };
     }

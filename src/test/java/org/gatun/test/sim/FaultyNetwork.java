@@ -100,14 +100,17 @@ final class FaultyNetwork {
                 case REJECT_OUTPUT -> {
                     return -Errno.EPERM;
                 }
+                case SMALL_MTU -> {
+                    return -Errno.EMSGSIZE;
+                }
                 case DELAY -> arrivalNs += fault.level() * MS;
                 case JITTER -> arrivalNs += random.nextLong(fault.level() * MS);
                 case REORDERING -> heldBackNs = random.nextInt(HOLD_BACK_NS);
                 case DUPLICATION -> copies = 2;
-                case LINE_RATE -> {
+                case LINE_RATE, SLOW_INTERFACE -> {
                     final long freeNs = Math.max(nowNs, path.lineFreeNs) + lineNs(fault, datagram.bytes().length);
                     if (freeNs - nowNs > lineNs(fault, QUEUE_BYTES)) {
-                        return 0;
+                        return fault.kind() == FaultKind.LINE_RATE ? 0 : -Errno.ENOBUFS;
                     }
                     path.lineFreeNs = freeNs;
                     arrivalNs += freeNs - nowNs;
@@ -128,7 +131,7 @@ final class FaultyNetwork {
         return switch (fault.kind()) {
             case LOSS, REORDERING, DUPLICATION -> random.nextInt(PERCENT) < fault.level();
             case BURSTS -> (world.nowNs() / MS - fault.startMs()) / fault.level() % 2 == 0;
-            case MTU_BLACK_HOLE -> datagram.bytes().length > fault.level();
+            case SMALL_MTU, MTU_BLACK_HOLE -> datagram.bytes().length > fault.level();
             default -> true;
         };
     }

@@ -107,6 +107,17 @@ final class FaultyNetworkTest {
     }
 
     @Test
+    void shouldFailSendThatInterfaceCannotTake() {
+        impair(FaultKind.SMALL_MTU, 1000);
+        impair(FaultKind.SLOW_INTERFACE, 800);
+        assertEquals(-Errno.EMSGSIZE, send(1001));
+        for (int bytes = 0; bytes < FaultyNetwork.QUEUE_BYTES; bytes += 1000) {
+            assertEquals(0, send(1000));
+        }
+        assertEquals(-Errno.ENOBUFS, send(1000));
+    }
+
+    @Test
     void shouldDropOnlyLongDatagramsInBlackHole() {
         impair(FaultKind.MTU_BLACK_HOLE, 600);
         assertEquals(0, send(601));

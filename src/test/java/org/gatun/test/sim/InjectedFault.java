@@ -9,7 +9,7 @@ import java.util.List;
  * @param paths the impaired directions; all of a node's if it is paused or stopped
  * @param link the knet link that is impaired while others work, or {@link #ALL_LINKS}
  * @param level the kind's parameter: percent of datagrams for loss, reordering and duplication; milliseconds for
- *     bursts, delay and jitter; kbit/s for the line rate; bytes for the MTU black hole
+ *     bursts, delay and jitter; kbit/s for a slow line or interface; bytes of UDP payload for an MTU
  */
 record InjectedFault(FaultKind kind, long startMs, long endMs, List<Integer> culprits, List<Path> paths, int link,
     int level) {

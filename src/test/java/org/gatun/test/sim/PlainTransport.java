@@ -4,16 +4,16 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
-import org.gatun.engine.transport.RingTransport;
+import org.gatun.engine.totem.TotemNetwork;
+import org.gatun.engine.totem.TotemTransport;
 import org.gatun.test.sim.FaultyNetwork.Datagram;
 
-/** A transport like {@code udpu} on a simulated host: one datagram per frame and peer. Not thread-safe. */
-final class PlainTransport implements RingTransport {
+/** A transport like {@code udpu}: one datagram per frame and peer. Failed sends are lost. Not thread-safe. */
+final class PlainTransport implements SimTransport, TotemTransport, TotemNetwork {
     private final SimSockets sockets;
     private final int nodeId;
     private final int nodes;
     private TotemInput input;
-    private long unsent;
 
     PlainTransport(final TotemSettings settings, final SimSockets sockets) {
         this.sockets = sockets;
@@ -22,8 +22,13 @@ final class PlainTransport implements RingTransport {
     }
 
     @Override
-    public void register(final int epollDescriptor, final long data, final Runnable wake) {
-        throw new UnsupportedOperationException("a simulated host has no descriptors");
+    public TotemTransport output() {
+        return this;
+    }
+
+    @Override
+    public TotemNetwork network() {
+        return this;
     }
 
     @Override
@@ -33,13 +38,23 @@ final class PlainTransport implements RingTransport {
     }
 
     @Override
-    public int receive(final long data, final long nowNs) {
-        final Datagram datagram = sockets.take(0);
-        if (datagram == null) {
-            return 0;
-        }
-        input.onFrame(MemorySegment.ofArray(datagram.bytes().clone()), 0, datagram.bytes().length, nowNs);
-        return 1;
+    public void onDatagram(final Datagram datagram, final long nowNs) {
+        input.onFrame(MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length, nowNs);
+    }
+
+    @Override
+    public void doWork(final long nowNs) {
+        // It has no timers.
+    }
+
+    @Override
+    public long nextDeadlineNs() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public boolean isFullyConnected() {
+        return true;
     }
 
     @Override
@@ -56,9 +71,8 @@ final class PlainTransport implements RingTransport {
 
     @Override
     public void sendToken(final int to, final MemorySegment segment, final long offset, final int length) {
-        if (to != nodeId && isConfigured(to)
-            && sockets.send(0, to, segment.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE)) < 0) {
-            unsent++;
+        if (to != nodeId && isConfigured(to)) {
+            sockets.send(0, to, segment.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
         }
     }
 
@@ -69,41 +83,6 @@ final class PlainTransport implements RingTransport {
 
     @Override
     public boolean discardPending() {
-        return sockets.discard(0);
-    }
-
-    @Override
-    public int doWork(final long nowNs) {
-        return 0;
-    }
-
-    @Override
-    public long nextDeadlineNs() {
-        return Long.MAX_VALUE;
-    }
-
-    @Override
-    public void reconfigure(final TotemSettings settings) {
-        // The nodes of a run never change.
-    }
-
-    @Override
-    public void tune(final TotemSettings settings) {
-        // There is nothing to tune.
-    }
-
-    @Override
-    public long datagramsRefused() {
-        return 0;
-    }
-
-    @Override
-    public long datagramsUnsent() {
-        return unsent;
-    }
-
-    @Override
-    public void close() {
-        // The host owns the sockets.
+        return sockets.discard();
     }
 }

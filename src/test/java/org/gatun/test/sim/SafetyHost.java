@@ -1,11 +1,13 @@
 package org.gatun.test.sim;
 
 import java.lang.foreign.Arena;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.gatun.engine.config.ConfigFile;
 import org.gatun.engine.config.ConfigSource;
 import org.gatun.engine.config.ConfigurationException;
@@ -14,9 +16,9 @@ import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.service.cpg.CpgService;
 import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.srp.RingOptions;
 import org.gatun.engine.totem.srp.RingState;
-import org.gatun.engine.transport.RingTransport;
 import org.gatun.sim.SimWorld;
 import org.gatun.test.evs.ConfigurationId;
 import org.gatun.test.evs.ProcessTrace;
@@ -32,6 +34,8 @@ final class SafetyHost implements SimWorld.Host {
     private static final int TIMER_SLACK_NS = 1_000_000;
     /** How long reading the configuration may take. */
     private static final int BACKGROUND_NS = 20_000_000;
+    /** How long after a kill the companion process may send the exit notice. */
+    private static final int EXIT_NS = 20_000_000;
     private static final int SHORT_MESSAGE = 200;
     private static final int LONG_MESSAGE = 5000;
     private static final int QUORUM_PID = 99;
@@ -46,6 +50,7 @@ final class SafetyHost implements SimWorld.Host {
     private ConfiguredEngine engine;
     private SimSockets sockets;
     private Arena arena;
+    private ExitNotice exitNotice;
     private int incarnation;
     private boolean paused;
     private long nextNs;
@@ -80,14 +85,15 @@ final class SafetyHost implements SimWorld.Host {
         final ProcessTrace trace = run.trace().process(id);
         trace.begin(++incarnation);
         arena = Arena.ofConfined();
-        sockets = new SimSockets(id, Math.max(1, run.plan().links()), run.network());
+        sockets = new SimSockets(id, run.network());
         try {
             final ConfigFile file = readConfiguration();
             final GatunSettings gatun = GatunSettings.read(file);
             final TotemSettings totem = new TotemReader(file, new SimHostNames(id)).read();
             totem.publish(file.keys());
             trace.limits(totem.parameters().windowSize(), totem.parameters().maxMessages());
-            final RingTransport transport = new PlainTransport(totem, sockets);
+            final SimTransport transport =
+                run.plan().isKnet() ? new SimKnet(totem, sockets, arena, random) : new PlainTransport(totem, sockets);
             engine = new ConfiguredEngine(this, file, totem, transport, options(gatun, transport), trace);
         } catch (final ConfigurationException e) {
             throw new AssertionError("the generated configuration is refused: " + e.getMessage(), e);
@@ -97,8 +103,16 @@ final class SafetyHost implements SimWorld.Host {
         wake();
     }
 
-    private RingOptions options(final GatunSettings gatun, final RingTransport transport) {
-        return new RingOptions(arena, random::nextInt, 0, transport, EnumSet.allOf(Capability.class), null, () -> { });
+    private RingOptions options(final GatunSettings gatun, final SimTransport transport) {
+        final Set<Capability> capabilities = run.plan().engines().get(id - 1) == SafetyPlan.Engine.C_STAND_IN
+            ? EnumSet.noneOf(Capability.class) : EnumSet.allOf(Capability.class);
+        if (gatun.failureDetection() == GatunSettings.FailureDetection.TIMEOUT) {
+            capabilities.remove(Capability.EXIT_NOTICE);
+        }
+        final byte[] secret = new byte[ExitNotice.SECRET_LENGTH];
+        random.nextBytes(secret);
+        exitNotice = capabilities.contains(Capability.EXIT_NOTICE) ? new ExitNotice(secret) : null;
+        return new RingOptions(arena, random::nextInt, 0, transport.network(), capabilities, exitNotice, () -> { });
     }
 
     /** Ends the engine by a fault. */
@@ -109,16 +123,30 @@ final class SafetyHost implements SimWorld.Host {
         }
         if (kind == FaultKind.SHUTDOWN) {
             engine.ring.leave();
-            engine.transport.flush();
+            engine.transport.output().flush();
         }
         close();
         report(new SafetyHistory.Quorum(run.nowMs(), id, 0, List.of(), false));
+        if (exitNotice != null) {
+            final byte[] notice = exitNotice.text().getBytes(StandardCharsets.US_ASCII);
+            run.later(random.nextInt(EXIT_NS), () -> sendExitNotice(notice, kind == FaultKind.KILL_NOTICE_LOST));
+        }
+    }
+
+    /** Does what the companion process does. */
+    private void sendExitNotice(final byte[] notice, final boolean lossy) {
+        for (int to = 1; to <= run.plan().nodes(); to++) {
+            if (to != id && !(lossy && random.nextInt(3) > 0)) {
+                for (int link = 0; link < Math.max(1, run.plan().links()); link++) {
+                    run.network().send(new Datagram(link, id, to, notice));
+                }
+            }
+        }
     }
 
     /** Releases the engine, if there is one. */
     void close() {
         if (engine != null) {
-            engine.transport.close();
             arena.close();
         }
         engine = null;
@@ -182,15 +210,15 @@ final class SafetyHost implements SimWorld.Host {
             return;
         }
         final long localNs = localNs();
-        for (int link = sockets.readable(); link >= 0; link = sockets.readable()) {
-            engine.transport.receive(link, localNs);
+        for (Datagram datagram = sockets.take(); datagram != null; datagram = sockets.take()) {
+            engine.transport.onDatagram(datagram, localNs);
         }
         while (!completions.isEmpty()) {
             completions.remove().run();
         }
         engine.doWork(localNs);
         serveClients(nowNs);
-        engine.transport.flush();
+        engine.transport.output().flush();
         final long deadlineNs = engine.nextDeadlineNs(localNs);
         nextNs = deadlineNs <= localNs ? nowNs : clock.cluster(deadlineNs) + random.nextInt(TIMER_SLACK_NS);
         if (submitNs > nowNs) {
@@ -244,11 +272,11 @@ final class SafetyHost implements SimWorld.Host {
         client.trace().settled();
     }
 
-    /** Whether the node is operational, synchronised and quorate in a ring of so many nodes. */
+    /** Whether the node is operational, synchronised and quorate in a ring of so many nodes, with all links up. */
     boolean isInRingOf(final int nodes) {
         return runs() && engine.ring.state() == RingState.OPERATIONAL && engine.isSynchronised() && quorum != null
             && quorum.quorate() && quorum.members().size() == nodes
-            && quorum.ringSeq() == engine.ring.ringId().sequence();
+            && quorum.ringSeq() == engine.ring.ringId().sequence() && engine.transport.isFullyConnected();
     }
 
     void onInstalled(final ConfigurationId configuration, final int[] members) {

@@ -19,10 +19,10 @@ import java.util.Random;
 record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean twoNode, boolean autoTieBreaker,
     int links, String linkMode, boolean encrypted, int tokenMs, boolean busy) {
 
+    private static final List<Integer> LINK_COUNTS = List.of(0, 0, 0, 1, 1, 1, 2, 2, 3);
     private static final List<String> LINK_MODES = List.of("passive", "passive", "active", "rr");
     private static final List<String> CIPHERS = List.of("aes256", "aes256", "aes192", "aes128", "none");
     private static final List<String> HASHES = List.of("sha256", "sha256", "md5", "sha1", "sha384", "sha512");
-    private static final List<String> LIBRARIES = List.of("auto", "auto", "auto", "openssl", "java", "bouncycastle");
     private static final List<String> COMPRESSIONS = List.of("zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd");
     private static final int KEY_CHARACTERS = 128;
 
@@ -48,9 +48,9 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
         final boolean weighted = !twoNode && random.nextInt(3) == 0;
         final List<Integer> votes = random.ints(nodes, 1, weighted ? 4 : 2).boxed().toList();
         final boolean tieBreaker = !twoNode && !weighted && nodes % 2 == 0 && random.nextBoolean();
-        final int links = Math.max(0, random.nextInt(6) < 2 ? 0 : random.nextInt(4) - random.nextInt(2));
-        return new SafetyPlan(seed, List.copyOf(engines), votes, twoNode, tieBreaker, 0 * links,
-            links > 1 ? pick(random, LINK_MODES) : "passive", random.nextInt(4) > 0 && 0 * links > 0,
+        final int links = pick(random, LINK_COUNTS);
+        return new SafetyPlan(seed, List.copyOf(engines), votes, twoNode, tieBreaker, links,
+            links > 1 ? pick(random, LINK_MODES) : "passive", random.nextInt(4) > 0 && links > 0,
             random.nextInt(5) == 0 ? 1000 : 0, random.nextInt(3) == 0);
     }
 
@@ -72,10 +72,20 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
         return InetAddress.ofLiteral("10.77." + link + '.' + node);
     }
 
+    /** The node that has an {@link #address}. */
+    static int node(final InetAddress address) {
+        return address.getAddress()[3];
+    }
+
+    /** The links that a configuration may have: each odd revision adds a spare link, and the next removes it. */
+    int linksMax() {
+        return links + 1;
+    }
+
     /**
      * A node's {@code corosync.conf}.
      *
-     * @param revision selects link priorities and compression
+     * @param revision selects link priorities, compression and the spare link
      * @param keyRevision selects key, cipher and hash
      */
     String configuration(final int node, final int revision, final int keyRevision) {
@@ -97,7 +107,7 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
         lines.addAll(List.of("}", "nodelist {"));
         for (int id = 1; id <= nodes(); id++) {
             lines.addAll(List.of("node {", "nodeid: " + id, "name: node" + id, "quorum_votes: " + votes.get(id - 1)));
-            for (int link = 0; link < Math.max(1, links); link++) {
+            for (int link = 0; link < Math.max(1, links + revision % 2); link++) {
                 lines.add("ring" + link + "_addr: " + address(id, link).getHostAddress());
             }
             lines.add("}");
@@ -109,9 +119,9 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
         if (autoTieBreaker) {
             lines.add("auto_tie_breaker: 1");
         }
-        lines.addAll(List.of("}", "gatun {", "crypto_library: " + pick(random(3, node), LIBRARIES)));
-        if (engines.get(node - 1) != Engine.GATUN) {
-            lines.add("failover: timeouts");
+        lines.addAll(List.of("}", "gatun {"));
+        if (engines.get(node - 1) == Engine.GATUN_TIMEOUT) {
+            lines.add("failure_detection: timeout");
         }
         lines.add("}\n");
         return String.join("\n", lines);
@@ -124,7 +134,7 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
             lines.add("knet_compression_level: 1");
         }
         for (int link = 0; link < links; link++) {
-            lines.addAll(List.of("interface {", "linknumber: " + link, "knet_link_priority: " + random.nextInt(3), "}"));
+            lines.add("interface {\nlinknumber: " + link + "\nknet_link_priority: " + random.nextInt(3) + "\n}");
         }
     }
 

@@ -27,6 +27,7 @@ final class SafetyRun {
     static final int EPISODES = 6;
     private static final long MS = 1_000_000L;
     private static final int POLL_MS = 50;
+    private static final int FORGED_DATAGRAMS = 500;
     /** A ring of all nodes must be back within so many times token + consensus after the last fault. */
     private static final int RECOVERY_LIMIT = 10;
     /** Many times what an episode needs: with more, the nodes keep each other busy for ever. */
@@ -62,7 +63,7 @@ final class SafetyRun {
         this.plan = plan;
         cluster = describe(plan);
         random = plan.random(5, 0);
-        network = new FaultyNetwork(plan.nodes(), Math.max(1, plan.links()), world, plan.random(6, 0), this::arrive);
+        network = new FaultyNetwork(plan.nodes(), plan.linksMax(), world, plan.random(6, 0), this::arrive);
         for (int id = 1; id <= plan.nodes(); id++) {
             hosts.add(new SafetyHost(this, id));
         }
@@ -153,7 +154,12 @@ final class SafetyRun {
         switch (fault.kind()) {
             case PAUSE -> culprit(fault).pause(true);
             case KILL, KILL_NOTICE_LOST, SHUTDOWN -> culprit(fault).stop(fault.kind());
-            case FORGERY -> { }
+            case FORGERY -> {
+                final Forger forger = new Forger(plan, random);
+                for (int i = 0; i < FORGED_DATAGRAMS; i++) {
+                    later(random.nextLong((fault.endMs() - fault.startMs()) * MS), () -> network.inject(forger.next()));
+                }
+            }
             case RELOAD, KEY_CHANGE -> {
                 revision++;
                 keyRevision += fault.kind() == FaultKind.KEY_CHANGE ? 1 : 0;

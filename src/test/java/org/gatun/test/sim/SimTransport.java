@@ -1,0 +1,26 @@
+package org.gatun.test.sim;
+
+import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.TotemNetwork;
+import org.gatun.engine.totem.TotemTransport;
+import org.gatun.test.sim.FaultyNetwork.Datagram;
+
+/** A transport on a simulated host. Times are nanoseconds of the host's clock. Not thread-safe. */
+interface SimTransport {
+    /** Takes the ring's frames. */
+    TotemTransport output();
+
+    TotemNetwork network();
+
+    void start(TotemInput ring, long nowNs);
+
+    void onDatagram(Datagram datagram, long nowNs);
+
+    void doWork(long nowNs);
+
+    /** When {@link #doWork} is due next; {@link Long#MAX_VALUE} for never. */
+    long nextDeadlineNs();
+
+    /** Whether every configured link to every peer is up. */
+    boolean isFullyConnected();
+}
