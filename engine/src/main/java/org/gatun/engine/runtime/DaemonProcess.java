@@ -112,6 +112,11 @@ final class DaemonProcess implements EngineProcess {
     }
 
     @Override
+    public boolean exitsWithEngine() {
+        return true;
+    }
+
+    @Override
     public void exitNow(final int exitStatus) {
         logging.flush();
         Runtime.getRuntime().halt(exitStatus);

@@ -33,6 +33,7 @@ import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.Sealing;
 import org.gatun.engine.transport.TransportFailedException;
+import org.gatun.engine.transport.libknet.LibknetTransport;
 import org.gatun.ipc.InProcessEndpoint;
 import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.IpcException;
@@ -59,6 +60,8 @@ final class Engine implements EngineControl {
     private final TokenStay tokenStay;
     private final RingTransport transport;
     private final SingleRing ring;
+    /** {@code null} if this engine sends no exit notice. */
+    private final ExitNotifier exitNotifier;
     private final GroupLayer groups;
     private final RingAgent ringAgent;
     private final DedicatedRing dedicated;
@@ -103,12 +106,16 @@ final class Engine implements EngineControl {
         dedicated = gatun.threading() == GatunSettings.Threading.DEDICATED
             ? releases.add(new DedicatedRing(arena, doorbell, unpacker), DedicatedRing::close) : null;
         final RingHistory history = new RingHistory();
-        final RingLog ringLog = new RingLog(this::ringParameters, history);
+        final RingLog ringLog = new RingLog(this::ringParameters, history, this::onRingInstalled);
+        final Set<Capability> capabilities = capabilities(gatun, transport);
+        exitNotifier = process.exitsWithEngine() && capabilities.contains(Capability.EXIT_NOTICE)
+            ? new ExitNotifier(configuration.totem()) : null;
         groups = new GroupLayer(arena, parameters.nodeId(), parameters.netMtu(), dedicated == null
             ? unpacker : dedicated.deliveries(), groupCounters);
         ring = new SingleRing(parameters, transport, process.ringIds(parameters.nodeId(), releases),
             groups, ringCounters, ringLog, new RingOptions(arena, Randoms::upTo, 0, transport,
-                capabilities(gatun), null, dedicated == null ? () -> wakeClients() : () -> { }));
+                capabilities, exitNotifier == null ? null : exitNotifier.notice(),
+                dedicated == null ? () -> wakeClients() : () -> { }));
         groups.bind(ring);
         final BackgroundThread clientFiles = releases.add(backgroundThread("ended-clients"), BackgroundThread::finish);
         server = releases.add(new IpcServer(waiter.clients().descriptor(), CLIENTS,
@@ -173,9 +180,19 @@ final class Engine implements EngineControl {
         return ring.parameters();
     }
 
-    private static Set<Capability> capabilities(final GatunSettings gatun) {
+    /** Called on the ring thread. */
+    private void onRingInstalled() {
+        if (exitNotifier != null) {
+            // A C node would log the notice as an invalid packet.
+            exitNotifier.setRecipients(ring.supports(Capability.EXIT_NOTICE) ? ring.members() : new int[0]);
+        }
+    }
+
+    private static Set<Capability> capabilities(final GatunSettings gatun, final RingTransport transport) {
         final Set<Capability> capabilities = EnumSet.allOf(Capability.class);
-        if (gatun.failureDetection() == GatunSettings.FailureDetection.TIMEOUT) {
+        // libknet drops every datagram that is not a knet packet.
+        if (gatun.failureDetection() == GatunSettings.FailureDetection.TIMEOUT
+            || transport instanceof LibknetTransport) {
             capabilities.remove(Capability.EXIT_NOTICE);
         }
         return capabilities;
@@ -189,6 +206,9 @@ final class Engine implements EngineControl {
     void start() {
         process.enterThread();
         backgrounds.forEach(BackgroundThread::start);
+        if (exitNotifier != null) {
+            exitNotifier.start();
+        }
         if (dedicated == null) {
             startRing();
         } else {
@@ -306,7 +326,12 @@ final class Engine implements EngineControl {
 
     @Override
     public void reload(final Consumer<Reload> whenDone) {
-        live.reload(whenDone);
+        live.reload(result -> {
+            if (exitNotifier != null) {
+                exitNotifier.reconfigure(live.totem());
+            }
+            whenDone.accept(result);
+        });
     }
 
     @Override

@@ -63,6 +63,9 @@ interface EngineProcess {
     /** The engine serves clients; after each synchronisation. */
     void synchronised();
 
+    /** Returns true if the process exits when its engine stops, so that an exit notice can report the engine. */
+    boolean exitsWithEngine();
+
     /** Ends the process at once, if it is the engine's own, and does not return then. */
     void exitNow(int exitStatus);
 

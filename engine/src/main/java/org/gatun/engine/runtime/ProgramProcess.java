@@ -68,6 +68,11 @@ record ProgramProcess(Path stateDirectory, Transport clients) implements EngineP
     }
 
     @Override
+    public boolean exitsWithEngine() {
+        return false;
+    }
+
+    @Override
     public void exitNow(final int exitStatus) {
         // The engine ends alone.
     }

@@ -21,12 +21,17 @@ final class RingLog implements RingTrace {
 
     private final RingHistory history;
     private final Supplier<TotemParameters> parameters;
+    private final Runnable onRingInstalled;
     private long badFrames;
 
-    /** @param parameters those of the ring */
-    RingLog(final Supplier<TotemParameters> parameters, final RingHistory history) {
+    /**
+     * @param parameters those of the ring
+     * @param onRingInstalled called for each new membership, before it is logged
+     */
+    RingLog(final Supplier<TotemParameters> parameters, final RingHistory history, final Runnable onRingInstalled) {
         this.parameters = parameters;
         this.history = history;
+        this.onRingInstalled = onRingInstalled;
     }
 
     @Override
@@ -52,6 +57,7 @@ final class RingLog implements RingTrace {
     @Override
     public void membershipFormed(final RingId ringId, final int[] members, final int[] joined, final int[] left,
         final int[] failedToAnnounce) {
+        onRingInstalled.run();
         history.formed(ringId, members, joined, left, failedToAnnounce);
         RingEvents.membershipChanged(parameters.get().nodeId(), ringId, members, joined, left);
         LOG.info(LogMarkers.NOTICE, "A new membership ({}) was formed. Members{}{}", ringId, joined.length == 0

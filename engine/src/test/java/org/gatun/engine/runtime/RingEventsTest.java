@@ -22,7 +22,7 @@ class RingEventsTest {
     @Test
     void shouldRecordWhatTheLogTells() throws IOException {
         final TotemParameters parameters = new TotemParameters.Builder(2).build(7);
-        final RingLog log = new RingLog(() -> parameters, new RingHistory());
+        final RingLog log = new RingLog(() -> parameters, new RingHistory(), () -> { });
         final Path file = directory.resolve("ring.jfr");
         try (Recording recording = new Recording()) {
             recording.start();

@@ -9,6 +9,7 @@ import org.gatun.engine.config.AddressText;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.RepeatLimit;
 import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
@@ -416,7 +417,8 @@ public abstract class SocketTransport implements RingTransport {
         for (int i = batch.advance(); i >= 0; i = batch.advance()) {
             if (batch.isTruncated(i)) {
                 counters.truncated++;
-            } else if (accepts(batch, i)) {
+            } else if (ExitNotice.matches(batch.area(), batch.offset(i), batch.length(i)) || accepts(batch, i)) {
+                // An exit notice authenticates itself, and its sender cannot choose its source address.
                 handOver(batch, i, nowNs);
             }
         }

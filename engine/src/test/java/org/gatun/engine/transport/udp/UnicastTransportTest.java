@@ -11,8 +11,10 @@ import java.lang.foreign.ValueLayout;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SendBatch;
 import org.junit.jupiter.api.AfterEach;
@@ -117,6 +119,19 @@ class UnicastTransportTest {
         send("127.0.0.9", "127.0.0.2", 3, 50);
         two.await(2);
         assertEquals(List.of(2, 3), two.input.kinds());
+    }
+
+    @Test
+    void shouldPassOnAnExitNoticeFromAnUnlistedSource() throws IOException {
+        final Node two = node(2);
+        final byte[] notice =
+            new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII);
+        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.9"))) {
+            socket.send(new DatagramPacket(notice, notice.length, TWO.address(), port));
+        }
+        two.await(1);
+        assertEquals(List.of((int) notice[0]), two.input.kinds());
+        assertEquals(0, two.transport.counters().unlisted());
     }
 
     @Test

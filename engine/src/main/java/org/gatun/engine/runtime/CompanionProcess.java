@@ -1,0 +1,131 @@
+package org.gatun.engine.runtime;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.gatun.engine.totem.ExitNotice;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.Processes;
+
+/**
+ * A bash process that sends an {@link ExitNotice} by UDP when this process has exited.
+ *
+ * <p>The companion reads its script, the notice and the destinations from a pipe, so none of them appears in the
+ * process list. It sends only if two independent conditions hold: the pipe is at end of file, and this process no longer
+ * has an address space. The kernel releases the address space of a process before it closes its descriptors. If the
+ * pipe is closed for any other reason, the companion exits without sending.
+ *
+ * <p>The script detaches from the shell that the JVM started. For a child that is still running, the JDK keeps a thread
+ * in {@code waitpid}, which delays every exit of the JVM by 300 ms.
+ *
+ * <p>Not thread-safe. All methods may block.
+ */
+final class CompanionProcess implements AutoCloseable {
+    /** Appears in the command line of the companion, after the process id of its engine. */
+    private static final String NAME = "gatun-exit-notice";
+
+    /**
+     * One compound command, so that bash has parsed all of it before {@code read} consumes the lines that follow.
+     * systemd and terminals signal the companion together with the engine, so it ignores those signals.
+     */
+    private static final String SCRIPT = """
+        trap '' HUP INT QUIT TERM; {
+          read -r notice
+          while read -r line; do
+            case $line in to:*) destinations=${line#to:} ;; esac
+          done
+          [[ -z $destinations || -e /proc/$1/exe ]] && exit
+          send() { for to in $destinations; do printf %s "$notice" >"/dev/udp/$to"; done; }
+          send; sleep 0.01; send; sleep 0.03; send
+        } <&0 & exit
+        """;
+
+    /** A raw descriptor, which no cleaner closes. */
+    private final int pipe;
+
+    private CompanionProcess(final int pipe) {
+        this.pipe = pipe;
+    }
+
+    /**
+     * Starts a companion that has no destinations yet. It inherits no descriptor, environment or real-time priority.
+     *
+     * @param bash the path of the shell
+     */
+    static CompanionProcess start(final String bash, final ExitNotice notice) throws IOException {
+        final int readEnd;
+        final CompanionProcess companion;
+        try (Arena arena = Arena.ofConfined()) {
+            final MemorySegment ends = arena.allocate(ValueLayout.JAVA_INT, 2);
+            final int result = Files.pipe2(ends, Files.O_CLOEXEC);
+            if (result < 0) {
+                throw new IOException(Errno.describe("pipe2", result));
+            }
+            readEnd = ends.getAtIndex(ValueLayout.JAVA_INT, 0);
+            companion = new CompanionProcess(ends.getAtIndex(ValueLayout.JAVA_INT, 1));
+        }
+        boolean started = false;
+        try {
+            final ProcessBuilder builder =
+                new ProcessBuilder(bash, "--norc", "-s", Integer.toString(Processes.getpid()), NAME)
+                    .directory(new File("/"))
+                    .redirectInput(new File("/proc/self/fd/" + readEnd))
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD);
+            builder.environment().clear();
+            final Process shell = builder.start();
+            // The shell is still waiting for its script, so the companion that it forks inherits this policy.
+            Processes.schedSetscheduler((int) shell.pid(), Processes.SCHED_OTHER, 0);
+            companion.write(SCRIPT + notice.text() + "\n");
+            started = true;
+            return companion;
+        } finally {
+            Files.close(readEnd);
+            if (!started) {
+                companion.close();
+            }
+        }
+    }
+
+    /**
+     * Replaces the destinations.
+     *
+     * @param destinations each of the form {@code address/port}, with a numeric address
+     * @throws IOException if the companion has exited
+     */
+    void setDestinations(final List<String> destinations) throws IOException {
+        write("to:" + String.join(" ", destinations) + "\n");
+    }
+
+    /** @throws IOException if the companion has exited */
+    void checkAlive() throws IOException {
+        write("\n");
+    }
+
+    private void write(final String text) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            final MemorySegment bytes =
+                arena.allocateFrom(ValueLayout.JAVA_BYTE, text.getBytes(StandardCharsets.US_ASCII));
+            long offset = 0;
+            while (offset < bytes.byteSize()) {
+                final long result = Files.write(pipe, bytes, offset, bytes.byteSize() - offset);
+                if (result >= 0) {
+                    offset += result;
+                } else if (result != -Errno.EINTR) {
+                    throw new IOException(result == -Errno.EPIPE ? "it has exited" : Errno.describe("write", result));
+                }
+            }
+        }
+    }
+
+    /** Makes the companion exit without sending. */
+    @Override
+    public void close() {
+        Files.close(pipe);
+    }
+}

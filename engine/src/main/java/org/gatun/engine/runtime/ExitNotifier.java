@@ -1,0 +1,116 @@
+package org.gatun.engine.runtime;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.gatun.engine.config.AddressText;
+import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.config.NodeEntry;
+import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.totem.ExitNotice;
+import org.gatun.engine.transport.datagram.UdpSockets;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Arranges for the other members to receive this engine's {@link ExitNotice} when the process exits. A thread of its
+ * own keeps a {@link CompanionProcess} running and its destinations current, for the life of the process. Without a
+ * companion the other members fall back to their timeouts.
+ *
+ * <p>Thread-safe. No method blocks.
+ */
+final class ExitNotifier {
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final String BASH = "/bin/bash";
+    private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_BACKOFF_NS = TimeUnit.HOURS.toNanos(1);
+
+    private final ExitNotice notice;
+    private final Thread thread = Thread.ofPlatform().name("exit-notifier").daemon().unstarted(this::run);
+    private volatile TotemSettings settings;
+    private volatile int[] recipients = {};
+
+    ExitNotifier(final TotemSettings settings) {
+        final byte[] secret = new byte[ExitNotice.SECRET_LENGTH];
+        new SecureRandom().nextBytes(secret);
+        this.notice = new ExitNotice(secret);
+        this.settings = settings;
+    }
+
+    ExitNotice notice() {
+        return notice;
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /** Sets the ids of the nodes to notify, and takes ownership of the array. The local node is skipped. */
+    void setRecipients(final int[] nodeIds) {
+        recipients = nodeIds;
+        LockSupport.unpark(thread);
+    }
+
+    /** Takes the addresses and ports of a reloaded configuration. */
+    void reconfigure(final TotemSettings reloaded) {
+        settings = reloaded;
+        LockSupport.unpark(thread);
+    }
+
+    private void run() {
+        Scheduling.stepBehindEngine();
+        long backoffNs = 0;
+        while (true) {
+            final long startNs = System.nanoTime();
+            try (CompanionProcess companion = CompanionProcess.start(BASH, notice)) {
+                supervise(companion);
+            } catch (final IOException e) {
+                LOG.warn("The exit notice process is not running and will be restarted: {}", e.getMessage());
+            }
+            final long endNs = System.nanoTime();
+            // A companion that ran for a while is replaced at once. One that keeps failing must not flood the log.
+            backoffNs = endNs - startNs > 2 * CHECK_INTERVAL_NS ? 0
+                : Math.clamp(4 * backoffNs, CHECK_INTERVAL_NS, MAX_BACKOFF_NS);
+            while (System.nanoTime() - endNs < backoffNs) {
+                LockSupport.parkNanos(endNs + backoffNs - System.nanoTime());
+            }
+        }
+    }
+
+    /** Returns only by throwing, when the companion has exited. */
+    private void supervise(final CompanionProcess companion) throws IOException {
+        TotemSettings sentSettings = null;
+        int[] sentRecipients = null;
+        while (true) {
+            if (settings == sentSettings && recipients == sentRecipients) {
+                companion.checkAlive();
+            } else {
+                sentSettings = settings;
+                sentRecipients = recipients;
+                companion.setDestinations(destinations(sentSettings, sentRecipients));
+            }
+            LockSupport.parkNanos(CHECK_INTERVAL_NS);
+        }
+    }
+
+    /** Returns {@code address/port} for each link of each recipient except the local node. */
+    static List<String> destinations(final TotemSettings settings, final int[] recipients) {
+        final List<String> destinations = new ArrayList<>();
+        for (final LinkSettings link : settings.links()) {
+            final int scopeId = UdpSockets.scopeId(link.bindAddress());
+            for (final NodeEntry node : settings.nodes()) {
+                final InetAddress address = node.addresses().get(link.link());
+                if (address != null && node.nodeId() != settings.localNode().nodeId()
+                    && Arrays.stream(recipients).anyMatch(id -> id == node.nodeId())) {
+                    destinations.add(AddressText.of(address) + (scopeId == 0 ? "" : "%" + scopeId) + "/" + link.port());
+                }
+            }
+        }
+        return destinations;
+    }
+}

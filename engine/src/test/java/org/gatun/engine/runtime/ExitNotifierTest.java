@@ -1,0 +1,168 @@
+package org.gatun.engine.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.totem.ExitNotice;
+import org.gatun.engine.transport.libknet.KnetNode;
+import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.Signals;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+class ExitNotifierTest {
+    private static final ExitNotice NOTICE = new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]);
+
+    @TempDir
+    Path directory;
+
+    private DatagramSocket peer;
+
+    @BeforeEach
+    void bindPeer() throws IOException {
+        peer = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.2"));
+    }
+
+    @AfterEach
+    void closePeer() {
+        peer.close();
+    }
+
+    @Test
+    void shouldSendOnlyAfterExitDespiteTerminationSignals() throws Exception {
+        final Process engine = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
+            FakeEngine.class.getName(), "127.0.0.2/" + peer.getLocalPort()).start();
+        try {
+            assertEquals("ready", engine.inputReader().readLine());
+            final ProcessHandle companion = awaitCompanion(engine.pid());
+            final Path proc = Path.of("/proc", Long.toString(companion.pid()));
+            assertEquals(0, Files.readAllBytes(proc.resolve("environ")).length);
+            assertFalse(Files.readString(proc.resolve("cmdline")).contains(NOTICE.text()));
+            try (Stream<Path> descriptors = Files.list(proc.resolve("fd"))) {
+                assertEquals(3, descriptors.count());
+            }
+            for (final int signal : List.of(Signals.SIGTERM, Signals.SIGINT, Signals.SIGHUP, Signals.SIGQUIT)) {
+                Processes.kill((int) companion.pid(), signal);
+            }
+            assertNothingReceived();
+
+            engine.destroyForcibly();
+            assertEquals(List.of(NOTICE.text(), NOTICE.text(), NOTICE.text()), List.of(receive(), receive(), receive()));
+            await(() -> companionOf(engine.pid()).isEmpty());
+        } finally {
+            engine.destroyForcibly();
+        }
+    }
+
+    @Test
+    void shouldNotSendWhenThePipeClosesWhileTheEngineRuns() throws Exception {
+        try (CompanionProcess companion = CompanionProcess.start("/bin/bash", NOTICE)) {
+            companion.setDestinations(List.of("127.0.0.2/" + peer.getLocalPort()));
+            awaitCompanion(Processes.getpid());
+        }
+        await(() -> companionOf(Processes.getpid()).isEmpty());
+        assertNothingReceived();
+    }
+
+    @Test
+    void shouldReportAKilledCompanion() throws Exception {
+        try (CompanionProcess companion = CompanionProcess.start("/bin/bash", NOTICE)) {
+            awaitCompanion(Processes.getpid()).destroyForcibly();
+            assertThrows(IOException.class, () -> {
+                while (true) {
+                    companion.checkAlive();
+                    Thread.sleep(10);
+                }
+            });
+        }
+    }
+
+    @Test
+    void shouldReportAMissingShell() {
+        assertThrows(IOException.class, () -> CompanionProcess.start(directory.resolve("bash").toString(), NOTICE));
+    }
+
+    @Test
+    void shouldAddressOnlyOtherConfiguredMembers() {
+        final TotemSettings settings = KnetNode.settings(directory, 1, 4, 5410, "");
+        assertEquals(List.of("127.0.0.2/5410", "127.0.0.4/5410"),
+            ExitNotifier.destinations(settings, new int[] {1, 2, 4, 9}));
+    }
+
+    @Test
+    void shouldDrawANewSecretForEachIncarnation() {
+        final TotemSettings settings = KnetNode.settings(directory, 1, 2, 5410, "");
+        assertNotEquals(new ExitNotifier(settings).notice().text(), new ExitNotifier(settings).notice().text());
+    }
+
+    private String receive() throws IOException {
+        final DatagramPacket packet = new DatagramPacket(new byte[100], 100);
+        peer.setSoTimeout(20_000);
+        peer.receive(packet);
+        return new String(packet.getData(), 0, packet.getLength(), StandardCharsets.US_ASCII);
+    }
+
+    private void assertNothingReceived() throws IOException {
+        peer.setSoTimeout(100);
+        assertThrows(SocketTimeoutException.class, () -> peer.receive(new DatagramPacket(new byte[100], 100)));
+    }
+
+    /** Waits until the companion has detached from the shell that the engine started. */
+    private static ProcessHandle awaitCompanion(final long enginePid) throws InterruptedException {
+        await(() -> ProcessHandle.of(enginePid).orElseThrow().children().noneMatch(p -> isCompanion(p, enginePid)));
+        final Optional<ProcessHandle> companion = companionOf(enginePid);
+        assertTrue(companion.isPresent());
+        return companion.get();
+    }
+
+    private static Optional<ProcessHandle> companionOf(final long enginePid) {
+        return ProcessHandle.allProcesses().filter(process -> isCompanion(process, enginePid)).findAny();
+    }
+
+    private static boolean isCompanion(final ProcessHandle process, final long enginePid) {
+        return process.info().commandLine().orElse("").endsWith(" " + enginePid + " gatun-exit-notice");
+    }
+
+    private static void await(final BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            Thread.sleep(10);
+        }
+    }
+
+    /** Starts a companion for the destination in its argument, and runs until it is killed. */
+    static final class FakeEngine {
+        private FakeEngine() {
+        }
+
+        public static void main(final String[] arguments) throws IOException {
+            final CompanionProcess companion = CompanionProcess.start("/bin/bash", NOTICE);
+            companion.setDestinations(List.of("127.0.0.3/9"));
+            // A destination that cannot be used must not keep the notice from the others.
+            companion.setDestinations(List.of("fe80::1/9", arguments[0]));
+            companion.checkAlive();
+            System.out.println("ready");
+            System.in.read();
+        }
+    }
+}
