@@ -7,7 +7,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.gatun.test.chaos.Comparison.Difference;
 import org.gatun.test.chaos.Comparison.Result;
 import org.gatun.test.hosts.Requirement;
@@ -25,7 +24,7 @@ final class CompareCommand implements Callable<Integer> {
     @Option(names = "--seeds", paramLabel = "K", description = "the number of seeds: ${DEFAULT-VALUE}")
     private int seeds = 1;
 
-    @Option(names = "--jobs", paramLabel = "J", description = "seeds that run at the same time: ${DEFAULT-VALUE}")
+    @Option(names = "--jobs", paramLabel = "J", description = "concurrent configurations: ${DEFAULT-VALUE}")
     private int jobs = 1;
 
     @Option(names = "--episodes", paramLabel = "E", split = ",", description = "only these episodes, of 1 to "
@@ -42,7 +41,9 @@ final class CompareCommand implements Callable<Integer> {
     public Integer call() {
         Requirement.require(Requirement.NFTABLES, Requirement.TAP);
         try (ExecutorService pool = Executors.newFixedThreadPool(jobs)) {
-            LongStream.range(seed, seed + seeds).forEach(one -> pool.execute(() -> compare(ComparePlan.of(one))));
+            for (final ComparePlan plan : ComparePlan.of(seed, seeds)) {
+                pool.execute(() -> compare(plan.only(episode -> episodes.contains(episode.number()))));
+            }
         }
         final long failed = results.stream().filter(result -> !result.reproducible().isEmpty()).count();
         System.out.printf("%nEpisodes of Gatun and mixed rings that differed from C:%n%-16s %8s %8s %13s%n", "",
@@ -64,13 +65,15 @@ final class CompareCommand implements Callable<Integer> {
     private void compare(final ComparePlan plan) {
         try {
             final Comparison comparison = new Comparison(plan, RingRun::run);
-            final Result result = comparison.run(episodes);
-            synchronized (results) {
-                results.add(result);
+            for (final Result result : comparison.run()) {
+                synchronized (results) {
+                    results.add(result);
+                }
+                System.out.print(comparison.report(result) + (verbose ? comparison.measurements(result.seed()) : ""));
             }
-            System.out.print(comparison.report(result) + (verbose ? comparison.measurements() : ""));
         } catch (final RuntimeException e) {
-            System.out.println(plan + " NOT JUDGED: " + e.getMessage());
+            System.out.println("seeds " + plan.episodes().getFirst().seed() + " to " + plan.episodes().getLast().seed()
+                + " (" + plan + ") NOT JUDGED: " + e.getMessage());
         }
     }
 }

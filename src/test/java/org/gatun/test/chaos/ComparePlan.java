@@ -6,7 +6,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.gatun.test.chaos.ScheduledFault.Direction;
 import org.gatun.test.chaos.ScheduledFault.Kind;
 import org.gatun.test.chaos.ScheduledFault.Links;
@@ -15,21 +19,46 @@ import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.Transport;
 
 /**
- * The configuration and the fault schedule that a seed of {@code bin/chaos compare} stands for. Each episode has one
- * fault or two overlapping ones, and starts from a complete, stable ring. Immutable.
+ * A configuration and fault schedules for {@code bin/chaos compare}. A seed stands for a schedule of
+ * {@value #EPISODES} episodes. Groups of {@value #SEEDS_PER_CONFIGURATION} consecutive seeds share a configuration and
+ * can run on the same rings, because starting the engines takes as much CPU time as a schedule. Immutable.
  *
  * @param mixed        the engines of the mixed ring
  * @param votes        the votes of each node, node 1 first
  * @param messageBytes the size of the probes' messages
  */
-record ComparePlan(long seed, Mix mixed, Transport transport, boolean encrypted, int tokenMs, List<Integer> votes,
-    boolean twoNode, boolean tcpBlocked, int messageBytes, List<List<ScheduledFault>> episodes) {
+record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenMs, List<Integer> votes,
+    boolean twoNode, boolean tcpBlocked, int messageBytes, List<Episode> episodes) {
 
     static final int EPISODES = 4;
+    static final int SEEDS_PER_CONFIGURATION = 4;
 
-    static ComparePlan of(final long seed) {
-        // Random alone gives similar first values for consecutive seeds.
-        final Random random = new Random(new SplittableRandom(seed).nextLong());
+    /**
+     * One fault or two overlapping ones, which hit a complete and stable ring.
+     *
+     * @param number its position in the schedule of the seed, from 1
+     */
+    record Episode(long seed, int number, List<ScheduledFault> faults) {
+        @Override
+        public String toString() {
+            return "episode " + number + " " + faults;
+        }
+    }
+
+    /** Returns the plans for a range of seeds, one for each configuration. */
+    static List<ComparePlan> of(final long firstSeed, final int count) {
+        return LongStream.range(firstSeed, firstSeed + count).boxed()
+            .collect(Collectors.groupingBy(seed -> Math.floorDiv(seed - 1, SEEDS_PER_CONFIGURATION), TreeMap::new,
+                Collectors.toList()))
+            .entrySet().stream().map(group -> of(random(~group.getKey()), group.getValue())).toList();
+    }
+
+    /** {@link Random} alone would give similar first values for consecutive seeds. */
+    private static Random random(final long seed) {
+        return new Random(new SplittableRandom(seed).nextLong());
+    }
+
+    private static ComparePlan of(final Random random, final List<Long> seeds) {
         final int size = pick(random, 2, 2, 3, 3, 3, 3, 4, 5);
         final Transport transport = pick(random, Transport.KNET_IPV4, Transport.KNET_IPV4, Transport.KNET_IPV4,
             Transport.KNET_TWO_LINKS, Transport.KNET_TWO_LINKS, Transport.UDPU_IPV4, Transport.UDPU_IPV4,
@@ -45,13 +74,19 @@ record ComparePlan(long seed, Mix mixed, Transport transport, boolean encrypted,
             letters.add(pick(random, "C", "G"));
         }
         Collections.shuffle(letters, random);
-        final List<List<ScheduledFault>> episodes = IntStream.range(0, EPISODES)
-            .mapToObj(_ -> episode(random, size, transport == Transport.KNET_TWO_LINKS, tokenMs)).toList();
-        return new ComparePlan(seed, new Mix(String.join("", letters)), transport, knet && random.nextInt(4) > 0,
+        final List<Episode> episodes = new ArrayList<>();
+        for (final long seed : seeds) {
+            final Random schedule = random(seed);
+            for (int number = 1; number <= EPISODES; number++) {
+                episodes.add(new Episode(seed, number,
+                    faults(schedule, size, transport == Transport.KNET_TWO_LINKS, tokenMs)));
+            }
+        }
+        return new ComparePlan(new Mix(String.join("", letters)), transport, knet && random.nextInt(4) > 0,
             tokenMs, votes, twoNode, random.nextInt(3) == 0, pick(random, 64, 1000, 1000, 3000), episodes);
     }
 
-    private static List<ScheduledFault> episode(final Random random, final int size, final boolean twoLinks,
+    private static List<ScheduledFault> faults(final Random random, final int size, final boolean twoLinks,
         final int tokenMs) {
         final ScheduledFault first = fault(random, size, twoLinks, tokenMs, 0);
         if (random.nextInt(4) > 0) {
@@ -101,10 +136,10 @@ record ComparePlan(long seed, Mix mixed, Transport transport, boolean encrypted,
         return choices[random.nextInt(choices.length)];
     }
 
-    /** Returns this plan with only the given episodes, counted from 1. */
-    ComparePlan withEpisodes(final List<Integer> numbers) {
-        return new ComparePlan(seed, mixed, transport, encrypted, tokenMs, votes, twoNode, tcpBlocked, messageBytes,
-            numbers.stream().map(number -> episodes.get(number - 1)).toList());
+    /** Returns this plan with only some of its episodes. */
+    ComparePlan only(final Predicate<Episode> selected) {
+        return new ComparePlan(mixed, transport, encrypted, tokenMs, votes, twoNode, tcpBlocked, messageBytes,
+            episodes.stream().filter(selected).toList());
     }
 
     int size() {
@@ -159,8 +194,8 @@ record ComparePlan(long seed, Mix mixed, Transport transport, boolean encrypted,
 
     @Override
     public String toString() {
-        return "seed " + seed + " (" + mixed + ", " + transport + (encrypted ? ", encrypted" : "") + ", token "
-            + tokenMs + " ms, votes " + votes + (twoNode ? ", two_node" : "") + (tcpBlocked ? ", TCP blocked" : "")
-            + ", " + messageBytes + "-byte messages)";
+        return mixed + ", " + transport + (encrypted ? ", encrypted" : "") + ", token " + tokenMs + " ms, votes "
+            + votes + (twoNode ? ", two_node" : "") + (tcpBlocked ? ", TCP blocked" : "") + ", " + messageBytes
+            + "-byte messages";
     }
 }

@@ -1,13 +1,13 @@
 package org.gatun.test.chaos;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.gatun.test.chaos.ComparePlan.Episode;
 import org.gatun.test.chaos.RingRun.Outcome;
 import org.gatun.test.engines.Mix;
 
@@ -24,63 +24,67 @@ final class Comparison {
 
     private final ComparePlan plan;
     private final Mix reference;
-    private final BiFunction<ComparePlan, Mix, List<Outcome>> runner;
+    private final BiFunction<ComparePlan, Mix, Map<Episode, Outcome>> runner;
     private final Map<Cell, List<Outcome>> outcomes = new LinkedHashMap<>();
 
-    private record Cell(Mix mix, int episode) {
+    private record Cell(Mix mix, Episode episode) {
     }
 
-    /** A metric of an episode, counted from 1, in which the first run of a ring differed from the first run of C. */
-    record Difference(Mix mix, int episode, Metric metric) {
+    /** A metric of an episode in which the first run of a ring differed from the first run of C. */
+    record Difference(Mix mix, Episode episode, Metric metric) {
     }
 
     /**
-     * What a comparison found.
+     * What the comparison found for one seed.
      *
      * @param reproducible worse than C in every round
      * @param byChance     worse than C in the first round, but not reproducibly
      * @param better       better than C in the first round; not repeated
      */
-    record Result(List<Difference> reproducible, List<Difference> byChance, List<Difference> better) {
+    record Result(long seed, List<Difference> reproducible, List<Difference> byChance, List<Difference> better) {
     }
 
     /** @param runner runs a plan on a ring; called concurrently for different rings */
-    Comparison(final ComparePlan plan, final BiFunction<ComparePlan, Mix, List<Outcome>> runner) {
+    Comparison(final ComparePlan plan, final BiFunction<ComparePlan, Mix, Map<Episode, Outcome>> runner) {
         this.plan = plan;
         this.runner = runner;
         reference = plan.pure('C');
     }
 
-    /** Compares the given episodes, counted from 1. Call it once. */
-    Result run(final List<Integer> episodes) {
+    /** Runs the rings and returns the result of each seed. Call it once. */
+    List<Result> run() {
         final List<Mix> candidates = List.of(plan.pure('G'), plan.mixed());
-        runRound(candidates, episodes);
-        final List<Difference> all = candidates.stream().flatMap(mix -> episodes.stream().flatMap(episode ->
+        final List<Difference> all = candidates.stream().flatMap(mix -> plan.episodes().stream().flatMap(episode ->
             Stream.of(Metric.values()).map(metric -> new Difference(mix, episode, metric)))).toList();
+        runRound(all);
         final List<Difference> better = all.stream().filter(one -> isWorse(one, reference, one.mix())).toList();
-        final List<Difference> first = stillWorse(all);
-        List<Difference> remaining = first;
+        final List<Difference> byChance = new ArrayList<>(stillWorse(all));
+        final List<Difference> remaining = new ArrayList<>(byChance);
         for (int round = 2; round <= ROUNDS && !remaining.isEmpty(); round++) {
-            runRound(remaining.stream().map(Difference::mix).distinct().toList(),
-                remaining.stream().map(Difference::episode).distinct().sorted().toList());
-            remaining = stillWorse(remaining);
+            runRound(remaining);
+            remaining.retainAll(stillWorse(remaining));
         }
-        final List<Difference> byChance = new ArrayList<>(first);
         byChance.removeAll(remaining);
-        return new Result(remaining, byChance, better);
+        return plan.episodes().stream().map(Episode::seed).distinct()
+            .map(seed -> new Result(seed, ofSeed(seed, remaining), ofSeed(seed, byChance), ofSeed(seed, better)))
+            .toList();
     }
 
-    private void runRound(final List<Mix> candidates, final List<Integer> episodes) {
-        final ComparePlan part = plan.withEpisodes(episodes);
-        final Map<Mix, CompletableFuture<List<Outcome>>> runs = new LinkedHashMap<>();
-        Stream.concat(Stream.of(reference), candidates.stream()).forEach(mix ->
-            runs.put(mix, CompletableFuture.supplyAsync(() -> runner.apply(part, mix), RingRun.NEW_THREAD)));
-        CompletableFuture.allOf(runs.values().toArray(CompletableFuture<?>[]::new)).join();
-        runs.forEach((mix, run) -> {
-            for (int i = 0; i < episodes.size(); i++) {
-                outcomes.computeIfAbsent(new Cell(mix, episodes.get(i)), _ -> new ArrayList<>()).add(run.join().get(i));
-            }
+    private static List<Difference> ofSeed(final long seed, final List<Difference> differences) {
+        return differences.stream().filter(one -> one.episode().seed() == seed).toList();
+    }
+
+    /** Runs the episodes of the differences once more, on their rings and on the C ring. */
+    private void runRound(final List<Difference> differences) {
+        final Map<Mix, CompletableFuture<Map<Episode, Outcome>>> runs = new LinkedHashMap<>();
+        Stream.concat(Stream.of(reference), differences.stream().map(Difference::mix)).distinct().forEach(mix -> {
+            final ComparePlan part = plan.only(episode -> differences.stream()
+                .anyMatch(one -> one.episode().equals(episode) && (mix.equals(reference) || mix.equals(one.mix()))));
+            runs.put(mix, CompletableFuture.supplyAsync(() -> runner.apply(part, mix), RingRun.NEW_THREAD));
         });
+        CompletableFuture.allOf(runs.values().toArray(CompletableFuture<?>[]::new)).join();
+        runs.forEach((mix, run) -> run.join().forEach((episode, outcome) ->
+            outcomes.computeIfAbsent(new Cell(mix, episode), _ -> new ArrayList<>()).add(outcome)));
     }
 
     private List<Difference> stillWorse(final List<Difference> differences) {
@@ -88,62 +92,56 @@ final class Comparison {
     }
 
     private boolean isWorse(final Difference difference, final Mix ring, final Mix other) {
-        return difference.metric().isWorse(plan, faults(difference),
+        return difference.metric().isWorse(plan, difference.episode().faults(),
             values(difference, ring).stream().min(Long::compare).orElseThrow(),
             values(difference, other).stream().max(Long::compare).orElseThrow());
     }
 
-    private List<ScheduledFault> faults(final Difference difference) {
-        return plan.episodes().get(difference.episode() - 1);
-    }
-
     private List<Long> values(final Difference difference, final Mix mix) {
-        return outcomes.get(new Cell(mix, difference.episode())).stream()
-            .map(outcome -> difference.metric().measure(plan, faults(difference), outcome.history())).toList();
+        final Episode episode = difference.episode();
+        return outcomes.get(new Cell(mix, episode)).stream()
+            .map(outcome -> difference.metric().measure(plan, episode.faults(), outcome.history())).toList();
     }
 
     /** Returns one line with the values of all runs. */
     private String summary(final Difference difference) {
-        return "episode " + difference.episode() + " " + faults(difference) + ": " + difference.metric() + " "
-            + difference.mix() + " " + values(difference, difference.mix()) + ", "
-            + reference + " " + values(difference, reference);
+        return difference.episode() + ": " + difference.metric() + " " + difference.mix() + " "
+            + values(difference, difference.mix()) + ", " + reference + " " + values(difference, reference);
     }
 
     /** Returns the views of the first run of both rings, and the command that reproduces the difference. */
     private String details(final Difference difference) {
-        final StringBuilder text = new StringBuilder("  healthy nodes: " + plan.healthy(faults(difference)) + "\n");
+        final Episode episode = difference.episode();
+        final StringBuilder text = new StringBuilder("  healthy nodes: " + plan.healthy(episode.faults()) + "\n");
         for (final Mix mix : List.of(difference.mix(), reference)) {
-            final Outcome outcome = outcomes.get(new Cell(mix, difference.episode())).getFirst();
+            final Outcome outcome = outcomes.get(new Cell(mix, episode)).getFirst();
             text.append("  views of ").append(mix).append(", logs in ").append(outcome.origin()).append('\n')
                 .append(outcome.history().describe(mix.nodeIds()));
         }
-        return text + "  reproduce: bin/chaos compare --seed=" + plan.seed() + " --episodes=" + difference.episode()
+        return text + "  reproduce: bin/chaos compare --seed=" + episode.seed() + " --episodes=" + episode.number()
             + "\n";
     }
 
-    /** Returns all metrics of the first run of each ring, episode by episode. */
-    String measurements() {
+    /** Returns all metrics of the first run of each ring, for each episode of the seed. */
+    String measurements(final long seed) {
         final StringBuilder text = new StringBuilder();
-        outcomes.keySet().stream().sorted(Comparator.comparingInt(Cell::episode)).forEach(cell -> {
-            if (cell.mix().equals(reference)) {
-                text.append("  episode " + cell.episode() + " " + plan.episodes().get(cell.episode() - 1) + "\n");
+        for (final Episode episode : plan.only(one -> one.seed() == seed).episodes()) {
+            text.append("  ").append(episode).append('\n');
+            for (final Mix mix : List.of(reference, plan.pure('G'), plan.mixed())) {
+                text.append("    ").append(mix);
+                for (final Metric metric : Metric.values()) {
+                    text.append(" " + metric + "=" + values(new Difference(mix, episode, metric), mix).getFirst());
+                }
+                text.append('\n');
             }
-            text.append("    ").append(cell.mix());
-            for (final Metric metric : Metric.values()) {
-                text.append(" " + metric + "=" + first(cell, metric));
-            }
-            text.append('\n');
-        });
+        }
         return text.toString();
-    }
-
-    private long first(final Cell cell, final Metric metric) {
-        return values(new Difference(cell.mix(), cell.episode(), metric), cell.mix()).getFirst();
     }
 
     /** Returns the plan and what {@link #run} found, for people. */
     String report(final Result result) {
-        final StringBuilder text = new StringBuilder(plan + (result.reproducible().isEmpty() ? " ok\n" : " FAILED\n"));
+        final StringBuilder text = new StringBuilder("seed " + result.seed() + " (" + plan + ") "
+            + (result.reproducible().isEmpty() ? "ok\n" : "FAILED\n"));
         result.byChance().forEach(one -> text.append("  not reproducible: ").append(summary(one)).append('\n'));
         final Map<Cell, List<Difference>> groups = new LinkedHashMap<>();
         result.reproducible().forEach(one ->

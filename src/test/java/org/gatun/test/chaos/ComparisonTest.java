@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
+import org.gatun.test.chaos.ComparePlan.Episode;
 import org.gatun.test.chaos.Comparison.Difference;
 import org.gatun.test.chaos.Comparison.Result;
 import org.gatun.test.chaos.EpisodeHistory.View;
@@ -17,17 +17,20 @@ import org.gatun.test.engines.Mix;
 import org.junit.jupiter.api.Test;
 
 final class ComparisonTest {
-    private static final List<Difference> EXTRA_VIEW = List.of(new Difference(new Mix("GGG"), 2, Metric.VIEWS));
+    private static final ComparePlan PLAN = MetricTest.plan(List.of(1, 1, 1));
+    private static final List<Difference> NONE = List.of();
+    private static final List<Difference> EXTRA_VIEW =
+        List.of(new Difference(new Mix("GGG"), PLAN.episodes().getLast(), Metric.VIEWS));
 
     private final Map<String, Integer> runs = new ConcurrentHashMap<>();
 
-    /** Has a letter for each run of a ring: X if it installs a needless view in the last episode of that run. */
+    /** The arguments have a letter for each run of a ring: X if it installs a needless view in seed 7. */
     private Comparison comparison(final String gatun, final String corosync) {
         final Map<String, String> scripts = Map.of("GGG", gatun, "CCC", corosync, "GCG", "-");
-        return new Comparison(MetricTest.plan(List.of(1, 1, 1)), (plan, mix) -> {
+        return new Comparison(PLAN, (plan, mix) -> {
             final int run = runs.merge(mix.letters(), 1, Integer::sum);
-            final Outcome last = outcome(scripts.get(mix.letters()).charAt(run - 1) == 'X');
-            return plan.episodes().size() == 1 ? List.of(last) : List.of(outcome(false), last);
+            return plan.episodes().stream().collect(Collectors.toMap(episode -> episode,
+                episode -> outcome(episode.seed() == 7 && scripts.get(mix.letters()).charAt(run - 1) == 'X')));
         });
     }
 
@@ -38,17 +41,17 @@ final class ComparisonTest {
 
     @Test
     void shouldRunEachRingOnceIfNoneIsWorse() {
-        assertEquals(List.of(), comparison("X", "X").run(List.of(1, 2)).reproducible());
+        assertEquals(List.of(), comparison("X", "X").run().getLast().reproducible());
         assertEquals(Map.of("GGG", 1, "CCC", 1, "GCG", 1), runs);
     }
 
     @Test
     void shouldReportDifferenceOfAllRoundsWithViewsAndCommand() {
         final Comparison comparison = comparison("XXXX", "----");
-        final Result result = comparison.run(List.of(1, 2));
-        assertEquals(new Result(EXTRA_VIEW, List.of(), List.of()), result);
+        final List<Result> results = comparison.run();
+        assertEquals(List.of(new Result(6, NONE, NONE, NONE), new Result(7, EXTRA_VIEW, NONE, NONE)), results);
         assertEquals(Map.of("GGG", 4, "CCC", 4, "GCG", 1), runs);
-        final String report = comparison.report(result);
+        final String report = comparison.report(results.getLast());
         assertTrue(report.contains("VIEWS GGG [1, 1, 1, 1], CCC [0, 0, 0, 0]"), report);
         assertTrue(report.contains("node 1: 40 ms [1, 2, 3] quorate"), report);
         assertTrue(report.contains("bin/chaos compare --seed=7 --episodes=2"), report);
@@ -56,19 +59,23 @@ final class ComparisonTest {
 
     @Test
     void shouldDismissDifferenceThatCorosyncShowsToo() {
-        assertEquals(new Result(List.of(), EXTRA_VIEW, List.of()), comparison("XXX", "--X").run(List.of(1, 2)));
+        assertEquals(new Result(7, NONE, EXTRA_VIEW, NONE), comparison("XXX", "--X").run().getLast());
     }
 
     @Test
     void shouldDismissDifferenceThatDoesNotRecur() {
-        assertEquals(new Result(List.of(), EXTRA_VIEW, List.of()), comparison("X-", "--").run(List.of(1, 2)));
+        assertEquals(new Result(7, NONE, EXTRA_VIEW, NONE), comparison("X-", "--").run().getLast());
     }
 
     @Test
-    void shouldGenerateEveryKindOfFaultAndTheSamePlanForASeed() {
-        assertEquals(ComparePlan.of(5), ComparePlan.of(5));
-        assertEquals(Set.of(ScheduledFault.Kind.values()), LongStream.range(0, 50).mapToObj(ComparePlan::of)
-            .flatMap(plan -> plan.episodes().stream()).flatMap(List::stream).map(ScheduledFault::kind)
-            .collect(Collectors.toSet()));
+    void shouldGenerateSamePlanForSeedAloneAndInRange() {
+        assertEquals(ComparePlan.of(7, 1), List.of(ComparePlan.of(1, 8).getLast().only(one -> one.seed() == 7)));
+    }
+
+    @Test
+    void shouldGenerateEveryKindOfFault() {
+        assertEquals(Set.of(ScheduledFault.Kind.values()), ComparePlan.of(1, 50).stream()
+            .flatMap(plan -> plan.episodes().stream()).map(Episode::faults).flatMap(List::stream)
+            .map(ScheduledFault::kind).collect(Collectors.toSet()));
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.test.chaos.ComparePlan.Episode;
 import org.gatun.test.chaos.EpisodeHistory.Delivery;
 import org.gatun.test.chaos.EpisodeHistory.View;
 import org.gatun.test.chaos.ScheduledFault.Direction;
@@ -21,9 +22,9 @@ final class MetricTest {
     private static final List<ScheduledFault> NODE_3_CUT = fault(Kind.CUT, List.of(1, 2), Links.ALL, 5000);
 
     static ComparePlan plan(final List<Integer> votes) {
-        final List<ScheduledFault> episode = fault(Kind.CUT, List.of(1, 2), Links.ALL, 5000);
-        return new ComparePlan(7, new Mix("GCG"), Transport.KNET_TWO_LINKS, false, 1000, votes, false, false, 64,
-            List.of(episode, episode));
+        final List<ScheduledFault> faults = fault(Kind.CUT, List.of(1, 2), Links.ALL, 5000);
+        return new ComparePlan(new Mix("GCG"), Transport.KNET_TWO_LINKS, false, 1000, votes, false, false, 64,
+            List.of(new Episode(6, 1, faults), new Episode(7, 2, faults)));
     }
 
     private static List<ScheduledFault> fault(final Kind kind, final List<Integer> peers, final Links links,

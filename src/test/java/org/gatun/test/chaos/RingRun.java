@@ -5,13 +5,16 @@ import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.gatun.test.chaos.ComparePlan.Episode;
 import org.gatun.test.chaos.EpisodeHistory.View;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.Engine;
@@ -54,8 +57,8 @@ final class RingRun {
      *
      * @throws IllegalStateException if the ring repeatedly did not form, or the machine was too busy
      */
-    static List<Outcome> run(final ComparePlan plan, final Mix mix) {
-        final List<Outcome> outcomes = new ArrayList<>();
+    static Map<Episode, Outcome> run(final ComparePlan plan, final Mix mix) {
+        final Map<Episode, Outcome> outcomes = new HashMap<>();
         int failedStarts = 0;
         while (outcomes.size() < plan.episodes().size()) {
             try (Cluster cluster = Cluster.bridged(mix, plan.settings())) {
@@ -65,8 +68,9 @@ final class RingRun {
                     throw new IllegalStateException("the ring " + mix + " did not form\n" + cluster.diagnosis());
                 }
                 while (usable && outcomes.size() < plan.episodes().size()) {
-                    outcomes.add(run.undisturbedEpisode(plan.episodes().get(outcomes.size())));
-                    usable = outcomes.getLast().history().recovered();
+                    final Episode episode = plan.episodes().get(outcomes.size());
+                    outcomes.put(episode, run.undisturbedEpisode(episode.faults()));
+                    usable = outcomes.get(episode).history().recovered();
                 }
             }
         }
