@@ -87,10 +87,11 @@ final class ArchitectureTest {
             Inet6Address.class, InetSocketAddress.class, GeneralSecurityException.class, DigestException.class,
             MessageDigest.class, Provider.class, IOException.class, InputStream.class, OutputStream.class,
             ByteArrayInputStream.class, ByteArrayOutputStream.class))
-        .or(describe("primitives and their arrays", type -> type.getBaseComponentType().isPrimitive()));
+        .or(describe("primitives", JavaClass::isPrimitive));
 
     private static final ArchRule KNET_IS_PURE =
-        classes().that().resideInAPackage(KNET).should().onlyDependOnClassesThat(KNET_MAY_USE);
+        classes().that().resideInAPackage(KNET).should().onlyDependOnClassesThat(
+            describe(KNET_MAY_USE.getDescription(), type -> KNET_MAY_USE.test(type.getBaseComponentType())));
 
     private static final ArchRule CORE_STARTS_NOTHING_AND_DRAWS_NOTHING =
         noClasses().that().resideInAnyPackage(TOTEM, KNET).should()
