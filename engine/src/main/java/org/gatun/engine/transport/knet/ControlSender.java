@@ -7,6 +7,7 @@ import org.gatun.engine.transport.knet.LinkCounters.Kind;
 /** Builds and sends pings, MTU probes and the replies to them. Confined to the ring thread. */
 final class ControlSender {
     private final int nodeId;
+    private final long instance;
     private final KeyRing keys;
     private final byte[] frame;
     private final MemorySegment datagram;
@@ -19,6 +20,14 @@ final class ControlSender {
         this.keys = keys;
         this.frame = frame;
         this.datagram = ports.memory().allocate(KnetFrame.DATAGRAM_MAX, 64);
+        final byte[] random = new byte[Long.BYTES];
+        ports.random().accept(random);
+        this.instance = KnetFrame.getLong(random, 0) | KnetFrame.INSTANCE_MARK;
+    }
+
+    /** Returns the random id that distinguishes this process's pings from others with the same node id. */
+    long instance() {
+        return instance;
     }
 
     void onMessageSent(final int lastSequence) {
@@ -36,7 +45,7 @@ final class ControlSender {
         KnetFrame.begin(frame, KnetFrame.PING, nodeId);
         frame[KnetFrame.LINK] = (byte)link.number();
         KnetFrame.putLong(frame, KnetFrame.TIME, sentNs);
-        KnetFrame.putLong(frame, KnetFrame.TIME + Long.BYTES, 0);
+        KnetFrame.putLong(frame, KnetFrame.INSTANCE, instance);
         // Sequence number 0 announces that this node has started, until the peer has replied.
         KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, timed && !link.peer.knowsThisNode ? 0 : sequence);
         frame[KnetFrame.TIMED] = (byte)(timed ? 1 : 0);

@@ -20,7 +20,8 @@ package org.gatun.engine.transport.knet;
  *      14     n  payload
  *  ping and pong:
  *       6     1  link       the same at both ends
- *       7    16  time       the pinging node's own, which comes back as it was
+ *       7    16  time       opaque to the receiver, and echoed in the pong. libknet: a struct timespec in its own byte
+ *                           order. Gatun: 8 bytes of nanoseconds, and a random instance id of 8 bytes
  *      23     2  sequence   of the pinging node's last message
  *      25     1  timed      1 = sent at intervals, 0 = told between messages how far they are
  *  MTU probe, and its answer of 9 bytes:
@@ -52,6 +53,7 @@ final class KnetFrame {
 
     static final int LINK = 6;
     static final int TIME = 7;
+    static final int INSTANCE = 15;
     static final int PING_SEQUENCE = 23;
     static final int TIMED = 25;
     static final int PING_LENGTH = 26;
@@ -68,6 +70,11 @@ final class KnetFrame {
     /** The channel of the ring's messages. */
     static final int RING = 0;
     static final int LINKS = 8;
+
+    /** The instance id of a libknet node. */
+    static final long NO_INSTANCE = 0;
+    /** Set in every instance id. No {@code tv_nsec} has both bits, in either byte order. */
+    static final long INSTANCE_MARK = 1L << 56 | 1L;
 
     private KnetFrame() {
     }
@@ -89,6 +96,12 @@ final class KnetFrame {
         return getShort(frame, NODE);
     }
 
+    /** Returns the instance id of the process that sent a ping, from the ping or its pong, or {@link #NO_INSTANCE}. */
+    static long instance(final byte[] frame) {
+        final long instance = getLong(frame, INSTANCE);
+        return (instance & INSTANCE_MARK) == INSTANCE_MARK ? instance : NO_INSTANCE;
+    }
+
     static int getShort(final byte[] bytes, final int offset) {
         return (bytes[offset] & 0xff) << 8 | bytes[offset + 1] & 0xff;
     }
@@ -98,7 +111,7 @@ final class KnetFrame {
         bytes[offset + 1] = (byte)value;
     }
 
-    /** Reads eight bytes that this node wrote by {@link #putLong}. */
+    /** Reads a big-endian long. */
     static long getLong(final byte[] bytes, final int offset) {
         long value = 0;
         for (int i = 0; i < Long.BYTES; i++) {
@@ -107,7 +120,7 @@ final class KnetFrame {
         return value;
     }
 
-    /** Writes eight bytes that only this node reads. */
+    /** Writes a big-endian long. */
     static void putLong(final byte[] bytes, final int offset, final long value) {
         for (int i = 0; i < Long.BYTES; i++) {
             bytes[offset + i] = (byte)(value >>> 8 * (Long.BYTES - 1 - i));

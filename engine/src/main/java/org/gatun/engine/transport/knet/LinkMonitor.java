@@ -131,6 +131,10 @@ final class LinkMonitor {
 
     void onPing(final PeerLink link, final byte[] ping) {
         final int sequence = KnetFrame.getShort(ping, KnetFrame.PING_SEQUENCE);
+        if (link.duplicates.onPing(link, ping, nowNs)) {
+            // Each process numbers its messages itself: neither drop them as repeats nor mix their fragments.
+            link.peer.window.restart();
+        }
         link.peer.onPing(sequence, ping[KnetFrame.TIMED]);
         if (sequence == 0 && ping[KnetFrame.TIMED] != 0) {
             link.health.onPeerStart();
@@ -150,6 +154,10 @@ final class LinkMonitor {
     }
 
     void onPong(final PeerLink link, final byte[] pong) {
+        if (KnetFrame.instance(pong) != control.instance()) {
+            link.duplicates.onForeignPong(link, nowNs);
+            return;
+        }
         link.peer.knowsThisNode = true;
         final long sentNs = KnetFrame.getLong(pong, KnetFrame.TIME);
         final LinkHealth.State before = link.health.state();

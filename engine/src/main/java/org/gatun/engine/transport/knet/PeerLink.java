@@ -13,6 +13,7 @@ final class PeerLink {
     final LinkHealth health;
     final PathMtuDiscovery mtu;
     final LinkCounters counters = new LinkCounters();
+    final DuplicateDetector duplicates = new DuplicateDetector();
     /** By which it sends. */
     final LinkSocket socket;
     final InetAddress destination;

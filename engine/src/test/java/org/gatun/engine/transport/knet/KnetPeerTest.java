@@ -2,6 +2,8 @@ package org.gatun.engine.transport.knet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.net.InetAddress;
+import org.gatun.engine.config.LinkSettings;
 import org.junit.jupiter.api.Test;
 
 class KnetPeerTest {
@@ -23,6 +25,37 @@ class KnetPeerTest {
         peer.onPing(100, 1);
         peer.onPing(100, 1);
         assertEquals(0, taken(100));
+    }
+
+    @Test
+    void shouldPreferALinkThatIsNotOverdue() {
+        final PeerLink primary = linkUp(0, 2, 0);
+        final PeerLink backup = linkUp(1, 1, 900_000_000L);
+        peer.choose(LinkPolicy.PASSIVE);
+        assertEquals(primary, peer.used[0]);
+
+        primary.health.checkTimeout(1_100_000_000L);
+        peer.choose(LinkPolicy.PASSIVE);
+        assertEquals(2, peer.linksUp());
+        assertEquals(backup, peer.used[0]);
+
+        backup.health.checkTimeout(2_000_000_000L);
+        peer.choose(LinkPolicy.PASSIVE);
+        assertEquals(primary, peer.used[0]);
+    }
+
+    /** Adds a link with a ping timeout of one second, whose last pong arrived at {@code nowNs}. */
+    private PeerLink linkUp(final int number, final int priority, final long nowNs) {
+        final InetAddress address = InetAddress.getLoopbackAddress();
+        final LinkSettings settings =
+            new LinkSettings(number, address, null, false, 5405, 0, priority, false, 500, 1000, 2048, 2);
+        final PeerLink link =
+            new PeerLink(peer, settings, new LinkSocket(settings, new FakeNetwork().open(settings), null), address, 0);
+        for (int i = 1; i <= 3; i++) {
+            link.health.onPong(link.health.ping(nowNs + i), nowNs + i);
+        }
+        peer.links[number] = link;
+        return link;
     }
 
     /** How many of the node's first messages are new. */

@@ -21,6 +21,7 @@ class LinkMonitorTest {
 
     private final KnetPorts ports = new FakeNetwork().ports(1);
     private final LinkTable table = new LinkTable(ports.network(), ports.memory(), 1);
+    private ControlSender control;
     private LinkMonitor monitor;
     private PeerLink link;
     private long nowNs;
@@ -29,6 +30,7 @@ class LinkMonitorTest {
         nowNs += MS;
         final byte[] pong = new byte[KnetFrame.PING_LENGTH];
         KnetFrame.putLong(pong, KnetFrame.TIME, link.health.ping(nowNs));
+        KnetFrame.putLong(pong, KnetFrame.INSTANCE, control.instance());
         monitor.onReceive(link, nowNs);
         monitor.onPong(link, pong);
     }
@@ -39,7 +41,7 @@ class LinkMonitorTest {
         final TotemSettings settings = KnetNode.settings(directory, 1, 2, PORT, "");
         table.apply(settings, nowNs);
         final KeyRing keys = new KeyRing(ports, settings.knet().crypto());
-        final ControlSender control = new ControlSender(ports, 1, keys, new byte[KnetFrame.DATAGRAM_MAX]);
+        control = new ControlSender(ports, 1, keys, new byte[KnetFrame.DATAGRAM_MAX]);
         monitor = new LinkMonitor(table, control, new MtuProber(table, keys, control));
         monitor.configure(settings.knet(), nowNs);
         link = table.links().getFirst();

@@ -1,0 +1,252 @@
+package org.gatun.engine.transport.knet;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiPredicate;
+import org.gatun.engine.LoggedLines;
+import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.transport.FrameTarget;
+import org.gatun.engine.transport.KnetLink;
+import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
+import org.gatun.engine.transport.libknet.KnetNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Nodes 1 and 2 in virtual time, on a network without latency. Pings every 250 ms, ping timeout 500 ms. */
+class KnetProtocolTest {
+    private static final long MS = 1_000_000;
+
+    @TempDir
+    Path directory;
+
+    private final List<Node> nodes = new ArrayList<>();
+    private BiPredicate<Node, Datagram> receives = (node, datagram) -> true;
+    private long nowNs;
+    private int seed;
+    private int trafficHash;
+
+    private final class Node implements TotemInput {
+        final FakeNetwork network = new FakeNetwork();
+        final List<byte[]> frames = new ArrayList<>();
+        final Endpoint address;
+        final KnetProtocol knet;
+
+        Node(final int id, final String totem) {
+            network.datagramMax = 1472;
+            address = FakeNetwork.Address.of("127.0.0." + id);
+            knet = new KnetProtocol(KnetNode.settings(directory, id, 2, 5405, totem), network.ports(++seed));
+            knet.start(this, nowNs);
+            nodes.add(this);
+        }
+
+        byte[] multicast(final int length, final int fill) {
+            final byte[] frame = new byte[length];
+            Arrays.fill(frame, FrameTarget.END, length, (byte)fill);
+            knet.multicast(MemorySegment.ofArray(frame), 0, length);
+            knet.flush();
+            return frame;
+        }
+
+        @Override
+        public void onFrame(final MemorySegment segment, final long offset, final int length, final long now) {
+            frames.add(segment.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
+        }
+
+        @Override
+        public void onInterfaceChange(final boolean up, final long now) {
+        }
+    }
+
+    private void run(final long durationMs) {
+        final long endNs = nowNs + durationMs * MS;
+        while (true) {
+            deliver();
+            final long nextNs = nodes.stream().mapToLong(node -> node.knet.nextDeadlineNs()).min().orElseThrow();
+            nowNs = Math.clamp(nextNs, nowNs, endNs);
+            if (nextNs > endNs) {
+                return;
+            }
+            nodes.forEach(node -> node.knet.doWork(nowNs));
+        }
+    }
+
+    private void deliver() {
+        while (nodes.stream().anyMatch(node -> !node.network.sent.isEmpty())) {
+            for (final Node from : nodes) {
+                while (!from.network.sent.isEmpty()) {
+                    deliver(from.network.sent.remove());
+                }
+            }
+        }
+    }
+
+    private void deliver(final Datagram datagram) {
+        trafficHash = 31 * trafficHash + Arrays.hashCode(datagram.bytes());
+        // Each datagram takes a nanosecond, so that no two pings have the same timestamp.
+        nowNs++;
+        for (final Node to : nodes) {
+            if (to.address.hasSameIp(datagram.to()) && receives.test(to, datagram)) {
+                to.knet.onDatagram(MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length,
+                    datagram.from(), nowNs);
+            }
+        }
+    }
+
+    private static List<String> duplicates(final LoggedLines log) {
+        return log.take().stream().filter(line -> line.contains("duplicate")).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSendTheSameBytesForTheSameSeed(final boolean encrypted) {
+        final String totem = encrypted ? KnetNode.SEALED : "";
+        final int first = exchange(totem, 0);
+        assertEquals(first, exchange(totem, 0));
+        assertNotEquals(first, exchange(totem, 10));
+    }
+
+    private int exchange(final String totem, final int firstSeed) {
+        nodes.clear();
+        nowNs = 0;
+        seed = firstSeed;
+        trafficHash = 0;
+        final Node one = new Node(1, totem);
+        final Node two = new Node(2, totem);
+        run(10);
+        final byte[] frame = one.multicast(65_000, 1);
+        run(1000);
+        assertEquals(1, two.frames.size());
+        assertArrayEquals(frame, two.frames.getFirst());
+        return trafficHash;
+    }
+
+    @Test
+    void shouldResumeAfterBackPressureUnlessTheRestIsDiscarded() {
+        final Node one = new Node(1, "");
+        final Node two = new Node(2, "");
+        run(10);
+        one.network.backPressured = true;
+        one.multicast(100, 1);
+        one.knet.giveUpWaiting();
+        final byte[] frame = one.multicast(100, 2);
+        run(10);
+        assertTrue(one.knet.isWaiting());
+        one.network.backPressured = false;
+        run(2);
+        assertFalse(one.knet.isWaiting());
+        assertEquals(1, two.frames.size());
+        assertArrayEquals(frame, two.frames.getFirst());
+    }
+
+    @Test
+    void shouldRediscoverTheMtuWhenTheHostRefusesADatagram() {
+        final Node one = new Node(1, "");
+        new Node(2, "");
+        run(10);
+        one.network.datagramMax = 1000;
+        one.multicast(1400, 1);
+        run(10);
+        assertEquals(1, one.knet.datagramsUnsent());
+        assertEquals(1000 - KnetFrame.PING_LENGTH, one.knet.knetLinks().figure(new KnetLink(2, 0), "mtu"));
+    }
+
+    /** The network switches from the original to the clone, whose sequence numbers the original has already used. */
+    @Test
+    void shouldNotDropTheMessagesOfACloneAsRepeats() {
+        final Node one = new Node(1, "");
+        final Node original = new Node(2, "");
+        final Node clone = new Node(2, "");
+        run(1000);
+        clone.multicast(100, 0);
+        original.multicast(100, 0);
+        run(1000);
+        for (int i = 0; i < 100; i++) {
+            original.multicast(100, 1);
+        }
+        run(1000);
+        one.frames.clear();
+        final byte[] frame = clone.multicast(100, 2);
+        run(1);
+        assertEquals(1, one.frames.size());
+        assertArrayEquals(frame, one.frames.getFirst());
+    }
+
+    @Test
+    void shouldLogADuplicateOncePerMinuteOnBothEnds() {
+        new Node(1, "");
+        new Node(2, "");
+        final Node clone = new Node(2, "");
+        receives = (node, datagram) -> node != clone;
+        try (LoggedLines log = new LoggedLines("KNET")) {
+            run(59_000);
+            assertEquals(List.of(
+                "WARN Possible duplicate of node 2: pings from 127.0.0.2 on link 0 alternate between two senders",
+                "WARN Possible duplicate of this node: node 1 on link 0 replies to pings that another process sent"),
+                duplicates(log).stream().sorted().toList());
+        }
+    }
+
+    @Test
+    void shouldLogADuplicateLibknetNodeByItsClock() {
+        final Node one = new Node(1, "");
+        try (LoggedLines log = new LoggedLines("KNET")) {
+            for (int second = 0; second < 20; second++) {
+                libknetPing(one, 1000 + second);
+                if (second >= 10) {
+                    libknetPing(one, 20 + second);
+                }
+                assertEquals(second == 12 ? 1 : 0, duplicates(log).size(), "second " + second);
+                run(1000);
+            }
+        }
+    }
+
+    private void libknetPing(final Node to, final long clockSeconds) {
+        final byte[] ping = new byte[KnetFrame.PING_LENGTH];
+        KnetFrame.begin(ping, KnetFrame.PING, 2);
+        ByteBuffer.wrap(ping).order(ByteOrder.LITTLE_ENDIAN).position(KnetFrame.TIME).putLong(clockSeconds)
+            .putLong(999_999_999 - clockSeconds);
+        to.knet.onDatagram(MemorySegment.ofArray(ping), 0, ping.length, FakeNetwork.Address.of("127.0.0.2"), nowNs);
+    }
+
+    @Test
+    void shouldNotTakeRepeatedRestartsForADuplicate() {
+        new Node(1, "");
+        try (LoggedLines log = new LoggedLines("KNET")) {
+            for (int start = 0; start < 10; start++) {
+                final Node two = new Node(2, "");
+                run(1500);
+                nodes.remove(two);
+            }
+            assertEquals(List.of(), duplicates(log));
+        }
+    }
+
+    @Test
+    void shouldNotBringALinkUpByPongsForAnotherProcess() {
+        new Node(1, "");
+        new Node(2, "");
+        run(100);
+        final Node clone = new Node(2, "");
+        final byte[] random = new byte[Long.BYTES];
+        clone.network.ports(seed).random().accept(random);
+        final long cloneInstance = KnetFrame.getLong(random, 0) | KnetFrame.INSTANCE_MARK;
+        receives = (node, datagram) -> KnetFrame.instance(datagram.bytes()) != cloneInstance;
+        run(5000);
+        assertFalse(clone.knet.knetLinks().isReachable(1));
+    }
+}
