@@ -7,6 +7,7 @@ import org.gatun.engine.config.AddressText;
 import org.gatun.engine.config.LinkSettings;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
@@ -125,7 +126,12 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     public void onDatagram(final MemorySegment bytes, final long offset, final int length, final Endpoint source,
         final long now) {
         nowNs = now;
-        receiver.onDatagram(bytes, offset, length, source, now);
+        if (ExitNotice.matches(bytes, offset, length)) {
+            // Sent in clear from any address; the ring authenticates it.
+            input.onFrame(bytes, offset, length, now);
+        } else {
+            receiver.onDatagram(bytes, offset, length, source, now);
+        }
     }
 
     private void onMessage(final int channel, final MemorySegment bytes, final long offset, final int length) {

@@ -10,12 +10,14 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiPredicate;
 import org.gatun.engine.LoggedLines;
+import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.FrameTarget;
 import org.gatun.engine.transport.KnetLink;
@@ -76,7 +78,7 @@ class KnetProtocolTest {
         while (true) {
             deliver();
             final long nextNs = nodes.stream().mapToLong(node -> node.knet.nextDeadlineNs()).min().orElseThrow();
-            nowNs = Math.clamp(nextNs, nowNs, endNs);
+            nowNs = Math.max(nowNs, Math.min(nextNs, endNs));
             if (nextNs > endNs) {
                 return;
             }
@@ -132,6 +134,19 @@ class KnetProtocolTest {
         assertEquals(1, two.frames.size());
         assertArrayEquals(frame, two.frames.getFirst());
         return trafficHash;
+    }
+
+    @Test
+    void shouldPassAnExitNoticeFromAnyAddressToAnEncryptedRing() {
+        final Node one = new Node(1, KnetNode.SEALED);
+        final byte[] notice =
+            new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII);
+        for (final int length : new int[] {notice.length, notice.length - 1}) {
+            one.knet.onDatagram(MemorySegment.ofArray(notice), 0, length, FakeNetwork.Address.of("127.0.0.9"), nowNs);
+        }
+        assertEquals(1, one.frames.size());
+        assertArrayEquals(notice, one.frames.getFirst());
+        assertEquals(1, one.knet.datagramsRefused());
     }
 
     @Test
