@@ -78,7 +78,7 @@ final class RingRecorder implements RingListener {
         final int epoch = trace.ringNumber(itsRing.representative(), itsRing.sequence());
         final int seq = Frames.seq(s, o);
         final int hash = Frames.hash(s, o, length);
-        final boolean fresh = Frames.origin(s, o) == nodeId && (!itsRing.equals(lastSentIn) || seq - lastSent > 0);
+        final boolean fresh = Frames.origin(s, o) == nodeId && isUnsent(itsRing, seq);
         if (fresh) {
             lastSentIn = itsRing;
             lastSent = seq;
@@ -126,12 +126,21 @@ final class RingRecorder implements RingListener {
         trace.passToken(ring.representative(), ring.sequence(), tokenSeq, Frames.ringSeq(s, o), Frames.aru(s, o));
     }
 
+    private boolean isUnsent(final RingId ring, final int seq) {
+        return !ring.equals(lastSentIn) || seq - lastSent > 0;
+    }
+
     @Override
     public void onDeliver(final int originator, final MemorySegment packet, final long offset, final int length,
         final boolean foreignOrder) {
         final long frame = offset - Frames.PAYLOAD;
         final int seq = Frames.seq(packet, frame);
         deliveredIn = Frames.messageRing(packet, frame);
+        if (originator == nodeId && members().length == 1 && deliveredIn.sequence() == current().seq()
+            && isUnsent(deliveredIn, seq)) {
+            // An isolated node does not put its messages on the network.
+            leaves(packet, frame, Frames.PAYLOAD + length);
+        }
         deliveredUpTo = seq;
         deliveredAny = true;
         trace.deliver(Frames.origin(packet, frame),

@@ -35,16 +35,16 @@ final class StateTable {
             EVENTS.put(event, cells);
         }
         for (final RingState state : RingState.values()) {
-            transition(state, GatherReason.MEMBER_ENDED, GATHER);
+            transition(state, GatherReason.MEMBER_EXITED, GATHER);
+            transition(state, GatherReason.LINK_STATE_CHANGE, GATHER);
         }
         transitions(OPERATIONAL, GATHER,
             EnumSet.of(GatherReason.TOKEN_LOST_IN_OPERATIONAL, GatherReason.FAILED_TO_RECEIVE,
             GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL, GatherReason.MERGE_IN_OPERATIONAL,
-            GatherReason.MERGE_DURING_JOIN, GatherReason.JOIN_IN_OPERATIONAL, GatherReason.INTERFACE_CHANGE,
-            GatherReason.LINKS_MISSING, GatherReason.MEMBER_SILENT));
+            GatherReason.MERGE_DURING_JOIN, GatherReason.JOIN_IN_OPERATIONAL, GatherReason.INTERFACE_CHANGE));
         transitions(GATHER, GATHER, EnumSet.of(GatherReason.CONSENSUS_TIMEOUT, GatherReason.CONSENSUS_EXPIRED,
             GatherReason.FOREIGN_MESSAGE_IN_GATHER, GatherReason.MERGE_IN_GATHER, GatherReason.MERGE_DURING_JOIN,
-            GatherReason.INTERFACE_CHANGE, GatherReason.LINKS_MISSING,
+            GatherReason.INTERFACE_CHANGE,
             // A join with news makes gather in commit or recovery, and then they gather once more for being disturbed.
             GatherReason.JOIN_IN_COMMIT, GatherReason.JOIN_IN_RECOVERY));
         transitions(COMMIT, GATHER, EnumSet.of(GatherReason.TOKEN_LOST_IN_COMMIT, GatherReason.JOIN_IN_COMMIT,

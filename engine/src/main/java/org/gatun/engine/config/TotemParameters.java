@@ -1,5 +1,8 @@
 package org.gatun.engine.config;
 
+import java.util.HashMap;
+import java.util.Map;
+
 /**
  * The effective values of the {@code totem} section that the ring needs, checked and with defaults derived. Immutable;
  * a reload makes a new one. Times in milliseconds.
@@ -9,6 +12,7 @@ package org.gatun.engine.config;
  * @param netMtu the frame size after subtraction of two multicast headers (1410 for a netmtu of 1500)
  * @param sendJoin upper bound of the random pause before a join, 0 = none
  * @param heartbeatFailuresAllowed 0 = no heartbeat
+ * @param votes the configured quorum votes by node id
  */
 public record TotemParameters(
     int nodeId,
@@ -30,13 +34,13 @@ public record TotemParameters(
     int windowSize,
     int maxMessages,
     int missCountConst,
-    boolean cancelTokenHoldOnRetransmit) {
-
+    boolean cancelTokenHoldOnRetransmit,
+    Map<Integer, Integer> votes) {
     /** The ring has numbers for 16,384 messages at a time: with more of them in a rotation it would stand still. */
     private static final int MESSAGES_MAX = 4096;
 
     /** What checked values come to for a node. */
-    TotemParameters(final int nodeId, final int netMtu, final TotemTunables values) {
+    TotemParameters(final int nodeId, final int netMtu, final TotemTunables values, final Map<Integer, Integer> votes) {
         this(
             nodeId,
             netMtu,
@@ -57,18 +61,37 @@ public record TotemParameters(
             Math.min(values.limited(TotemNumber.WINDOW_SIZE), MESSAGES_MAX),
             Math.min(values.limited(TotemNumber.MAX_MESSAGES), MESSAGES_MAX),
             values.limited(TotemNumber.MISS_COUNT_CONST),
-            values.cancelsTokenHoldOnRetransmit());
+            values.cancelsTokenHoldOnRetransmit(),
+            Map.copyOf(votes));
+    }
+
+    /** Returns the configured votes of a node; a node outside the nodelist has none. */
+    public long votesOf(final int id) {
+        return Integer.toUnsignedLong(votes.getOrDefault(id, 0));
+    }
+
+    /** Returns true if so many votes are more than half of all nodes' votes. A quorum device does not count. */
+    public boolean isMajority(final long count) {
+        return 2 * count > votes.values().stream().mapToLong(Integer::toUnsignedLong).sum();
     }
 
     /** Makes parameters without a file: defaults, but for the keys that are named. Not thread-safe. */
     public static final class Builder {
         private final ConfigMap keys = new ConfigMap();
-        private final int nodes;
+        private final Map<Integer, Integer> votes = new HashMap<>();
         private int netMtu = TransportKind.UDPU.defaultMtu() - TotemReader.TWO_MCAST_HEADERS;
 
-        /** @param nodes of the list, on which the token timeout depends */
+        /** @param nodes of the list, with the ids 1 and up and one vote each; the token timeout depends on it */
         public Builder(final int nodes) {
-            this.nodes = nodes;
+            for (int id = 1; id <= nodes; id++) {
+                votes.put(id, 1);
+            }
+        }
+
+        /** Sets the {@code quorum_votes} of a node. */
+        public Builder withVotes(final int nodeId, final int count) {
+            votes.put(nodeId, count);
+            return this;
         }
 
         /** @param key of the section {@code totem} */
@@ -91,7 +114,7 @@ public record TotemParameters(
 
         /** What one of the nodes gets. */
         public TotemParameters build(final int nodeId) {
-            return new TotemParameters(nodeId, netMtu, TotemTunables.of(keys, nodes));
+            return new TotemParameters(nodeId, netMtu, TotemTunables.of(keys, votes.size()), votes);
         }
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Makes {@link TotemSettings} of a file: reads them, writes the keys that are made up into the map, and checks them
@@ -106,7 +107,9 @@ public final class TotemReader {
         }
         return new TotemSettings(transport, ipVersion, keys.getString("totem.cluster_name"),
             keys.getU64("totem.config_version", 0), tunables,
-            new TotemParameters(local.nodeId(), netMtu(transport) - TWO_MCAST_HEADERS, tunables), nodes, local,
+            new TotemParameters(local.nodeId(), netMtu(transport) - TWO_MCAST_HEADERS, tunables,
+                nodes.stream().collect(Collectors.toMap(NodeEntry::nodeId, NodeEntry::quorumVotes, Math::max))),
+            nodes, local,
             List.copyOf(links), transport == TransportKind.KNET ? tunables.knet(linkMode, crypto, nozzle()) : null);
     }
 

@@ -27,7 +27,6 @@ public record TotemSettings(
     NodeEntry localNode,
     List<LinkSettings> links,
     KnetSettings knet) {
-
     /** Packets of unknown senders are dropped. */
     public boolean blockUnlistedIps() {
         return tunables.blocksUnlistedIps();
@@ -47,7 +46,8 @@ public record TotemSettings(
     /** These settings with other timers and limits, whose {@link TotemTunables#refusal()} is {@code null}. */
     public TotemSettings with(final TotemTunables others) {
         return new TotemSettings(transport, ipVersion, clusterName, configVersion, others,
-            new TotemParameters(localNode.nodeId(), parameters.netMtu(), others), nodes, localNode, links,
+            new TotemParameters(localNode.nodeId(), parameters.netMtu(), others, parameters.votes()),
+            nodes, localNode, links,
             knet == null ? null : others.tune(knet));
     }
 

@@ -39,8 +39,8 @@ public enum Capability {
         return (mask & bit) != 0;
     }
 
-    /** Returns the wire mask without this capability. */
-    public int removeFrom(final int mask) {
-        return mask & ~bit;
+    /** Returns the wire mask of this capability alone. */
+    public int bit() {
+        return bit;
     }
 }

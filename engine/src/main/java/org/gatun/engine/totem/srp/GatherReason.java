@@ -18,12 +18,10 @@ public enum GatherReason {
     JOIN_IN_COMMIT("join during commit state"),
     JOIN_IN_RECOVERY("join during recovery"),
     INTERFACE_CHANGE("interface change"),
-    /** corosync has none for this: it waits for the token. */
-    MEMBER_ENDED("nobody listens where a member was"),
-    /** Nor for this. */
-    MEMBER_SILENT("no answer from a member, nor from its host"),
-    /** Nor for this: its nodes know their own links only. */
-    LINKS_MISSING("a larger ring of nodes that all reach each other");
+    /** Not in C corosync. */
+    MEMBER_EXITED("exit notice of a member"),
+    /** Not in C corosync. */
+    LINK_STATE_CHANGE("link state change");
 
     private final String text;
 

@@ -14,11 +14,12 @@ import java.lang.foreign.MemorySegment;
  *      33   4*p  proc_list            u32     in the sender's order
  *    33+4p  4*f  failed_list          u32     in order of insertion
  * </pre>
- * Source: corosync exec/totemsrp.c, struct memb_join.
+ * Source: corosync exec/totemsrp.c, struct memb_join. An {@link Envelope} may follow, with the capabilities that all
+ * nodes of the sender's gather support.
  */
 final class Join {
     static final int LENGTH = 33;
-    static final int LENGTH_MAX = LENGTH + 2 * 4 * NodeSet.MAX;
+    static final int LENGTH_MAX = LENGTH + 2 * 4 * NodeSet.MAX + Envelope.CAPABILITIES_LENGTH;
 
     boolean leave;
     int systemFrom;
@@ -27,6 +28,7 @@ final class Join {
     final NodeSet failed = new NodeSet();
     /** The last element of the failed list as sent, 0 when it is empty: in a leave, the node that leaves. */
     int lastFailed;
+    int capabilities;
 
     /** Reads a message; {@code false} if its counts and its length do not agree. */
     boolean decode(final MemorySegment s, final long o, final int length, final boolean big) {
@@ -45,6 +47,8 @@ final class Join {
         proc.read(s, o + LENGTH, procEntries, big);
         failed.read(s, o + LENGTH + 4L * procEntries, failedEntries, big);
         lastFailed = failedEntries == 0 ? 0 : Wire.getInt(s, o + LENGTH + 4L * (procEntries + failedEntries - 1), big);
+        final int end = LENGTH + 4 * (procEntries + failedEntries);
+        capabilities = Envelope.capabilities(s, o + end, length - end, big);
         return true;
     }
 

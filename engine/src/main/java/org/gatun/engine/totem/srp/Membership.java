@@ -2,9 +2,16 @@ package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
 
-/** Gather and commit: joins, consensus, the commit token. One thread. */
+/**
+ * Gather and commit: joins, consensus and the commit token.
+ *
+ * <p>While all nodes of a gather support {@link Capability#LINK_STATE}, the failed list is whatever {@link
+ * LinkStatePolicy} excludes at the moment. The first join without that capability switches the gather to C corosync's
+ * rules: the list only grows, by the consensus timeout and by the joins of other members. Confined to the ring thread.
+ */
 final class Membership {
     /**
      * Ring sequences from here on are believed by nodes only that are near them: no wrong frame uses the numbers up.
@@ -22,11 +29,18 @@ final class Membership {
      * once would send n² joins to all.
      */
     private static final int JOIN_PAUSE_MS = 1;
+    /**
+     * A gather that link state has not ended after so many times token + consensus continues by C corosync's rules.
+     * Nodes whose nodelists give different votes, for example, may never choose the same ring.
+     */
+    private static final int LINK_STATE_TIMEOUTS = 3;
 
     private final Ring ring;
     private final Reception reception;
     private final Recovery recovery;
     private final OldRing oldRing;
+    private final FailureDetector detector;
+    private final LinkStatePolicy linkState;
     private final MemorySegment joinBytes;
     private final MemorySegment commitBytes;
     private final byte[] commitment;
@@ -42,7 +56,11 @@ final class Membership {
     /** Who has said since the last ring that it leaves. */
     private final NodeSet leaving = new NodeSet();
     private final NodeSet candidates = new NodeSet();
-    private final NodeSet remaining = new NodeSet();
+    private final NodeSet excluded = new NodeSet();
+    /** The capabilities that all nodes of the installed ring and of the current gather support. */
+    private int capabilities;
+    /** When the ring last left the operational state. */
+    private long gatherStartNs;
     /** The last sequence that was not believed, 0 = none. */
     private long doubtedRingSeq;
     private boolean failedToReceive;
@@ -57,20 +75,36 @@ final class Membership {
         this.reception = reception;
         this.recovery = recovery;
         this.oldRing = ring.oldRing;
+        this.detector = ring.detector;
+        this.linkState = new LinkStatePolicy(ring);
+        this.capabilities = ring.ownCapabilities;
         this.joinBytes = ring.options.arena().allocate(Join.LENGTH_MAX, 8);
         this.commitBytes = ring.options.arena().allocate(CommitToken.LENGTH_MAX, 8);
         final ExitNotice notice = ring.options.exitNotice();
         this.commitment = notice == null ? new byte[ExitNotice.COMMITMENT_LENGTH] : notice.commitment();
     }
 
+    void start(final long nowNs) {
+        linkState.start(nowNs);
+    }
+
+    private boolean usesLinkState() {
+        return Capability.LINK_STATE.isIn(capabilities);
+    }
+
     void enterGather(final GatherReason reason, final long nowNs) {
+        if (ring.state() == RingState.OPERATIONAL) {
+            startGather(reason == GatherReason.TOKEN_LOST_IN_OPERATIONAL, nowNs);
+        }
         breakOffRecovery();
         reception.restoreOld();
         procList.add(ring.myId);
         sendJoin(nowNs);
         final TotemParameters p = ring.parameters();
         ring.timers.arm(RingTimers.JOIN, p.join(), nowNs);
-        ring.timers.arm(RingTimers.CONSENSUS, p.consensus(), nowNs);
+        if (!usesLinkState()) {
+            ring.timers.arm(RingTimers.CONSENSUS, p.consensus(), nowNs);
+        }
         ring.timers.cancel(RingTimers.TOKEN_RETRANSMIT);
         ring.timers.cancel(RingTimers.TOKEN);
         ring.timers.cancel(RingTimers.TOKEN_WARNING);
@@ -79,6 +113,20 @@ final class Membership {
         consensus.clear();
         consensus.add(ring.myId);
         ring.enter(RingState.GATHER, reason);
+    }
+
+    /**
+     * Starts the timeouts at the last token. A member that is cut off now notices only when its own token timeout
+     * expires, however early a join or an exit notice makes this node gather.
+     */
+    private void startGather(final boolean tokenLost, final long nowNs) {
+        final long tokenNs = ring.parameters().token() * 1_000_000L;
+        gatherStartNs = nowNs;
+        detector.startTimeouts(
+            nowNs - (tokenLost ? tokenNs : Math.clamp(nowNs - ring.counters.lastTokenRxNs, 0, tokenNs)));
+        if (usesLinkState()) {
+            linkState.onGatherStart(tokenLost, nowNs);
+        }
     }
 
     /** Sends a join now, shortly after another one, or after a random pause where {@code send_join} asks for one. */
@@ -97,7 +145,12 @@ final class Membership {
         ring.timers.cancel(RingTimers.SEND_JOIN);
         ring.counters.membJoinTx++;
         ring.transport.giveUpWaiting();
-        ring.multicastControl(joinBytes, Join.encode(joinBytes, false, ring.myId, ring.seq(), procList, failedList));
+        ring.multicastControl(joinBytes, encodeJoin(false, procList));
+    }
+
+    private int encodeJoin(final boolean leave, final NodeSet proc) {
+        return Envelope.appendCapabilities(joinBytes,
+            Join.encode(joinBytes, leave, ring.myId, ring.seq(), proc, failedList), capabilities);
     }
 
     void sendLeave() {
@@ -109,7 +162,7 @@ final class Membership {
             }
         }
         ring.counters.membJoinTx++;
-        final int length = Join.encode(joinBytes, true, ring.myId, ring.seq(), others, failedList);
+        final int length = encodeJoin(true, others);
         ring.transport.giveUpWaiting();
         ring.transport.multicast(joinBytes, 0, length);
         ring.transport.flush();
@@ -128,11 +181,6 @@ final class Membership {
 
     void consensusExpired(final long nowNs) {
         ring.counters.consensusTimeouts++;
-        if (isWithdrawn()) {
-            comeBack();
-            enterGather(GatherReason.CONSENSUS_TIMEOUT, nowNs);
-            return;
-        }
         if (isAgreed()) {
             consensus.clear();
             consensus.add(ring.myId);
@@ -140,13 +188,15 @@ final class Membership {
             ring.timers.cancel(RingTimers.TOKEN_RETRANSMIT);
             return;
         }
+        // A member that is cut off still follows the rules of the installed ring.
+        final boolean sparesMembers = ring.supports(Capability.LINK_STATE) && !detector.hasTimeoutElapsed(nowNs);
         for (int i = 0; i < procList.size(); i++) {
             final int id = procList.get(i);
-            if (!consensus.contains(id)) {
+            if (!consensus.contains(id) && !(sparesMembers && ring.members().contains(id))) {
                 failedList.add(id);
             }
         }
-        if (!procList.isSubsetOfUnion(failedList, consensus)) {
+        if (failedList.isFull()) {
             shedStrangers();
         }
         enterGather(GatherReason.CONSENSUS_TIMEOUT, nowNs);
@@ -162,7 +212,9 @@ final class Membership {
             }
             case GATHER -> {
                 ring.counters.gatherTokenLost++;
-                consensusExpired(nowNs);
+                if (!usesLinkState()) {
+                    consensusExpired(nowNs);
+                }
                 enterGather(GatherReason.CONSENSUS_EXPIRED, nowNs);
             }
             case COMMIT -> {
@@ -184,40 +236,85 @@ final class Membership {
     void failedToReceive(final long nowNs) {
         ring.trace.failedToReceive();
         failedToReceive = true;
+        // Probes are short and may pass where messages do not.
+        capabilities = 0;
         failedList.add(ring.myId);
         enterGather(GatherReason.FAILED_TO_RECEIVE, nowNs);
     }
 
-    void onForeignMcast(final int systemFrom, final long nowNs) {
-        if (isStranger(systemFrom)) {
-            return;
-        }
-        comeBack();
-        switch (ring.state()) {
-            case OPERATIONAL -> {
-                procList.add(systemFrom);
-                enterGather(GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL, nowNs);
-            }
-            case GATHER -> {
-                if (procList.add(systemFrom)) {
-                    enterGather(GatherReason.FOREIGN_MESSAGE_IN_GATHER, nowNs);
-                }
-            }
-            default -> ring.counters.rxMsgDropped++;
+    /** Excludes the member that committed to this notice. Any other notice is forged, replayed or late. */
+    void onExitNotice(final byte[] noticeHash, final long nowNs) {
+        final int nodeId = detector.memberCommittedTo(noticeHash);
+        if (nodeId != 0 && nodeId != ring.myId && usesLinkState() && detector.onDeparture(nodeId)) {
+            ring.trace.memberExited(nodeId);
+            applyExclusions(GatherReason.MEMBER_EXITED, nowNs);
         }
     }
 
-    void onForeignMergeDetect(final int systemFrom, final long nowNs) {
-        if (isStranger(systemFrom)) {
+    void onProbe(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
+        if (usesLinkState()) {
+            linkState.onProbe(s, o, length, big, nowNs);
+        }
+    }
+
+    void onProbeTimer(final long nowNs) {
+        if (!usesLinkState()) {
             return;
         }
-        comeBack();
-        if (ring.state() == RingState.OPERATIONAL) {
-            procList.add(systemFrom);
-            enterGather(GatherReason.MERGE_IN_OPERATIONAL, nowNs);
-        } else if (ring.state() == RingState.GATHER && procList.add(systemFrom)) {
-            enterGather(GatherReason.MERGE_IN_GATHER, nowNs);
+        linkState.onTick(procList, nowNs);
+        if (ring.state() == RingState.GATHER && nowNs - gatherStartNs >= LINK_STATE_TIMEOUTS * detector.timeoutNs()) {
+            capabilities = 0;
+            enterGather(GatherReason.CONSENSUS_TIMEOUT, nowNs);
+            return;
         }
+        final int failedBefore = failedList.size();
+        applyExclusions(GatherReason.LINK_STATE_CHANGE, nowNs);
+        if (failedList.size() > failedBefore) {
+            ring.counters.consensusTimeouts++;
+        }
+    }
+
+    /** Gathers again if the policy now excludes other nodes. A recovery continues unless it loses a member. */
+    private void applyExclusions(final GatherReason reason, final long nowNs) {
+        linkState.exclude(procList, excluded);
+        if (!excluded.isEqualTo(failedList)
+            && (ring.state() != RingState.RECOVERY || excluded.intersects(ring.newMembers()))) {
+            failedList.set(excluded);
+            enterGather(reason, nowNs);
+        }
+    }
+
+    void onForeignMcast(final int systemFrom, final long nowNs) {
+        if (isForming()) {
+            ring.counters.rxMsgDropped++;
+        } else {
+            onForeignFrame(systemFrom, GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL,
+                GatherReason.FOREIGN_MESSAGE_IN_GATHER, nowNs);
+        }
+    }
+
+    void onForeignMergeDetect(final int systemFrom, final int ringCapabilities, final long nowNs) {
+        if (ring.network.isConfigured(systemFrom)) {
+            detector.onCapabilities(systemFrom, ringCapabilities, nowNs);
+        }
+        if (!isForming()) {
+            onForeignFrame(systemFrom, GatherReason.MERGE_IN_OPERATIONAL, GatherReason.MERGE_IN_GATHER, nowNs);
+        }
+    }
+
+    private void onForeignFrame(final int systemFrom, final GatherReason inOperational, final GatherReason inGather,
+        final long nowNs) {
+        if (isStranger(systemFrom) || !admits(systemFrom, nowNs)) {
+            return;
+        }
+        if (procList.add(systemFrom) || ring.state() == RingState.OPERATIONAL) {
+            linkState.onGatherGrown(nowNs);
+            enterGather(ring.state() == RingState.OPERATIONAL ? inOperational : inGather, nowNs);
+        }
+    }
+
+    private boolean admits(final int nodeId, final long nowNs) {
+        return !usesLinkState() || procList.contains(nodeId) || linkState.admits(nodeId, nowNs);
     }
 
     void onJoin(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
@@ -229,7 +326,8 @@ final class Membership {
         if (!(join.leave && ring.members().contains(join.systemFrom)) && isStranger(join.systemFrom)) {
             return;
         }
-        if (isStaleAfterPause(nowNs)) {
+        detector.onCapabilities(join.systemFrom, join.capabilities, nowNs);
+        if (isStaleAfterPause(nowNs) || !admits(join.systemFrom, nowNs)) {
             return;
         }
         if (Long.compareUnsigned(ring.tokenRingSeq(), join.ringSeq) < 0) {
@@ -333,7 +431,14 @@ final class Membership {
     private void process(final long nowNs) {
         final int from = join.systemFrom;
         noteLeaving();
-        if (isWithdrawn()) {
+        if (usesLinkState() && from != ring.myId && !Capability.LINK_STATE.isIn(join.capabilities)) {
+            capabilities = 0;
+            if (ring.state() == RingState.GATHER) {
+                ring.timers.arm(RingTimers.CONSENSUS, ring.parameters().consensus(), nowNs);
+            }
+        }
+        if (usesLinkState()) {
+            processByLinkState(from, nowNs);
             return;
         }
         if (hasSameLists()) {
@@ -369,6 +474,32 @@ final class Membership {
         }
     }
 
+    /** A join adds nodes to the gather and can agree with it. Whom its sender has failed excludes nobody here. */
+    private void processByLinkState(final int from, final long nowNs) {
+        if (join.leave) {
+            if (from != ring.myId && procList.contains(from) && detector.onDeparture(from)) {
+                applyExclusions(GatherReason.MERGE_DURING_JOIN, nowNs);
+            }
+            return;
+        }
+        detector.onJoin(from);
+        applyExclusions(GatherReason.MERGE_DURING_JOIN, nowNs);
+        if (failedList.contains(from)) {
+            return;
+        }
+        if (procList.merge(join.proc)) {
+            linkState.onGatherGrown(nowNs);
+            enterGather(GatherReason.MERGE_DURING_JOIN, nowNs);
+        } else if (ring.state() == RingState.OPERATIONAL) {
+            enterGather(GatherReason.JOIN_IN_OPERATIONAL, nowNs);
+        }
+        if (ring.state() == RingState.GATHER && hasSameLists()) {
+            agree(nowNs);
+        } else if (from != ring.myId) {
+            consensus.remove(from);
+        }
+    }
+
     private boolean hasSameLists() {
         return join.proc.isEqualTo(procList) && join.failed.isEqualTo(failedList);
     }
@@ -385,58 +516,22 @@ final class Membership {
                 createRing(nowNs);
                 return true;
             }
-            if (isLowest()) {
+            if (isLowest() && !(usesLinkState() && linkState.vetoes(candidates))) {
                 createRing(nowNs);
             }
         }
         return false;
     }
 
-    /** Takes in whom a join with other lists has failed; whether that is news. */
+    /** Adopts the failed list of a member, or fails a sender that has failed this node. Returns true on a change. */
     private boolean mergeFailed(final int from) {
-        final boolean withdraws = join.failed.contains(from);
         if (join.failed.contains(ring.myId)) {
-            return failedList.add(withdraws || !isOutvoted() ? from : ring.myId);
+            return failedList.add(from);
         }
         if (ring.members().contains(from)) {
             return failedList.merge(join.failed);
         }
-        return withdraws && failedList.add(from);
-    }
-
-    /**
-     * Whether the ring that the sender of a join wants, without this node, is larger than what would be left for this
-     * node. Members of this node's ring do not count for a stranger: it may be about to fail them, too, as corosync
-     * fails one node after the other. With closed lists this node never withdraws: only a ring opens them, if need be
-     * its own.
-     */
-    private boolean isOutvoted() {
-        if (failedToReceive || listsClosed) {
-            return false;
-        }
-        candidates.setDifference(join.proc, join.failed);
-        if (!ring.members().contains(join.systemFrom)) {
-            candidates.setDifference(candidates, ring.members());
-        }
-        remaining.setDifference(procList, failedList);
-        remaining.setDifference(remaining, candidates);
-        return candidates.size() > remaining.size();
-    }
-
-    /**
-     * Whether this node has failed itself, so that the others can agree on the ring that they want without it. It waits
-     * for that ring then. (corosync fails in turn whoever fails it. The members of its old ring take that over, fail
-     * the same nodes and are failed by them, and a ring that only one node was to miss falls apart.)
-     */
-    private boolean isWithdrawn() {
-        return !failedToReceive && failedList.contains(ring.myId);
-    }
-
-    /** The others have formed a ring, or had the time for it: a node that withdrew begins anew. */
-    private void comeBack() {
-        if (isWithdrawn()) {
-            forgetOthers();
-        }
+        return join.failed.contains(from) && failedList.add(from);
     }
 
     private void forgetOthers() {
@@ -587,7 +682,12 @@ final class Membership {
 
     /** The ring that was formed becomes this node's, and the lists begin anew. */
     void install(final long nowNs) {
+        excluded.setDifference(ring.members(), ring.newMembers());
+        excluded.setDifference(excluded, detector.departed());
         recovery.enterOperational(leaving);
+        capabilities = ring.capabilities();
+        detector.onInstall(token);
+        linkState.onInstall(excluded, nowNs);
         procList.set(ring.newMembers());
         failedList.clear();
         consensus.clear();

@@ -54,14 +54,13 @@ final class NodeSet {
         return size == MAX;
     }
 
-    /** Whether each element is in one of the two others at least. */
-    boolean isSubsetOfUnion(final NodeSet one, final NodeSet other) {
+    boolean intersects(final NodeSet other) {
         for (int i = 0; i < size; i++) {
-            if (!one.contains(ids[i]) && !other.contains(ids[i])) {
-                return false;
+            if (other.contains(ids[i])) {
+                return true;
             }
         }
-        return true;
+        return false;
     }
 
     void clear() {

@@ -23,6 +23,7 @@ final class Ring {
     final RingTimers timers = new RingTimers();
     final TokenTimers tokenTimers = new TokenTimers(this);
     final Standstill standstill = new Standstill(this);
+    final FailureDetector detector = new FailureDetector(this);
     final FrameStore frames;
     final LoopBack loopBack;
     final LastToken lastToken;
@@ -40,6 +41,7 @@ final class Ring {
     private long ringSeq;
     private long tokenRingSeq;
     private int capabilities;
+    private long peerHeardNs;
 
     Ring(final TotemParameters parameters, final TotemTransport transport, final RingIdStore store,
         final RingListener listener, final RingCounters counters, final RingTrace trace, final RingOptions options) {
@@ -110,6 +112,29 @@ final class Ring {
     /** Returns true if all of {@link #members} support the capability. */
     boolean supports(final Capability capability) {
         return capability.isIn(capabilities);
+    }
+
+    /** Returns true if {@link #members} have more than half of all nodes' votes. */
+    boolean hasMajority() {
+        long votes = 0;
+        for (int i = 0; i < members.size(); i++) {
+            votes += parameters.votesOf(members.get(i));
+        }
+        return parameters.isMajority(votes);
+    }
+
+    /** Records that a frame of another node has arrived. */
+    void onPeerHeard(final long nowNs) {
+        peerHeardNs = nowNs;
+    }
+
+    /**
+     * Returns true if this node is alone and has received nothing for a consensus timeout. Its frames may still reach
+     * others, whose ring would gather for each of them and then time out. It therefore sends only beacons and probes.
+     */
+    boolean isIsolated(final long nowNs) {
+        return newMembers.size() == 1 && Capability.LINK_STATE.isIn(ownCapabilities)
+            && nowNs - peerHeardNs >= parameters.consensus() * 1_000_000L;
     }
 
     boolean isRep() {

@@ -54,6 +54,10 @@ public interface RingTrace {
     default void linksMissing(final String pairs, final String companions) {
     }
 
+    /** Two running hosts send probes with the same node id. */
+    default void duplicateNode(final int nodeId) {
+    }
+
     /** Says nothing. */
     RingTrace NONE = new RingTrace() {
         @Override

@@ -216,7 +216,9 @@ final class Sending {
             final long o = frames.offset(handle);
             Mcast.stamp(s, o, token.seq, globalSeqno++, ring.rep(), ring.seq());
             reception.addOwn(token.seq, handle);
-            ring.transport.multicast(s, o, frames.length(handle));
+            if (!ring.isIsolated(nowNs)) {
+                ring.transport.multicast(s, o, frames.length(handle));
+            }
             ring.counters.mcastRx++;
             sent++;
         }

@@ -3,6 +3,7 @@ package org.gatun.engine.totem.srp;
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TokenHolder;
 import org.gatun.engine.totem.TotemTransport;
@@ -15,15 +16,16 @@ import org.gatun.ipc.message.RingId;
  * <pre>
  *  from         to           cause
  *  (start)      gather       interface
- *  operational  gather       token lost; a member's engine has ended; foreign mcast or merge detect;
+ *  operational  gather       token lost; exit notice; a member has moved on; foreign mcast or merge detect;
  *                            a join or leave that concerns us; failed to receive; interface
- *  gather       gather       consensus timeout; new information in a join
+ *  gather       gather       consensus timeout; new information in a join; link state change
  *  gather       commit       representative: agreement; others: commit token for the same candidates
  *  any          commit       representative: a join completes the agreement (outside gather practically never)
  *  commit       recovery     commit token complete
- *  commit       gather       token lost; join of a member of the new ring
+ *  commit       gather       token lost; join of a member of the new ring; link state change
  *  recovery     operational  two rotations after all recovery messages were received everywhere
- *  recovery     gather       token lost; join of a member of the new ring; failed to receive; interface
+ *  recovery     gather       token lost; join of a member of the new ring; failed to receive; interface;
+ *                            a member of the new ring is excluded
  * </pre>
  */
 public final class SingleRing implements TokenHolder {
@@ -53,6 +55,8 @@ public final class SingleRing implements TokenHolder {
     /** Starts the clockwork; the ring itself begins with the first interface report. */
     public void start(final long nowNs) {
         ring.standstill.start(nowNs);
+        ring.onPeerHeard(nowNs);
+        membership.start(nowNs);
     }
 
     @Override
@@ -71,12 +75,19 @@ public final class SingleRing implements TokenHolder {
         if (!started) {
             return;
         }
+        if (ExitNotice.matches(s, o, length)) {
+            membership.onExitNotice(ExitNotice.commitmentOf(s, o), nowNs);
+            return;
+        }
         if (!TotemHeader.isValid(s, o, length)) {
             ring.counters.rxMsgDropped++;
             ring.trace.badFrame(length);
             return;
         }
         final boolean big = TotemHeader.isBig(s, o);
+        if (TotemHeader.nodeId(s, o, big) != ring.myId) {
+            ring.onPeerHeard(nowNs);
+        }
         switch (TotemHeader.type(s, o)) {
             case TotemHeader.ORF_TOKEN -> {
                 ring.counters.orfTokenRx++;
@@ -104,8 +115,9 @@ public final class SingleRing implements TokenHolder {
                         ring.counters.tokenHoldCancelRx++;
                         tokenPass.onHoldCancel(s, o, length, big, nowNs);
                     }
+                    case Envelope.PROBE -> membership.onProbe(s, o, length, big, nowNs);
                     default -> {
-                        // An extension of a later version.
+                        // A beacon, which only had to be heard, or an extension of a later version.
                     }
                 }
             }
@@ -170,10 +182,11 @@ public final class SingleRing implements TokenHolder {
             case RingTimers.TOKEN_WARNING -> ring.tokenTimers.onWarning(nowNs);
             case RingTimers.TOKEN_RETRANSMIT -> tokenPass.onRetransmitTimer(nowNs);
             case RingTimers.HOLD_RETRANSMIT -> tokenPass.onHoldTimer(nowNs);
-            case RingTimers.MERGE_DETECT -> tokenPass.onMergeTimer();
+            case RingTimers.MERGE_DETECT -> tokenPass.onMergeTimer(nowNs);
             case RingTimers.JOIN -> membership.onJoinTimer(nowNs);
             case RingTimers.CONSENSUS -> membership.onConsensusTimer(nowNs);
             case RingTimers.SEND_JOIN -> membership.sendJoinNow(nowNs);
+            case RingTimers.PROBE -> membership.onProbeTimer(nowNs);
             case RingTimers.PAUSE -> ring.standstill.onTick(nowNs);
             default -> throw new IllegalStateException("no such timer: timer=" + timer);
         }

@@ -52,7 +52,7 @@ final class TokenPass {
         this.recovery = recovery;
         this.lastToken = ring.lastToken;
         this.token = new OrfToken(ring.options.arena().allocate(OrfToken.LENGTH_MAX, 8));
-        this.control = ring.options.arena().allocate(MergeDetect.LENGTH, 8);
+        this.control = ring.options.arena().allocate(MergeDetect.LENGTH + Envelope.CAPABILITIES_LENGTH, 8);
     }
 
     void requestCallback() {
@@ -420,14 +420,17 @@ final class TokenPass {
             return;
         }
         if (!ring.isMyRing(MergeDetect.ringRep(s, o, big), MergeDetect.ringSeq(s, o, big))) {
-            membership.onForeignMergeDetect(systemFrom, nowNs);
+            membership.onForeignMergeDetect(systemFrom,
+                Envelope.capabilities(s, o + MergeDetect.LENGTH, length - MergeDetect.LENGTH, big), nowNs);
         }
     }
 
-    void onMergeTimer() {
-        if (ring.state() == RingState.OPERATIONAL && ring.isRep() && !ring.transport.isWaiting()) {
+    void onMergeTimer(final long nowNs) {
+        if (ring.state() == RingState.OPERATIONAL && ring.isRep() && !ring.transport.isWaiting()
+            && !ring.isIsolated(nowNs)) {
             ring.counters.membMergeDetectTx++;
-            ring.multicastControl(control, MergeDetect.encode(control, ring.myId, ring.rep(), ring.seq()));
+            ring.multicastControl(control, Envelope.appendCapabilities(control,
+                MergeDetect.encode(control, ring.myId, ring.rep(), ring.seq()), ring.capabilities()));
         }
     }
 

@@ -187,9 +187,9 @@ final class FormationTest {
             cluster.node(1).start();
             cluster.node(2).start();
             cluster.run(sendJoin / 2 - 1);
-            assertTrue(cluster.wire.isEmpty());
+            assertTrue(cluster.sent(0, TotemHeader.JOIN).isEmpty());
             cluster.run(2);
-            assertFalse(cluster.wire.isEmpty());
+            assertFalse(cluster.sent(0, TotemHeader.JOIN).isEmpty());
             cluster.runUntil("one ring", 10_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
         }
     }

@@ -18,7 +18,7 @@ final class MembershipChangeTest {
     private static final int PAUSE_MS = 1;
 
     private static RingCluster ring(final int count) {
-        final RingCluster cluster = new RingCluster(count, RingCluster.defaults());
+        final RingCluster cluster = new RingCluster(count, RingCluster.defaults()).withoutLinkState();
         for (int id = 1; id <= count; id++) {
             cluster.form(id);
         }
@@ -98,27 +98,6 @@ final class MembershipChangeTest {
     }
 
     @Test
-    void shouldLetMoreNodesHaveTheirRingWithoutIt() {
-        try (RingCluster cluster = ring(4)) {
-            final RingCluster.Node node = cluster.node(4);
-            gatherAlone(cluster, node);
-            final Join answer = answer(cluster, node, 1, set(1, 2, 3, 4), set(4));
-            assertArrayEquals(new int[] {4}, answer.failed.toArray());
-            assertEquals(4, answer.proc.size());
-            final int from = cluster.wire.size();
-            join(cluster, node, 2, set(1, 2, 3, 4), set(1, 4));
-            cluster.run(PAUSE_MS);
-            assertEquals(0, cluster.sent(from, TotemHeader.JOIN).size(), "it waits for the ring of the others");
-            final MemorySegment other = MemorySegment.ofArray(new byte[MergeDetect.LENGTH]);
-            node.ring.onFrame(other, 0, MergeDetect.encode(other, 1, 1, 400), cluster.nowNs());
-            cluster.run(PAUSE_MS);
-            final Join next = cluster.sent(from, TotemHeader.JOIN).getLast().join();
-            assertArrayEquals(new int[] {4, 1}, next.proc.toArray(), "there it is");
-            assertEquals(0, next.failed.size());
-        }
-    }
-
-    @Test
     void shouldFailANodeThatFailsAsManyAsItKeeps() {
         try (RingCluster cluster = ring(4)) {
             final RingCluster.Node node = cluster.node(4);
@@ -137,17 +116,6 @@ final class MembershipChangeTest {
             gatherAlone(cluster, cluster.node(1));
             assertArrayEquals(new int[] {3},
                 answer(cluster, cluster.node(1), 3, set(1, 2, 3), set(1)).failed.toArray());
-        }
-    }
-
-    @Test
-    void shouldBeginAnewWhenTheRingOfTheOthersDoesNotShow() {
-        try (RingCluster cluster = ring(4)) {
-            final RingCluster.Node node = cluster.node(4);
-            gatherAlone(cluster, node);
-            join(cluster, node, 1, set(1, 2, 3, 4), set(4));
-            final long took = cluster.runUntil("a ring of one", 9000, all -> node.operational(4));
-            assertTrue(took >= 4380 && took < 4400, "C, took " + took);
         }
     }
 

@@ -68,6 +68,12 @@ final class RingCluster implements AutoCloseable {
         return new TotemParameters.Builder(3);
     }
 
+    /** Makes the nodes that start from now on form rings by C corosync's rules. */
+    RingCluster withoutLinkState() {
+        nodes.forEach(node -> node.capabilities.remove(Capability.LINK_STATE));
+        return this;
+    }
+
     long nowNs() {
         return world.nowNs();
     }

@@ -1,0 +1,60 @@
+package org.gatun.engine.totem.srp;
+
+import java.util.BitSet;
+import java.util.Comparator;
+
+/**
+ * Finds a maximum-weight clique by branch and bound. The search is deterministic, so nodes with the same graph find the
+ * same clique. Of equal cliques it prefers the one with the lowest vertex. Not thread-safe.
+ */
+final class CliqueSearch {
+    /** Bounds the work on the ring thread. Beyond it the result is a clique, but perhaps not the best one. */
+    private static final int STEPS_MAX = 1000;
+
+    private final BitSet[] adjacent;
+    private final Comparator<BitSet> weight;
+    private int steps;
+    private BitSet best;
+
+    /**
+     * @param adjacent the neighbours of each vertex, including itself; symmetric
+     * @param weight orders sets of vertices; a set must weigh more than each of its proper subsets
+     */
+    CliqueSearch(final BitSet[] adjacent, final Comparator<BitSet> weight) {
+        this.adjacent = adjacent;
+        this.weight = weight;
+    }
+
+    /** Returns the best clique among the vertices. The result may be the argument itself. */
+    BitSet best(final BitSet vertices) {
+        best = null;
+        search(vertices, 0);
+        return best;
+    }
+
+    /** Returns the best clique among the vertices that contains the given clique. */
+    BitSet bestContaining(final BitSet clique, final BitSet vertices) {
+        final BitSet common = (BitSet)vertices.clone();
+        clique.stream().forEach(vertex -> common.and(adjacent[vertex]));
+        return best(common);
+    }
+
+    /** Branches on the first vertex that lacks a neighbour. Those below {@code from} lack none. */
+    private void search(final BitSet vertices, final int from) {
+        if (best != null && (++steps > STEPS_MAX || weight.compare(vertices, best) <= 0)) {
+            return;
+        }
+        for (int vertex = vertices.nextSetBit(from); vertex >= 0; vertex = vertices.nextSetBit(vertex + 1)) {
+            final BitSet with = (BitSet)vertices.clone();
+            with.and(adjacent[vertex]);
+            if (!with.equals(vertices)) {
+                search(with, vertex + 1);
+                final BitSet without = (BitSet)vertices.clone();
+                without.clear(vertex);
+                search(without, vertex + 1);
+                return;
+            }
+        }
+        best = vertices;
+    }
+}

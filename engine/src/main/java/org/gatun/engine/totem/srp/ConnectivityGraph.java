@@ -1,0 +1,235 @@
+package org.gatun.engine.totem.srp;
+
+import static org.gatun.engine.totem.srp.LinkStateAdvertisement.LOSS_TIMEOUT;
+import static org.gatun.engine.totem.srp.LinkStateAdvertisement.MEMBER;
+import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SILENCE_TIMEOUT;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.stream.IntStream;
+import org.gatun.engine.config.TotemParameters;
+
+/**
+ * Decides from a set of advertisements which nodes belong in one ring. Nodes with the same advertisements decide alike.
+ *
+ * <p>A link has the worse status of its two directions. The nodes are partitioned into cliques, the one with the most
+ * votes first. A node that reaches every node is in every maximal clique, and so always in the first.
+ *
+ * <p>Packet loss counts against a node only if a majority of the votes have {@code CLEAN} links to each other. That
+ * majority is then part of the first clique, and a link must be {@code USABLE}. Otherwise any link that is not {@code
+ * SILENT} will do, so that loss which affects all nodes alike excludes none of them. Not thread-safe.
+ */
+final class ConnectivityGraph {
+    private static final int MISSING_LINKS_SHOWN = 16;
+
+    /** Cliques in order of precedence. {@code countsLoss} is true if links had to be {@code USABLE}. */
+    private record Partition(List<BitSet> cliques, boolean countsLoss) {
+        int rankOf(final int vertex) {
+            int rank = 0;
+            while (!cliques.get(rank).get(vertex)) {
+                rank++;
+            }
+            return rank;
+        }
+    }
+
+    private final TotemParameters parameters;
+    /** Ascending. The index of a node here is its vertex. */
+    private final NodeSet nodes = new NodeSet();
+    private final int me;
+    private final long[] votes;
+    /** By vertex; null for a node without a recent advertisement. */
+    private final LinkStateAdvertisement[] advertisements;
+    private final PeerStatus[][] status;
+    /** By vertex: the members of its installed ring that are not known to have installed another. */
+    private final BitSet[] ringOf;
+    private final Partition nextRings;
+    private final BitSet mergeable;
+
+    /**
+     * @param candidates the nodes that take part in the current gather, including this one
+     * @param recent at most one advertisement for each origin, including this node's
+     */
+    ConnectivityGraph(final TotemParameters parameters, final NodeSet candidates,
+        final List<LinkStateAdvertisement> recent) {
+        this.parameters = parameters;
+        nodes.add(parameters.nodeId());
+        nodes.merge(candidates);
+        recent.forEach(advertisement -> nodes.add(advertisement.origin()));
+        nodes.sort();
+        final int count = nodes.size();
+        me = nodes.indexOf(parameters.nodeId());
+        votes = new long[count];
+        advertisements = new LinkStateAdvertisement[count];
+        status = new PeerStatus[count][count];
+        ringOf = new BitSet[count];
+        for (final LinkStateAdvertisement advertisement : recent) {
+            if (nodes.contains(advertisement.origin())) {
+                advertisements[nodes.indexOf(advertisement.origin())] = advertisement;
+            }
+        }
+        final BitSet gathering = new BitSet(count);
+        for (int a = 0; a < count; a++) {
+            votes[a] = parameters.votesOf(nodes.get(a));
+            gathering.set(a, a == me || candidates.contains(nodes.get(a)));
+            ringOf[a] = new BitSet(count);
+            for (int b = 0; b < count; b++) {
+                status[a][b] = a == b ? PeerStatus.CLEAN : worse(heardBy(a, b), heardBy(b, a));
+                ringOf[a].set(b, a == b || reports(a, b, MEMBER)
+                    && (advertisements[b] == null || advertisements[b].ringSeq() == advertisements[a].ringSeq()));
+            }
+        }
+        nextRings = partition(gathering, false);
+        final BitSet all = new BitSet(count);
+        all.set(0, count);
+        final Partition merged = partition(all, true);
+        mergeable = merged.cliques.get(merged.rankOf(me));
+    }
+
+    private PeerStatus heardBy(final int receiver, final int sender) {
+        return advertisements[receiver] == null ? PeerStatus.SILENT
+            : advertisements[receiver].status(nodes.get(sender));
+    }
+
+    private static PeerStatus worse(final PeerStatus one, final PeerStatus other) {
+        return one.isAtLeast(other) ? other : one;
+    }
+
+    private boolean reports(final int origin, final int subject, final int flags) {
+        return advertisements[origin] != null && advertisements[origin].has(nodes.get(subject), flags);
+    }
+
+    /**
+     * @param keepsRings true to partition for a merge: an installed ring counts as a clique whatever links it lacks,
+     *     wins a tie, and is never split if it has a majority
+     */
+    private Partition partition(final BitSet vertices, final boolean keepsRings) {
+        BitSet core = keepsRings ? latestMajorityRing() : null;
+        if (core == null) {
+            core = search(PeerStatus.CLEAN, keepsRings).best(vertices);
+        }
+        final boolean countsLoss = isMajority(core);
+        final CliqueSearch search = search(countsLoss ? PeerStatus.USABLE : PeerStatus.PROBATION, keepsRings);
+        final List<BitSet> cliques = new ArrayList<>();
+        final BitSet rest = (BitSet)vertices.clone();
+        while (!rest.isEmpty()) {
+            final BitSet clique = (BitSet)(countsLoss && cliques.isEmpty() ? search.bestContaining(core, rest)
+                : search.best(rest)).clone();
+            cliques.add(clique);
+            rest.andNot(clique);
+        }
+        return new Partition(cliques, countsLoss);
+    }
+
+    private BitSet latestMajorityRing() {
+        int latest = -1;
+        for (int a = 0; a < ringOf.length; a++) {
+            if (advertisements[a] != null && isMajority(ringOf[a])
+                && (latest < 0 || advertisements[a].ringSeq() > advertisements[latest].ringSeq())) {
+                latest = a;
+            }
+        }
+        return latest < 0 ? null : ringOf[latest];
+    }
+
+    private CliqueSearch search(final PeerStatus least, final boolean keepsRings) {
+        final BitSet[] adjacent = new BitSet[nodes.size()];
+        for (int a = 0; a < adjacent.length; a++) {
+            adjacent[a] = new BitSet(adjacent.length);
+            for (int b = 0; b < adjacent.length; b++) {
+                adjacent[a].set(b, status[a][b].isAtLeast(least));
+            }
+        }
+        final Comparator<BitSet> weight = Comparator.comparingLong(this::votesOf).thenComparingInt(BitSet::cardinality);
+        if (!keepsRings) {
+            return new CliqueSearch(adjacent, weight);
+        }
+        for (final BitSet members : ringOf) {
+            members.stream().forEach(member -> adjacent[member].or(members));
+        }
+        return new CliqueSearch(adjacent, weight.thenComparingInt(this::pairsInOneRing));
+    }
+
+    private long votesOf(final BitSet vertices) {
+        long sum = 0;
+        for (int a = vertices.nextSetBit(0); a >= 0; a = vertices.nextSetBit(a + 1)) {
+            sum += votes[a];
+        }
+        return sum;
+    }
+
+    private boolean isMajority(final BitSet vertices) {
+        return parameters.isMajority(votesOf(vertices));
+    }
+
+    private int pairsInOneRing(final BitSet vertices) {
+        return vertices.stream().map(a -> (int)ringOf[a].stream().filter(vertices::get).count()).sum();
+    }
+
+    /** Returns true if a candidate belongs in this node's next ring, as the links are now. */
+    boolean isInNextRing(final int candidate) {
+        return nextRings.cliques.get(nextRings.rankOf(me)).get(nodes.indexOf(candidate));
+    }
+
+    /**
+     * Returns true if a candidate belongs in another ring because of a link whose timeout has expired. The link must
+     * lead from whichever of the two nodes has the lower precedence to the other's clique, so both decide alike.
+     */
+    boolean isSeparatedByTimeout(final int candidate) {
+        final int other = nodes.indexOf(candidate);
+        final int myRank = nextRings.rankOf(me);
+        final int otherRank = nextRings.rankOf(other);
+        final int loser = myRank < otherRank ? other : me;
+        final int timeouts = nextRings.countsLoss ? SILENCE_TIMEOUT | LOSS_TIMEOUT : SILENCE_TIMEOUT;
+        return myRank != otherRank && nextRings.cliques.get(Math.min(myRank, otherRank)).stream()
+            .anyMatch(winner -> reports(winner, loser, timeouts) || reports(loser, winner, timeouts));
+    }
+
+    /** Returns true if loss counts, and the ring would have a {@code LOSSY} link to a node of the first clique. */
+    boolean hasLossyLink(final NodeSet ring) {
+        return nextRings.countsLoss && nextRings.cliques.getFirst().stream()
+            .filter(a -> ring.contains(nodes.get(a)))
+            .anyMatch(a -> IntStream.range(0, nodes.size())
+                .anyMatch(b -> status[a][b] == PeerStatus.LOSSY && ring.contains(nodes.get(b))));
+    }
+
+    /** Returns true if this node's ring can merge with the node and be stable afterwards. */
+    boolean canMergeWith(final int nodeId) {
+        return nodes.contains(nodeId) && mergeable.get(nodes.indexOf(nodeId));
+    }
+
+    /** Returns true if the node has installed a later ring than this node has, and this node is not in it. */
+    boolean hasMovedOn(final int nodeId) {
+        final int vertex = nodes.indexOf(nodeId);
+        return advertisements[vertex] != null && advertisements[vertex].ringSeq() > advertisements[me].ringSeq()
+            && !reports(vertex, me, MEMBER);
+    }
+
+    /** Returns the ids of the nodes that this node {@link #canMergeWith}, separated by spaces. */
+    String mergeableNodes() {
+        final StringJoiner text = new StringJoiner(" ");
+        mergeable.stream().forEach(vertex -> text.add(Integer.toUnsignedString(nodes.get(vertex))));
+        return text.toString();
+    }
+
+    /** Returns the first pairs of advertising nodes whose link is not {@code USABLE}, as {@code 1-3 2-4}. */
+    String missingLinks() {
+        final StringJoiner text = new StringJoiner(" ");
+        int shown = 0;
+        for (int a = 0; a < nodes.size(); a++) {
+            for (int b = a + 1; b < nodes.size(); b++) {
+                if (advertisements[a] != null && advertisements[b] != null
+                    && !status[a][b].isAtLeast(PeerStatus.USABLE)) {
+                    if (shown++ == MISSING_LINKS_SHOWN) {
+                        return text.add("...").toString();
+                    }
+                    text.add(Integer.toUnsignedString(nodes.get(a)) + '-' + Integer.toUnsignedString(nodes.get(b)));
+                }
+            }
+        }
+        return text.toString();
+    }
+}

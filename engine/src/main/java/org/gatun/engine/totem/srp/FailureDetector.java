@@ -1,0 +1,236 @@
+package org.gatun.engine.totem.srp;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ExitNotice;
+
+/**
+ * Rates each peer by what this node has received from it, and decides when a fault has lasted long enough to act on.
+ *
+ * <pre>
+ *  from       event                                           to
+ *  SILENT     a probe                                         PROBATION, with an empty window
+ *  any other  a probe; fewer than 3 in the window             PROBATION
+ *  any other  a probe; at least 1/4 lost, of fewer than 16    PROBATION
+ *  any other  a probe; at least 1/4 lost, of 16 or more       LOSSY
+ *  any other  a probe; at most 1/12 lost, of 16 or more       CLEAN
+ *  any other  a probe; otherwise                              USABLE
+ *  any        no probe for 8 intervals                        SILENT
+ *  any        a leave message or a valid exit notice          SILENT and departed: both timeouts have expired
+ *  departed   a join, or a ring is installed                  SILENT
+ * </pre>
+ * The window holds the last 32 probes. A status alone never excludes a node. That also takes an expired timeout: the
+ * peer has been {@code SILENT}, or below {@code USABLE}, for token + consensus without interruption. The timeouts start
+ * no earlier than the last token, so they never expire sooner than C corosync's.
+ *
+ * <p>Only frames that the transport has authenticated, and exit notices, reach this class. ICMP errors and link states
+ * of the transport do not. Confined to the ring thread.
+ */
+final class FailureDetector {
+    /** Probes in the window. That many are sent in one consensus timeout. */
+    static final int WINDOW = Integer.SIZE;
+
+    private static final int SILENT_INTERVALS = WINDOW / 4;
+    private static final int PROBATION_PROBES = 3;
+    private static final int RATED_PROBES = WINDOW / 2;
+    private static final int LOSSY_ONE_IN = 4;
+    private static final int CLEAN_ONE_IN = 12;
+    private static final long NANOS_PER_MS = 1_000_000;
+
+    private static final class Peer {
+        private PeerStatus status = PeerStatus.SILENT;
+        private int incarnation;
+        private int sequence;
+        /** One bit per probe, 1 = received; the lowest bit is the latest. */
+        private int window;
+        private int windowLength;
+        private long heardNs;
+        private long heardSinceNs;
+        private long usableNs;
+        private int capabilities;
+    }
+
+    private final Ring ring;
+    private final Map<Integer, Peer> peers = new TreeMap<>();
+    private final NodeSet departed = new NodeSet();
+    /** Of the installed ring's members, in their order. */
+    private byte[] commitments = {};
+    private long timeoutsStartNs;
+
+    FailureDetector(final Ring ring) {
+        this.ring = ring;
+    }
+
+    /** Returns the time between two periodic probes. */
+    long intervalNs() {
+        return Math.max(1, ring.parameters().consensus() / WINDOW) * NANOS_PER_MS;
+    }
+
+    /** Returns how long a probe counts as recent. */
+    long silenceNs() {
+        return SILENT_INTERVALS * intervalNs();
+    }
+
+    /** Returns token + consensus: the time after the last token at which C corosync excludes a silent member. */
+    long timeoutNs() {
+        return ((long)ring.parameters().token() + ring.parameters().consensus()) * NANOS_PER_MS;
+    }
+
+    /** Restarts all timeouts from the given time. */
+    void startTimeouts(final long startNs) {
+        timeoutsStartNs = startNs;
+    }
+
+    /** Returns true if token + consensus has passed since the timeouts started. */
+    boolean hasTimeoutElapsed(final long nowNs) {
+        return nowNs - timeoutsStartNs >= timeoutNs();
+    }
+
+    /**
+     * Counts a probe that came directly from its origin.
+     *
+     * @return true if the peer's status changed
+     */
+    boolean onProbe(final LinkStateAdvertisement probe, final long nowNs) {
+        final Peer peer = peer(probe.origin(), nowNs);
+        if (peer == null) {
+            return false;
+        }
+        final PeerStatus before = status(peer, nowNs);
+        final int distance = probe.sequence() - peer.sequence;
+        if (before == PeerStatus.SILENT || probe.incarnation() != peer.incarnation) {
+            peer.window = 1;
+            peer.windowLength = 1;
+            peer.heardSinceNs = nowNs;
+        } else if (distance > 0) {
+            peer.window = distance < WINDOW ? peer.window << distance | 1 : 1;
+            peer.windowLength = (int)Math.min(WINDOW, (long)peer.windowLength + distance);
+        } else {
+            // A reordered probe was not lost.
+            peer.window |= distance > -peer.windowLength ? 1 << -distance : 0;
+            return false;
+        }
+        peer.incarnation = probe.incarnation();
+        peer.sequence = probe.sequence();
+        peer.capabilities |= Capability.LINK_STATE.bit();
+        peer.heardNs = nowNs;
+        peer.status = rate(peer.windowLength, peer.windowLength - Integer.bitCount(peer.window));
+        if (peer.status.isAtLeast(PeerStatus.USABLE)) {
+            peer.usableNs = nowNs;
+        }
+        return peer.status != before;
+    }
+
+    private static PeerStatus rate(final int probes, final int lost) {
+        if (probes < PROBATION_PROBES) {
+            return PeerStatus.PROBATION;
+        }
+        if (lost * LOSSY_ONE_IN >= probes) {
+            return probes < RATED_PROBES ? PeerStatus.PROBATION : PeerStatus.LOSSY;
+        }
+        return probes >= RATED_PROBES && lost * CLEAN_ONE_IN <= probes ? PeerStatus.CLEAN : PeerStatus.USABLE;
+    }
+
+    /** Records the capabilities in a peer's join or merge detect. */
+    void onCapabilities(final int nodeId, final int capabilities, final long nowNs) {
+        final Peer peer = peer(nodeId, nowNs);
+        if (peer != null) {
+            peer.capabilities = capabilities;
+        }
+    }
+
+    /** Returns true if the peer last announced the capability. */
+    boolean supports(final int nodeId, final Capability capability) {
+        final Peer peer = peers.get(nodeId);
+        return peer != null && capability.isIn(peer.capabilities);
+    }
+
+    /** Returns null if the table is full, which only forged node ids cause. */
+    private Peer peer(final int nodeId, final long nowNs) {
+        Peer peer = peers.get(nodeId);
+        if (peer == null && nodeId != ring.myId && peers.size() < NodeSet.MAX) {
+            peer = new Peer();
+            peer.heardNs = nowNs - timeoutNs();
+            peer.usableNs = peer.heardNs;
+            peers.put(nodeId, peer);
+        }
+        return peer;
+    }
+
+    /** Returns the member that committed to an exit notice with this hash, or 0 if none did. */
+    int memberCommittedTo(final byte[] commitment) {
+        for (int at = 0; at < commitments.length; at += commitment.length) {
+            if (Arrays.equals(commitments, at, at + commitment.length, commitment, 0, commitment.length)) {
+                return ring.members().get(at / commitment.length);
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * Records a leave message or a valid exit notice.
+     *
+     * @return true if the node had not departed before
+     */
+    boolean onDeparture(final int nodeId) {
+        return departed.add(nodeId);
+    }
+
+    /** Records a join: a node that had departed runs again. */
+    void onJoin(final int nodeId) {
+        departed.remove(nodeId);
+    }
+
+    /** Returns the nodes that have left or exited since the last ring; read-only. */
+    NodeSet departed() {
+        return departed;
+    }
+
+    /** Takes the commitments from the commit token of the ring that was just installed. */
+    void onInstall(final CommitToken token) {
+        departed.clear();
+        commitments = Arrays.copyOf(token.commitments,
+            ring.supports(Capability.EXIT_NOTICE) ? token.members.size() * ExitNotice.COMMITMENT_LENGTH : 0);
+    }
+
+    /** Adds the peers that are not {@code SILENT} to a set. */
+    void addHeard(final NodeSet nodes, final long nowNs) {
+        peers.forEach((nodeId, peer) -> {
+            if (status(peer, nowNs) != PeerStatus.SILENT) {
+                nodes.add(nodeId);
+            }
+        });
+    }
+
+    PeerStatus status(final int nodeId, final long nowNs) {
+        final Peer peer = peers.get(nodeId);
+        return peer == null || departed.contains(nodeId) ? PeerStatus.SILENT : status(peer, nowNs);
+    }
+
+    private PeerStatus status(final Peer peer, final long nowNs) {
+        return nowNs - peer.heardNs < silenceNs() ? peer.status : PeerStatus.SILENT;
+    }
+
+    /** Returns for how long the peer has not been {@code SILENT}. */
+    long heardForNs(final int nodeId, final long nowNs) {
+        return status(nodeId, nowNs) == PeerStatus.SILENT ? 0 : nowNs - peers.get(nodeId).heardSinceNs;
+    }
+
+    /** Returns the time until the peer has been silent for too long; zero or less if it has. */
+    long untilSilenceTimeoutNs(final int nodeId, final long nowNs) {
+        final Peer peer = peers.get(nodeId);
+        return untilTimeoutNs(nodeId, peer == null ? timeoutsStartNs : peer.heardNs, nowNs);
+    }
+
+    /** Returns the time until the peer has been below {@code USABLE} for too long; zero or less if it has. */
+    long untilLossTimeoutNs(final int nodeId, final long nowNs) {
+        final Peer peer = peers.get(nodeId);
+        return untilTimeoutNs(nodeId, peer == null ? timeoutsStartNs : peer.usableNs, nowNs);
+    }
+
+    private long untilTimeoutNs(final int nodeId, final long lastGoodNs, final long nowNs) {
+        return departed.contains(nodeId) ? 0 : timeoutNs() - Math.min(nowNs - lastGoodNs, nowNs - timeoutsStartNs);
+    }
+}

@@ -1,0 +1,199 @@
+package org.gatun.engine.totem.srp;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.engine.totem.Capability;
+
+/**
+ * Decides whom a ring of Gatun nodes excludes and admits. It replaces the failed lists of Totem's gather, which only
+ * grow and which nodes copy from each other, so that two nodes with one bad link can exclude a third.
+ *
+ * <p>A node of the gather is excluded while one of these holds:
+ * <ol>
+ * <li>It has left or exited.
+ * <li>It belongs in another clique, because of a link that has been bad for token + consensus.
+ * <li>It is a member, has installed a later ring without this node, and is not about to merge again.
+ * <li>It is not a member, does not belong in the next ring, and the gather has waited a consensus timeout for it.
+ * </ol>
+ * The set is recomputed, never accumulated. A node outside the gather is admitted only if the merged ring would be
+ * stable, or if nothing is known about its links. See docs/GUARANTEES.md. Confined to the ring thread.
+ */
+final class LinkStatePolicy {
+    /** A change is advertised and evaluated after this fraction of the probe interval at the earliest. */
+    private static final int TICKS_PER_INTERVAL = 8;
+    private static final long NANOS_PER_MS = 1_000_000;
+
+    private final Ring ring;
+    private final FailureDetector detector;
+    private final Prober prober;
+    private final NodeSet candidates = new NodeSet();
+    private final NodeSet excluded = new NodeSet();
+    /** Null while this node does not probe. */
+    private ConnectivityGraph graph;
+    private long lastTickNs;
+    private long nextTickNs;
+    private long gatherGrewNs;
+    /** The last tick at which no member had installed a ring without this node. */
+    private long notEvictedNs;
+    private String missingLinks = "";
+    private long missingSinceNs;
+    private String reportedLinks = "";
+
+    LinkStatePolicy(final Ring ring) {
+        this.ring = ring;
+        this.detector = ring.detector;
+        this.prober = new Prober(ring);
+    }
+
+    void start(final long nowNs) {
+        prober.start(nowNs);
+    }
+
+    /** The ring has left the operational state. A gather that ends within one join interval sends no probe. */
+    void onGatherStart(final boolean tokenLost, final long nowNs) {
+        gatherGrewNs = nowNs;
+        if (tokenLost) {
+            prober.activate(nowNs);
+        }
+        tickWithin(tokenLost ? 0 : ring.parameters().join() * NANOS_PER_MS, nowNs);
+    }
+
+    /** Another node takes part in the gather. */
+    void onGatherGrown(final long nowNs) {
+        gatherGrewNs = nowNs;
+    }
+
+    /** A ring was installed without the given members of the ring before, which had not departed. */
+    void onInstall(final NodeSet evicted, final long nowNs) {
+        prober.onInstall(evicted, nowNs);
+        excluded.clear();
+        graph = null;
+        tickWithin(0, nowNs);
+    }
+
+    void onProbe(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
+        final boolean changed = prober.onProbe(s, o, length, big, nowNs);
+        if (changed || !ring.timers.isArmed(RingTimers.PROBE)) {
+            tickWithin(minimumDelayNs(nowNs), nowNs);
+        }
+    }
+
+    private long minimumDelayNs(final long nowNs) {
+        return detector.intervalNs() / TICKS_PER_INTERVAL - (nowNs - lastTickNs);
+    }
+
+    private void tickWithin(final long delayNs, final long nowNs) {
+        if (!ring.timers.isArmed(RingTimers.PROBE) || nextTickNs - nowNs > delayNs) {
+            final int ms = Math.clamp(Math.ceilDiv(delayNs, NANOS_PER_MS), 0, Integer.MAX_VALUE);
+            nextTickNs = nowNs + ms * NANOS_PER_MS;
+            ring.timers.arm(RingTimers.PROBE, ms, nowNs);
+        }
+    }
+
+    /**
+     * Probes and reevaluates.
+     *
+     * @param known the nodes of the current ring or gather
+     */
+    void onTick(final NodeSet known, final long nowNs) {
+        if (nowNs - nextTickNs > detector.silenceNs()) {
+            // This process was paused: the others get a consensus timeout to be heard again.
+            detector.startTimeouts(nowNs - ring.parameters().token() * NANOS_PER_MS);
+            gatherGrewNs = nowNs;
+            notEvictedNs = nowNs;
+        }
+        lastTickNs = nowNs;
+        if (ring.state() != RingState.OPERATIONAL || !reportedLinks.isEmpty()) {
+            prober.activate(nowNs);
+        }
+        if (prober.isActive(nowNs)) {
+            if (graph == null) {
+                notEvictedNs = nowNs;
+            }
+            candidates.setDifference(known, detector.departed());
+            graph = new ConnectivityGraph(ring.parameters(), candidates, prober.probe(known, nowNs));
+            evaluate(nowNs);
+            reportMissingLinks(nowNs);
+            tickWithin(Math.max(minimumDelayNs(nowNs), Math.min(prober.untilNextProbeNs(nowNs), untilTimeoutNs(nowNs))),
+                nowNs);
+        } else {
+            graph = null;
+            if (ring.members().size() == 1) {
+                if (ring.isIsolated(nowNs)) {
+                    prober.sendBeacon();
+                }
+                tickWithin(ring.parameters().merge() * NANOS_PER_MS, nowNs);
+            }
+        }
+    }
+
+    private void evaluate(final long nowNs) {
+        excluded.clear();
+        final boolean hasWaited = nowNs - gatherGrewNs >= ring.parameters().consensus() * NANOS_PER_MS;
+        // A node that returns from a pause needs a few probes before the others admit it again.
+        final boolean hadTimeToMerge = nowNs - notEvictedNs >= detector.silenceNs();
+        boolean evicted = false;
+        for (int i = 0; i < candidates.size(); i++) {
+            final int nodeId = candidates.get(i);
+            final boolean movedOn = ring.members().contains(nodeId) && graph.hasMovedOn(nodeId);
+            evicted |= movedOn;
+            final boolean unwanted = ring.members().contains(nodeId)
+                ? movedOn && hadTimeToMerge && !graph.canMergeWith(nodeId)
+                : hasWaited && !(graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId));
+            if (unwanted || ring.state() != RingState.OPERATIONAL && graph.isSeparatedByTimeout(nodeId)) {
+                excluded.add(nodeId);
+            }
+        }
+        if (!evicted) {
+            notEvictedNs = nowNs;
+        }
+    }
+
+    /** Returns the time until the next timeout of the detector expires. */
+    private long untilTimeoutNs(final long nowNs) {
+        long untilNs = Long.MAX_VALUE;
+        for (int i = 0; i < candidates.size(); i++) {
+            final long silenceNs = detector.untilSilenceTimeoutNs(candidates.get(i), nowNs);
+            final long lossNs = detector.untilLossTimeoutNs(candidates.get(i), nowNs);
+            untilNs = Math.min(untilNs, lossNs > 0 ? lossNs : silenceNs > 0 ? silenceNs : untilNs);
+        }
+        return untilNs;
+    }
+
+    /** Reports a set of missing links once it has lasted half a consensus timeout. */
+    private void reportMissingLinks(final long nowNs) {
+        final String missing = graph.missingLinks();
+        if (!missing.equals(missingLinks)) {
+            missingLinks = missing;
+            missingSinceNs = nowNs;
+        } else if (!missing.equals(reportedLinks) && nowNs - missingSinceNs >= 2 * detector.silenceNs()) {
+            reportedLinks = missing;
+            ring.trace.linksMissing(missing, graph.mergeableNodes());
+        }
+    }
+
+    /** Sets {@code failed} to those of the known nodes that are excluded now. */
+    void exclude(final NodeSet known, final NodeSet failed) {
+        failed.set(excluded);
+        failed.merge(detector.departed());
+        failed.retain(known);
+    }
+
+    /**
+     * Returns true if a ring of these nodes is expected to lose its token again. The representative then waits for the
+     * lossy link to recover, or for its timeout.
+     */
+    boolean vetoes(final NodeSet members) {
+        return graph != null && graph.hasLossyLink(members);
+    }
+
+    /** Returns true if a frame from a node outside the ring or gather may start a merge. */
+    boolean admits(final int nodeId, final long nowNs) {
+        if (!prober.isActive(nowNs) || !detector.supports(nodeId, Capability.LINK_STATE)
+            || graph != null && graph.canMergeWith(nodeId)) {
+            return true;
+        }
+        // Once probing has ended, the node would be admitted unchecked.
+        prober.activate(nowNs);
+        return false;
+    }
+}

@@ -1,0 +1,196 @@
+package org.gatun.engine.totem.srp;
+
+import static org.gatun.engine.totem.srp.LinkStateAdvertisement.LOSS_TIMEOUT;
+import static org.gatun.engine.totem.srp.LinkStateAdvertisement.MEMBER;
+import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SILENCE_TIMEOUT;
+
+import java.lang.foreign.MemorySegment;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Sends and receives link-state probes. A probe is an {@link Envelope} with this body:
+ * <pre>
+ *  offset  size  field           type  meaning
+ *       0     4  active_ms       u32   for how much longer the sender wants all nodes to probe
+ *       4     n  advertisements        the sender's {@link LinkStateAdvertisement}, then any that it relays
+ * </pre>
+ * A healthy ring sends no probes. Probing starts with a lost token or a slow gather, spreads to every node that receives
+ * a probe, and ends by itself. The first advertisement also measures the link that it arrives on. Confined to the ring
+ * thread.
+ */
+final class Prober {
+    /** Consensus timeouts for which probing continues, so that the next token loss finds the links rated. */
+    private static final int ACTIVE_TIMEOUTS = 16;
+    /** Relayed advertisements keep a probe within the minimum MTU of IPv6, with headers and encryption. */
+    private static final int RELAY_LIMIT = 1100;
+    private static final int ADVERTISEMENTS = Envelope.BODY + Integer.BYTES;
+    private static final long NANOS_PER_MS = 1_000_000;
+
+    private final Ring ring;
+    private final FailureDetector detector;
+    private final LinkStateDatabase database;
+    private final FlapDamper damper = new FlapDamper();
+    private final MemorySegment bytes;
+    private final NodeSet described = new NodeSet();
+    private LinkStateAdvertisement sent;
+    private long sentNs;
+    private long activeUntilNs;
+    private long installedSeq;
+    private int incarnation;
+
+    Prober(final Ring ring) {
+        this.ring = ring;
+        this.detector = ring.detector;
+        this.database = new LinkStateDatabase(ring);
+        this.bytes = ring.options.arena().allocate(ADVERTISEMENTS + LinkStateAdvertisement.LENGTH_MAX, 8);
+    }
+
+    void start(final long nowNs) {
+        activeUntilNs = nowNs;
+        incarnation = ring.options.random().applyAsInt(Integer.MAX_VALUE - 1) ^ Long.hashCode(nowNs);
+    }
+
+    boolean isActive(final long nowNs) {
+        return activeUntilNs - nowNs > 0;
+    }
+
+    /** Starts or prolongs probing. */
+    void activate(final long nowNs) {
+        activeUntilNs = nowNs + ACTIVE_TIMEOUTS * consensusNs();
+    }
+
+    private long consensusNs() {
+        return ring.parameters().consensus() * NANOS_PER_MS;
+    }
+
+    /** Records the ring that was just installed, and the members of the ring before that it evicted. */
+    void onInstall(final NodeSet evicted, final long nowNs) {
+        installedSeq = ring.seq();
+        for (int i = 0; i < evicted.size(); i++) {
+            damper.onEviction(evicted.get(i), nowNs, consensusNs());
+        }
+    }
+
+    /**
+     * Processes a received probe.
+     *
+     * @return true if it changed the link state that this node knows
+     */
+    boolean onProbe(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
+        boolean changed = false;
+        int at = ADVERTISEMENTS;
+        do {
+            final LinkStateAdvertisement received = LinkStateAdvertisement.decode(s, o + at, length - at, big);
+            if (received == null || at == ADVERTISEMENTS && !isPeer(received.origin())) {
+                ring.counters.rxMsgDropped++;
+                return changed;
+            }
+            if (isPeer(received.origin())) {
+                changed |= database.update(received, nowNs);
+            }
+            if (at == ADVERTISEMENTS) {
+                changed |= !database.isDuplicate(received.origin(), nowNs) && detector.onProbe(received, nowNs);
+                final long wantedNs = Integer.toUnsignedLong(Wire.getInt(s, o + Envelope.BODY, big)) * NANOS_PER_MS;
+                activeUntilNs = nowNs + Math.max(activeUntilNs - nowNs,
+                    Math.min(wantedNs, ACTIVE_TIMEOUTS * consensusNs()));
+            }
+            at += received.length();
+        } while (at < length);
+        return changed;
+    }
+
+    private boolean isPeer(final int nodeId) {
+        return nodeId != 0 && nodeId != ring.myId && ring.network.isConfigured(nodeId);
+    }
+
+    /**
+     * Sends a probe if one is due or this node's links have changed.
+     *
+     * @param known the nodes of the current ring or gather
+     * @return the recent advertisements of all nodes, including this one, in a new list
+     */
+    List<LinkStateAdvertisement> probe(final NodeSet known, final long nowNs) {
+        final List<LinkStateAdvertisement> recent = database.recent(nowNs);
+        final LinkStateAdvertisement own = advertise(known, nowNs);
+        // While the transport is back-pressured, it may still refer to the bytes of the last probe.
+        if ((!own.hasSameContent(sent) || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isWaiting()) {
+            send(own, recent, nowNs);
+        }
+        recent.removeIf(other -> !isPeer(other.origin()) || detector.departed().contains(other.origin())
+            || database.isDuplicate(other.origin(), nowNs));
+        recent.add(own);
+        return recent;
+    }
+
+    /** Returns the time until the next periodic probe; zero or less if it is due. */
+    long untilNextProbeNs(final long nowNs) {
+        return detector.intervalNs() - (nowNs - sentNs);
+    }
+
+    private LinkStateAdvertisement advertise(final NodeSet known, final long nowNs) {
+        described.set(known);
+        described.merge(ring.members());
+        detector.addHeard(described, nowNs);
+        described.remove(ring.myId);
+        final boolean damps = ring.hasMajority();
+        final SortedMap<Integer, Integer> links = new TreeMap<>();
+        for (int i = 0; i < described.size(); i++) {
+            final int nodeId = described.get(i);
+            PeerStatus status = detector.status(nodeId, nowNs);
+            if (damps && !known.contains(nodeId)
+                && damper.isSuppressed(nodeId, detector.heardForNs(nodeId, nowNs), nowNs, consensusNs())) {
+                status = status == PeerStatus.SILENT ? status : PeerStatus.PROBATION;
+            }
+            links.put(nodeId, status.ordinal() | timeouts(nodeId, nowNs)
+                | (ring.members().contains(nodeId) ? MEMBER : 0));
+        }
+        return new LinkStateAdvertisement(ring.myId, incarnation, sent == null ? 0 : sent.sequence() + 1, installedSeq,
+            links);
+    }
+
+    /** No timeout runs while the token circulates. */
+    private int timeouts(final int nodeId, final long nowNs) {
+        if (ring.state() == RingState.OPERATIONAL) {
+            return 0;
+        }
+        return (detector.untilSilenceTimeoutNs(nodeId, nowNs) <= 0 ? SILENCE_TIMEOUT : 0)
+            | (detector.untilLossTimeoutNs(nodeId, nowNs) <= 0 ? LOSS_TIMEOUT : 0);
+    }
+
+    private void send(final LinkStateAdvertisement own, final List<LinkStateAdvertisement> others, final long nowNs) {
+        sent = own;
+        sentNs = nowNs;
+        Envelope.beginFrame(bytes, ring.myId, Envelope.PROBE);
+        Wire.putInt(bytes, Envelope.BODY, Math.clamp((activeUntilNs - nowNs) / NANOS_PER_MS, 0, Integer.MAX_VALUE));
+        int length = own.encode(bytes, ADVERTISEMENTS);
+        // If not all fit, they take turns.
+        Collections.rotate(others, others.isEmpty() ? 0 : ring.options.random().applyAsInt(others.size()));
+        for (final LinkStateAdvertisement other : others) {
+            if (length + other.length() <= RELAY_LIMIT && isMissedByAny(other.origin(), others)) {
+                length = other.encode(bytes, length);
+            }
+        }
+        multicast(length);
+    }
+
+    private static boolean isMissedByAny(final int origin, final List<LinkStateAdvertisement> receivers) {
+        return receivers.stream()
+            .anyMatch(receiver -> receiver.origin() != origin && !receiver.status(origin).isAtLeast(PeerStatus.USABLE));
+    }
+
+    /** Announces this node with a frame that makes no ring gather. */
+    void sendBeacon() {
+        if (!ring.transport.isWaiting()) {
+            Envelope.beginFrame(bytes, ring.myId, Envelope.BEACON);
+            multicast(Envelope.BODY);
+        }
+    }
+
+    private void multicast(final int length) {
+        ring.transport.multicast(bytes, 0, length);
+        ring.transport.flush();
+    }
+}
