@@ -131,12 +131,15 @@ public final class CPrograms {
 
     private static Path build(final String name, final List<Path> sources, final String... libraries) {
         final Path program = Layout.work("c").resolve(name);
+        // Another JVM may be running the program, so it is replaced atomically.
+        final Path output = program.resolveSibling(name + "." + ProcessHandle.current().pid());
         final List<String> command =
             new ArrayList<>(List.of("gcc", "-O2", "-Wall", "-Wextra", "-Wno-unused-parameter",
-            "-Werror", "-o", program.toString()));
+            "-Werror", "-o", output.toString()));
         sources.forEach(source -> command.add(source.toString()));
         command.addAll(List.of(libraries));
         Commands.run(command, "").orThrow();
+        Commands.run("mv", output.toString(), program.toString()).orThrow();
         return program;
     }
 }
