@@ -147,8 +147,8 @@ class UdpTransportTest {
                 UdpTransportParameters.unicast(host.index(), bind, PORT, members, true, DOWNCHECK);
             case UDP_MULTICAST_IPV4,
                 UDP_MULTICAST_IPV6 -> UdpTransportParameters.multicast(host.index(), bind, PORT, members,
-                DOWNCHECK, InetAddress.ofLiteral(ipv6 ? "ff15::77" : "239.255.77.1"), 1);
-            case UDP_BROADCAST -> UdpTransportParameters.broadcast(host.index(), bind, PORT, members, DOWNCHECK);
+                true, DOWNCHECK, InetAddress.ofLiteral(ipv6 ? "ff15::77" : "239.255.77.1"), 1);
+            case UDP_BROADCAST -> UdpTransportParameters.broadcast(host.index(), bind, PORT, members, true, DOWNCHECK);
             case KNET_IPV4, KNET_IPV6, KNET_TWO_LINKS -> throw new IllegalArgumentException("no udp: kind=" + kind);
         };
     }

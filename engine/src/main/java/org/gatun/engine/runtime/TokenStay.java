@@ -146,6 +146,16 @@ final class TokenStay implements TotemInput {
         }
     }
 
+    @Override
+    public int originatorOf(final MemorySegment segment, final long offset, final int length) {
+        return ring.originatorOf(segment, offset, length);
+    }
+
+    @Override
+    public boolean isHealthyMember(final int nodeId) {
+        return ring.isHealthyMember(nodeId);
+    }
+
     private void visit(final MemorySegment segment, final long offset, final int length) {
         // Not the time of the frames, which all that were ready at once share.
         final long arrivedNs = clock.getAsLong();

@@ -38,9 +38,10 @@ final class Transports {
                 link.bindAddress(), link.port(), members, settings.blockUnlistedIps(), downcheck));
         }
         return SocketTransport.create(link.broadcast()
-            ? UdpTransportParameters.broadcast(nodeId, link.bindAddress(), link.port(), members, downcheck)
-            : UdpTransportParameters.multicast(nodeId, link.bindAddress(), link.port(), members, downcheck,
-                link.multicastAddress(), link.ttl()));
+            ? UdpTransportParameters.broadcast(nodeId, link.bindAddress(), link.port(), members,
+                settings.blockUnlistedIps(), downcheck)
+            : UdpTransportParameters.multicast(nodeId, link.bindAddress(), link.port(), members,
+                settings.blockUnlistedIps(), downcheck, link.multicastAddress(), link.ttl()));
     }
 
     /** What is known of nodes and links with a transport of {@link #create}. */

@@ -12,4 +12,17 @@ public interface TotemInput {
      * itself, there is no other.
      */
     void onInterfaceChange(boolean up, long nowNs);
+
+    /**
+     * Returns the ID of the node that a frame claims to originate from, or 0 if it is not a Totem frame. A
+     * retransmitted message keeps the ID of its originator.
+     */
+    default int originatorOf(final MemorySegment segment, final long offset, final int length) {
+        return 0;
+    }
+
+    /** Returns true if the ring is operational, includes the node, and is not stalled on a missing message. */
+    default boolean isHealthyMember(final int nodeId) {
+        return false;
+    }
 }

@@ -133,6 +133,22 @@ public final class SingleRing implements TokenHolder {
         return TotemHeader.isValid(s, o, length) && TotemHeader.type(s, o) == TotemHeader.ORF_TOKEN;
     }
 
+    @Override
+    public int originatorOf(final MemorySegment s, final long o, final int length) {
+        if (!TotemHeader.isValid(s, o, length)) {
+            return 0;
+        }
+        final boolean big = TotemHeader.isBig(s, o);
+        // The header of a leave has no node ID.
+        return TotemHeader.type(s, o) == TotemHeader.JOIN && length >= Join.LENGTH
+            ? Wire.getInt(s, o + TotemHeader.LENGTH, big) : TotemHeader.nodeId(s, o, big);
+    }
+
+    @Override
+    public boolean isHealthyMember(final int nodeId) {
+        return ring.state() == RingState.OPERATIONAL && ring.members().contains(nodeId) && tokenPass.isAruAdvancing();
+    }
+
     private void onMcast(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
         if (length < Mcast.LENGTH || length > FrameStore.FRAME_MAX) {
             ring.counters.rxMsgDropped++;

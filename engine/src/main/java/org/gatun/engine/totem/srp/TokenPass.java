@@ -68,6 +68,11 @@ final class TokenPass {
         wokeLast = false;
     }
 
+    /** Returns false if a member has lacked the same message for more than {@code seqno_unchanged_const} rotations. */
+    boolean isAruAdvancing() {
+        return aruCount <= ring.parameters().seqnoUnchangedConst();
+    }
+
     /** The first token of a ring, made by its representative. */
     void originate(final long nowNs) {
         token.seq = ring.firstSeq;
@@ -188,7 +193,7 @@ final class TokenPass {
         final boolean installs = ring.state() == RingState.RECOVERY && endsRecovery(isHolder && holdExpected);
         // A member that lacks a message may get it with the next visits. Where it does not, they need not follow each
         // other so fast.
-        final boolean isProgress = aruCount <= ring.parameters().seqnoUnchangedConst();
+        final boolean isProgress = isAruAdvancing();
         if (sending.hasSentNew() || (ring.isRep() || isHolder) && isProgress && reception.isHeldBack()) {
             // What else waits, here or elsewhere, must not wait for the end of the hold; nor what a member lacks, when
             // all wait for that.

@@ -114,6 +114,11 @@ final class MemberTable {
 
     /** Whether the socket address at {@code offset} has the IP of a member; the port is not looked at. */
     boolean isListed(final MemorySegment segment, final long offset) {
+        return indexOf(segment, offset) >= 0;
+    }
+
+    /** Returns the index of the member with the IP of the socket address at {@code offset}, or -1. */
+    int indexOf(final MemorySegment segment, final long offset) {
         final long wantedHigh;
         final long wantedLow;
         switch (SocketAddresses.family(segment, offset)) {
@@ -126,15 +131,15 @@ final class MemberTable {
                 wantedLow = segment.get(LONG, offset + SocketAddresses.IN6_ADDRESS_OFFSET + 8);
             }
             default -> {
-                return false;
+                return -1;
             }
         }
         for (int i = 0; i < count; i++) {
             if (low[i] == wantedLow && high[i] == wantedHigh) {
-                return true;
+                return i;
             }
         }
-        return false;
+        return -1;
     }
 
     private void set(final int index, final UdpMember member) {

@@ -19,6 +19,7 @@ import org.gatun.natives.linux.SocketAddresses;
  * </pre>
  * A token can overtake on another socket the multicasts sent before it, so the ring gets all of those that wait before
  * it gets a token. Own multicasts do not come back (multicast loop is off); own broadcasts do, and are dropped here.
+ * So are the multicasts of another cluster, see {@link SourceFilter}.
  */
 final class MulticastTransport extends SocketTransport {
     private static final int BUFFER = 16 * 65_536;
@@ -29,6 +30,8 @@ final class MulticastTransport extends SocketTransport {
     private final ReceiveBatch tokens = new ReceiveBatch(arena);
     private final MemorySegment group = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
     private final MemberTable self = new MemberTable(arena, parameters.port());
+    private final SourceFilter sources =
+        new SourceFilter(parameters.nodeId(), members, nodeId -> input().isHealthyMember(nodeId));
     private final InetAddress groupAddress;
     private int groupLength;
     private int multicastFd = -1;
@@ -73,12 +76,26 @@ final class MulticastTransport extends SocketTransport {
     }
 
     @Override
-    boolean accepts(final ReceiveBatch batch, final int index) {
-        final boolean own = self.isListed(batch.names(), batch.nameOffset(index));
-        if (own) {
+    boolean accepts(final ReceiveBatch batch, final int index, final long nowNs) {
+        if (self.isListed(batch.names(), batch.nameOffset(index))) {
             counters.own++;
+            return false;
         }
-        return !own;
+        // Tokens are sent to this node's address, which only its own cluster knows.
+        if (batch == tokens || !blocksUnlistedIps()) {
+            return true;
+        }
+        final int nodeId = input().originatorOf(batch.area(), batch.offset(index), batch.length(index));
+        final boolean accepted = sources.accepts(batch.names(), batch.nameOffset(index), nodeId, nowNs);
+        if (!accepted) {
+            counters.unlisted++;
+        }
+        return accepted;
+    }
+
+    @Override
+    void onMemberChanged(final int nodeId) {
+        sources.forget(nodeId);
     }
 
     @Override

@@ -248,6 +248,7 @@ public abstract class SocketTransport implements RingTransport {
             return false;
         }
         if (before != null) {
+            onMemberChanged(member.nodeId());
             tellMember("removing", before);
         }
         tellMember("adding new", member.address());
@@ -262,6 +263,7 @@ public abstract class SocketTransport implements RingTransport {
         }
         flush();
         members.remove(nodeId);
+        onMemberChanged(nodeId);
         tellMember("removing", before);
         return true;
     }
@@ -372,7 +374,15 @@ public abstract class SocketTransport implements RingTransport {
     abstract void nameDestinations(SendBatch batch);
 
     /** Whether the batch's datagram is to be handed on; counts if not. */
-    abstract boolean accepts(ReceiveBatch batch, int index);
+    abstract boolean accepts(ReceiveBatch batch, int index, long nowNs);
+
+    /** Called after a reload has removed a node or changed its address. */
+    void onMemberChanged(final int nodeId) {
+    }
+
+    final TotemInput input() {
+        return input;
+    }
 
     final boolean blocksUnlistedIps() {
         return blockUnlistedIps;
@@ -417,7 +427,8 @@ public abstract class SocketTransport implements RingTransport {
         for (int i = batch.advance(); i >= 0; i = batch.advance()) {
             if (batch.isTruncated(i)) {
                 counters.truncated++;
-            } else if (ExitNotice.matches(batch.area(), batch.offset(i), batch.length(i)) || accepts(batch, i)) {
+            } else if (ExitNotice.matches(batch.area(), batch.offset(i), batch.length(i))
+                || accepts(batch, i, nowNs)) {
                 // An exit notice authenticates itself, and its sender cannot choose its source address.
                 handOver(batch, i, nowNs);
             }

@@ -15,7 +15,8 @@ import org.gatun.engine.config.AddressText;
  * @param bindAddress of this node (its nodelist entry), or a network's address with {@code udp} and bindnetaddr
  * @param port mcastport, 2..65535 (with {@code udp} the port below is used, too)
  * @param members all nodes in nodelist order, this one among them; addresses of the bind address's family
- * @param blockUnlistedIps {@code udpu}: drop datagrams whose source IP is no member's
+ * @param blockUnlistedIps {@code udpu}: drop datagrams whose source IP is no member's; {@code udp}: apply the
+ *     {@link SourceFilter}
  * @param downcheckMs period of the interface checks in ms, above 0
  * @param multicastAddress {@code udp} with multicast: the group; else null
  * @param ttl {@code udp} with multicast: time to live or hop limit of a frame, 0..255
@@ -72,16 +73,17 @@ public record UdpTransportParameters(
 
     /** The parameters of {@code udp} with a multicast group. */
     public static UdpTransportParameters multicast(final int nodeId, final InetAddress bindAddress, final int port,
-        final List<UdpMember> members, final int downcheckMs, final InetAddress multicastAddress, final int ttl) {
-        return new UdpTransportParameters(Mode.MULTICAST, 0, nodeId, bindAddress, port, members, false, downcheckMs,
-            multicastAddress, ttl);
+        final List<UdpMember> members, final boolean blockUnlistedIps, final int downcheckMs,
+        final InetAddress multicastAddress, final int ttl) {
+        return new UdpTransportParameters(Mode.MULTICAST, 0, nodeId, bindAddress, port, members, blockUnlistedIps,
+            downcheckMs, multicastAddress, ttl);
     }
 
     /** The parameters of {@code udp} with {@code broadcast: yes}. */
     public static UdpTransportParameters broadcast(final int nodeId, final InetAddress bindAddress, final int port,
-        final List<UdpMember> members, final int downcheckMs) {
+        final List<UdpMember> members, final boolean blockUnlistedIps, final int downcheckMs) {
         return new UdpTransportParameters(Mode.BROADCAST, 0, nodeId, bindAddress, port, members,
-            false, downcheckMs, null, 1);
+            blockUnlistedIps, downcheckMs, null, 1);
     }
 
     static boolean isIpv6(final InetAddress address) {

@@ -53,7 +53,7 @@ final class UnicastTransport extends SocketTransport {
     }
 
     @Override
-    boolean accepts(final ReceiveBatch batch, final int index) {
+    boolean accepts(final ReceiveBatch batch, final int index, final long nowNs) {
         final boolean listed = !blocksUnlistedIps() || members.isListed(batch.names(), batch.nameOffset(index));
         if (!listed) {
             counters.unlisted++;

@@ -64,8 +64,8 @@ class InterfaceChecksTest {
     @Test
     void shouldStartUdpAloneWhenTheInterfaceIsDown() {
         node.close();
-        node = new Node(UdpTransportParameters.multicast(1, ONE.address(), port, List.of(ONE, TWO), Node.DOWNCHECK,
-            InetAddress.ofLiteral("239.192.7.7"), 1));
+        node = new Node(UdpTransportParameters.multicast(1, ONE.address(), port, List.of(ONE, TWO), true,
+            Node.DOWNCHECK, InetAddress.ofLiteral("239.192.7.7"), 1));
         node.interfaceUp = false;
         node.start();
         assertEquals(List.of("down"), node.input.reports);

@@ -24,9 +24,9 @@ class MulticastTransportTest {
     void make() throws IOException {
         final int port = Node.freePort();
         final InetAddress group = InetAddress.ofLiteral("239.192.7.7");
-        one = new Node(UdpTransportParameters.multicast(1, ONE.address(), port, BOTH, Node.DOWNCHECK, group, 1))
+        one = new Node(UdpTransportParameters.multicast(1, ONE.address(), port, BOTH, true, Node.DOWNCHECK, group, 1))
             .start();
-        two = new Node(UdpTransportParameters.multicast(2, TWO.address(), port, BOTH, Node.DOWNCHECK, group, 1))
+        two = new Node(UdpTransportParameters.multicast(2, TWO.address(), port, BOTH, true, Node.DOWNCHECK, group, 1))
             .start();
     }
 
@@ -92,15 +92,32 @@ class MulticastTransportTest {
     }
 
     @Test
+    void shouldFilterMulticastsButNotTokensOfUnlistedSource() {
+        two.transport.addMember(Node.member(1, "127.0.0.9"));
+        two.input.healthy.add(1);
+        one.multicast(1, 30);
+        one.token(2, 1, 73);
+        one.transport.flush();
+        two.await(1);
+        assertEquals(73, two.input.frames.getFirst().length);
+        assertEquals(1, two.transport.counters().unlisted());
+
+        two.transport.reconfigure(false, Node.DOWNCHECK);
+        one.multicast(1, 30);
+        one.transport.flush();
+        two.await(2);
+    }
+
+    @Test
     void shouldRefuseParametersThatDoNotFit() {
         assertThrows(IllegalArgumentException.class,
-            () -> UdpTransportParameters.multicast(1, ONE.address(), 5405, BOTH, 1000,
+            () -> UdpTransportParameters.multicast(1, ONE.address(), 5405, BOTH, true, 1000,
             InetAddress.ofLiteral("10.0.0.1"), 1));
         assertThrows(IllegalArgumentException.class,
-            () -> UdpTransportParameters.multicast(1, ONE.address(), 5405, BOTH, 1000,
+            () -> UdpTransportParameters.multicast(1, ONE.address(), 5405, BOTH, true, 1000,
             InetAddress.ofLiteral("ff15::1"), 1));
         assertThrows(IllegalArgumentException.class,
-            () -> UdpTransportParameters.broadcast(1, InetAddress.ofLiteral("::1"), 5405, List.of(), 1000));
+            () -> UdpTransportParameters.broadcast(1, InetAddress.ofLiteral("::1"), 5405, List.of(), true, 1000));
         assertThrows(IllegalArgumentException.class,
             () -> UdpTransportParameters.unicast(1, InetAddress.ofLiteral("::1"), 5405, BOTH, true, 1000));
         assertThrows(IllegalArgumentException.class,

@@ -10,6 +10,8 @@ import org.gatun.engine.totem.TotemInput;
 class RecordingInput implements TotemInput {
     final List<byte[]> frames = new ArrayList<>();
     final List<String> reports = new ArrayList<>();
+    /** The nodes for which {@link #isHealthyMember} is true. */
+    final List<Integer> healthy = new ArrayList<>();
     Runnable inFrame = () -> { };
 
     @Override
@@ -18,6 +20,17 @@ class RecordingInput implements TotemInput {
         inFrame.run();
         MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset, frame, 0, length);
         frames.add(frame);
+    }
+
+    /** The first byte of a frame doubles as its originator. */
+    @Override
+    public int originatorOf(final MemorySegment segment, final long offset, final int length) {
+        return segment.get(ValueLayout.JAVA_BYTE, offset);
+    }
+
+    @Override
+    public boolean isHealthyMember(final int nodeId) {
+        return healthy.contains(nodeId);
     }
 
     @Override
