@@ -30,8 +30,8 @@
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <executions><execution><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
-          <configuration><outputDirectory>${project.build.directory}/lib</outputDirectory><includeScope>runtime</includeScope></configuration></execution></executions>
+        <executions><execution><phase>package</phase><goals><goal>build-classpath</goal></goals>
+          <configuration><outputFile>${project.build.directory}/runtime.classpath</outputFile><includeScope>runtime</includeScope></configuration></execution></executions>
       </plugin>
     </plugins>
   </build>

@@ -20,8 +20,8 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <executions><execution><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
-          <configuration><outputDirectory>${project.build.directory}/lib</outputDirectory><includeScope>runtime</includeScope></configuration></execution></executions>
+        <executions><execution><phase>package</phase><goals><goal>build-classpath</goal></goals>
+          <configuration><outputProperty>image.classpath</outputProperty><includeScope>runtime</includeScope></configuration></execution></executions>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -29,7 +29,13 @@
         <executions><execution><id>image</id><phase>package</phase><goals><goal>exec</goal></goals>
           <configuration>
             <executable>bash</executable>
-            <commandlineArgs>-c 'exec "$0" "$1" "$2" "$3" "$4" "$5"/*.jar' ${project.basedir}/src/build/image.sh ${java.home} ${project.basedir}/../target/image ${project.basedir}/src/main/image ${project.build.directory}/${project.build.finalName}.jar ${project.build.directory}/lib</commandlineArgs>
+            <arguments>
+              <argument>${project.basedir}/src/build/image.sh</argument>
+              <argument>${java.home}</argument>
+              <argument>${project.basedir}/../target/image</argument>
+              <argument>${project.basedir}/src/main/image</argument>
+              <argument>${project.build.directory}/${project.build.finalName}.jar:${image.classpath}</argument>
+            </arguments>
           </configuration></execution></executions>
       </plugin>
     </plugins>

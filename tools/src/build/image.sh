@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# Called by the build: image.sh JDK IMAGE TEMPLATE JAR…
-# Makes IMAGE, the tree that runs by itself: TEMPLATE's files, the JARs in lib/, a Java runtime with what they need in
+# Called by the build: image.sh JDK IMAGE TEMPLATE CLASSPATH
+# Makes IMAGE, the tree that runs by itself: TEMPLATE's files, the jars of CLASSPATH in lib/, a Java runtime with what they need in
 # lib/runtime/ and the ahead-of-time caches that halve the start-up time. An image is made beside the old one and takes its
 # place when it is whole; one that is up to date stays.
 set -euo pipefail
 jdk=$1 image=$2 template=$3
-shift 3
+IFS=: read -ra jars <<<"$4"
 # java.xml and java.naming: logback; jdk.httpserver: metrics; jdk.unsupported: signals; jdk.management and jdk.jfr: looking into a running engine.
 modules=java.base,java.management,java.naming,java.xml,jdk.httpserver,jdk.jfr,jdk.management,jdk.unsupported
 
 runtime_key=$(echo "$modules"; cat "$jdk/release")
-key=$(echo "$runtime_key"; cat "$(dirname "$0")"/* | cksum; find "$template" ! -type d | sort | xargs cksum; stat -c '%n %s %Y' "$@")
+key=$(echo "$runtime_key"; cat "$(dirname "$0")"/* | cksum; find "$template" ! -type d | sort | xargs cksum; stat -c '%n %s %Y' "${jars[@]}")
 if [ -e "$image/.key" ] && [ "$(cat "$image/.key")" = "$key" ]; then
   exit 0
 fi
@@ -19,8 +19,8 @@ rm -rf "$new"
 mkdir -p "$new"
 cp -R "$template"/. "$new"
 chmod 755 "$new"/bin/* "$new"/sbin/*
-cp -p "$@" "$new/lib"
-printf '%s\n' "${@##*/}" >"$new/lib/classpath"
+cp -p "${jars[@]}" "$new/lib"
+printf '%s\n' "${jars[@]##*/}" >"$new/lib/classpath"
 if [ -e "$image/lib/runtime/.key" ] && [ "$(cat "$image/lib/runtime/.key")" = "$runtime_key" ]; then
   cp -al "$image/lib/runtime" "$new/lib/runtime"
 else
