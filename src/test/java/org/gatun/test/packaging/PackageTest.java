@@ -36,12 +36,14 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * The package takes the place of corosync's, runs, and gives it back. Nobody is asked anything, no configuration is
- * lost, and what is purged is gone.
+ * lost, and a purge removes only what the package created.
  */
 @Tag("interop")
 @Timeout(value = 4, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PackageTest {
     private static final String UNIT = "corosync.service";
+    private static final String CONFIGURATION = "/etc/corosync/corosync.conf";
+    private static final String ENABLED = "/etc/systemd/system/multi-user.target.wants/" + UNIT;
     /** Files that no package brings. */
     private static final List<String> OWN = List.of("/etc/corosync/authkey", "/etc/corosync/uidgid.d/operators",
         "/var/lib/corosync/ringid_1", "/var/lib/corosync/ev_tracking");
@@ -49,7 +51,7 @@ class PackageTest {
      * Configuration that corosync's packages have, too: files that an administrator has changed here, and files that
      * nobody has.
      */
-    private static final List<String> CHANGED = List.of("/etc/corosync/corosync.conf", "/etc/default/corosync-notifyd");
+    private static final List<String> CHANGED = List.of(CONFIGURATION, "/etc/default/corosync-notifyd");
     private static final List<String> UNCHANGED = List.of("/etc/default/corosync", "/etc/logrotate.d/corosync");
 
     /** What corosync's packages have and this one has not, or under other names, see {@code docs/DEVIATIONS.md}. */
@@ -61,7 +63,17 @@ class PackageTest {
           echo 'SNMPv2-CONF DEFINITIONS ::= BEGIN END' >SNMPv2-CONF.txt &&
           echo 'SNMPv2-SMI DEFINITIONS ::= BEGIN
             enterprises OBJECT IDENTIFIER ::= { iso 3 6 1 4 1 } END' >SNMPv2-SMI.txt &&
-          cp "$0/usr/share/snmp/mibs/COROSYNC-MIB.txt" . && snmptranslate -M . -m COROSYNC-MIB -Tz 2>&1
+          cp "$0/usr/share/snmp/mibs/COROSYNC-MIB.txt" . && snmptranslate -M . -m COROSYNC-MIB -Tz 2>&1 |
+          grep -v '^Created directory'
+        """;
+    /** Installs a package corosync that, like that of Proxmox VE, has the unit but no conffiles. */
+    private static final String INSTALL_WITHOUT_CONFFILES = """
+        mkdir -p -m 755 /run/pve/DEBIAN && cd /run/pve && mkdir -p etc/corosync var/lib/corosync lib/systemd/system
+        printf '%s\\n' 'Package: corosync' 'Version: 3.1.9-pve2' 'Architecture: all' 'Description: test' \\
+          'Maintainer: test <test@example.invalid>' >DEBIAN/control
+        printf '[Install]\\nWantedBy=multi-user.target\\n' >lib/systemd/system/corosync.service
+        printf '#!/bin/sh\\ndeb-systemd-helper enable corosync.service\\n' | install /dev/stdin DEBIAN/postinst
+        dpkg-deb -Znone --build /run/pve /run/pve.deb && dpkg --no-triggers --install /run/pve.deb
         """;
 
     private static String gatun;
@@ -170,6 +182,8 @@ class PackageTest {
             dpkg(root, "--purge", List.of("corosync-notifyd", "corosync"));
             dpkg(root, "--install", List.of(gatun));
             assertTrue(root.run("corosync", "-v").orThrow().output().contains("Gatun"));
+            assertFalse(Files.exists(root.file(CONFIGURATION)), "the package has configured a cluster");
+            root.run("cp", "/usr/share/doc/gatun/examples/corosync.conf", CONFIGURATION).orThrow();
             root.run("corosync", "-t").orThrow();
             change(root);
             final Map<String, String> changed = read(root, CHANGED);
@@ -185,11 +199,46 @@ class PackageTest {
             dpkg(root, "--install", List.of(gatun));
             dpkg(root, "--purge", List.of("corosync-notifyd", "corosync"));
             dpkg(root, "--purge", List.of("gatun"));
+            assertEquals(changed, read(root, CHANGED), "both are purged");
+            assertEquals(corosyncs, read(root, UNCHANGED), "the purge has removed files of corosync's package");
+            for (final String name : Stream.concat(CHANGED.stream(), UNCHANGED.stream()).toList()) {
+                Files.delete(root.file(name));
+            }
             try (Stream<Path> files = Files.walk(root.changes())) {
                 assertEquals(List.of(),
                     files.filter(Files::isRegularFile).map(path -> root.changes().relativize(path).toString())
                     .filter(name -> name.contains("corosync") || name.contains("gatun")).toList());
             }
+        }
+    }
+
+    /** The host has no cluster at first, gets one under Gatun, and goes back to C corosync. */
+    @Test
+    void shouldNeitherCreateNorDeleteAClusterWhereCorosyncHasNoConffiles() throws IOException {
+        Requirement.require(Requirement.SYSTEMD);
+        try (SystemRoot root = new SystemRoot("package-without-conffiles")) {
+            dpkg(root, "--purge", List.of("corosync-notifyd", "corosync"));
+            root.run("sh", "-ec", INSTALL_WITHOUT_CONFFILES).orThrow();
+            dpkg(root, "--install", List.of(gatun));
+            assertFalse(Files.exists(root.file(CONFIGURATION)), "the package has configured a cluster");
+            try (Network network = new BridgedNetwork(1);
+                 BootedSystem system = new BootedSystem(root, "basic.target", network.host(1), "node1")) {
+                system.awaitActive("basic.target");
+                system.run("systemctl", "start", UNIT, "corosync-notifyd.service").orThrow();
+                assertEquals("inactive", system.property(UNIT, "ActiveState"));
+            }
+
+            final List<String> names = List.of(CONFIGURATION, "/etc/corosync/authkey", "/var/lib/corosync/ringid_1",
+                "/var/log/corosync/corosync.log");
+            for (final String name : names) {
+                Files.writeString(root.file(name), "kept");
+            }
+            final Map<String, String> before = read(root, names);
+            dpkg(root, "--remove", List.of("gatun"));
+            root.run("sh", "-ec", INSTALL_WITHOUT_CONFFILES).orThrow();
+            dpkg(root, "--purge", List.of("gatun"));
+            assertEquals(before, read(root, names));
+            assertTrue(Files.isSymbolicLink(root.file(ENABLED)), "the purge has disabled the unit of C corosync");
         }
     }
 
@@ -218,7 +267,7 @@ class PackageTest {
     @Test
     void shouldLeaveADisabledServiceDisabled() throws IOException {
         try (SystemRoot root = new SystemRoot("package-disabled")) {
-            final Path enabled = root.file("/etc/systemd/system/multi-user.target.wants/" + UNIT);
+            final Path enabled = root.file(ENABLED);
             Files.deleteIfExists(enabled);
             dpkg(root, "--unpack", List.of(gatun));
             root.run("env", "DPKG_MAINTSCRIPT_PACKAGE=gatun", "/var/lib/dpkg/info/gatun.postinst", "configure", "")

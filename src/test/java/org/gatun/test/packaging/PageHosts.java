@@ -128,7 +128,7 @@ final class PageHosts implements AutoCloseable {
     private static void write(final Path file, final String text) {
         try {
             String after = text;
-            if (file.endsWith("corosync.conf")) {
+            if (file.endsWith("corosync.conf") && Files.exists(file)) {
                 after = Files.readString(file);
                 for (final MatchResult section : SECTION.matcher(text).results().toList()) {
                     after = SECTION.matcher(after).replaceAll(before -> before.group(1).equals(section.group(1)) ? ""
