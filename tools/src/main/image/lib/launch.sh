@@ -27,7 +27,9 @@ run_java() {
     classpath=$classpath${classpath:+:}$home/lib/$jar
   done <"$home/lib/classpath"
   # A cache that does not fit, as the jars have other times than when it was made, costs time and is no error.
+  # Cached adapters are machine code for the build host's CPU, and the JVM does not check that: an older CPU gets SIGILL.
   exec "$home/lib/runtime/bin/$program" ${cache:+"-XX:AOTCache=$cache"} -Xlog:disable '-Xlog:all=error,aot*=off:stderr' \
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
     -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:-UsePerfData --enable-native-access=ALL-UNNAMED \
     $options ${GATUN_JAVA_OPTIONS:-} -cp "$classpath" "$@"
 }

@@ -44,6 +44,7 @@ public enum Requirement {
     PROMETHEUS("Prometheus (package prometheus)", () -> isProgram("prometheus") && isProgram("promtool")),
     SPIN("the Spin model checker (package spin)", () -> isProgram("spin")),
     NFTABLES("nft (package nftables)", () -> isProgram("nft")),
+    QEMU_USER("the x86-64 emulator for programs (package qemu-user)", () -> isProgram("qemu-x86_64")),
     STRACE("strace (package strace)", () -> isProgram("strace")),
     SYSTEMD("systemd, and control groups of version 2 for it", () -> Files.isExecutable(Path.of("/lib/systemd/systemd"))
         && Commands.run("unshare", "-m", "mount", "-t", "cgroup2", "cgroup2", "/mnt").isSuccess()),

@@ -1,0 +1,65 @@
+package org.gatun.test.packaging;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.gatun.test.hosts.Commands;
+import org.gatun.test.hosts.Layout;
+import org.gatun.test.hosts.Requirement;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The image depends neither on the CPU of the build host nor on files left by earlier builds. */
+@Tag("interop")
+class ImageTest {
+    private static final Path IMAGE = Layout.gatund().getParent().getParent();
+    /**
+     * Makes a view of image {@code $0} in directory {@code $1} whose JVM runs on QEMU's oldest x86-64 CPU, which has no
+     * AVX. With {@code AOTMode=on} the JVM fails if it cannot use its cache, so the test cannot pass without one.
+     */
+    private static final String EMULATE = """
+        rm -rf "$1/bin" "$1/sbin" "$1/lib"
+        cp -R "$0/bin" "$0/sbin" "$1" && mkdir "$1/lib" && ln -s "$0"/lib/* "$1/lib" && rm "$1/lib/launch.sh"
+        sed 's|^  exec \\("[^"]*"\\)|  exec qemu-x86_64 -cpu qemu64 \\1 -XX:AOTMode=on -XX:TieredStopAtLevel=1|' \\
+          "$0/lib/launch.sh" >"$1/lib/launch.sh"
+        grep -q qemu64 "$1/lib/launch.sh" && test -s "$1/lib/gatund.aot" && test -s "$1/lib/gatun.aot"
+        """;
+
+    @BeforeAll
+    static void require() {
+        Requirement.require(Requirement.GATUN_IMAGE);
+    }
+
+    @Test
+    void shouldRunOnAnOlderCpu() {
+        Requirement.require(Requirement.QEMU_USER);
+        final Path emulated = Layout.work("image-emulated");
+        Commands.run("sh", "-ec", EMULATE, IMAGE.toString(), emulated.toString()).orThrow();
+        final String example =
+            Layout.root().resolve("packaging/debian/root/usr/share/doc/gatun/examples/corosync.conf").toString();
+
+        Commands.run(emulated.resolve("sbin/gatund").toString(), "-t", "-c", example).orThrow();
+        final String version = Commands.run(emulated.resolve("bin/gatun").toString(), "version").orThrow().output();
+        assertTrue(version.startsWith("gatun "), version);
+    }
+
+    /** The class path of this test has the library versions that the build resolved. */
+    @Test
+    void shouldContainOnlyResolvedLibraries() throws IOException {
+        final List<String> resolved = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .map(entry -> new File(entry).getName()).toList();
+        final List<String> libraries = Files.readAllLines(IMAGE.resolve("lib/classpath")).stream()
+            .filter(jar -> !jar.startsWith("gatun-")).toList();
+
+        assertFalse(libraries.isEmpty());
+        assertEquals(List.of(), libraries.stream().filter(jar -> !resolved.contains(jar)).toList());
+    }
+}
