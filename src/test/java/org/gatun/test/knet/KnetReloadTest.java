@@ -61,6 +61,26 @@ class KnetReloadTest {
         }
     }
 
+    /** The C node switches keys within two rotations, long before Gatun has read its file. */
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = "CG")
+    void shouldNotLoseTheTokenWhenTheKeyChanges(final String letters) {
+        final Mix mix = new Mix(letters);
+        final int tokenMs = 20_000;
+        try (Cluster cluster = new Cluster(mix, SEALED.withTokenMs(tokenMs), 7).start();
+            RecorderGroup marks = new RecorderGroup(cluster, "marks").join(mix.nodeIds())) {
+            for (final List<String> keys : List.of(List.of("k3y-", "n3w-"), List.of("n3w-", "k3y-"))) {
+                final long startNs = System.nanoTime();
+                reload(cluster, text -> text.replace(keys.getFirst(), keys.getLast()));
+                awaitRollOver(marks, keys.getLast());
+                final long elapsedMs = Duration.ofNanos(System.nanoTime() - startNs).toMillis();
+                // A lost token is retransmitted after token / 4.2.
+                assertTrue(elapsedMs < tokenMs / 5, () -> elapsedMs + " ms\n" + cluster.diagnosis());
+            }
+            awaitLog(cluster, "crypto reconfigured on index 1");
+        }
+    }
+
     private static void changeUnderLoad(final Cluster cluster, final RecorderGroup group,
         final RecorderGroup marks, final int number, final String logged, final UnaryOperator<String> edit) {
         final List<Integer> ids = cluster.mix().nodeIds();

@@ -30,9 +30,10 @@ public interface Sealing {
 
     /**
      * Goes on to seal as before {@link #load}, if {@link #activate} is still to come: not all nodes have the new
-     * settings.
+     * settings. Only a transport that guesses which settings the next node has needs this.
      */
-    void hold();
+    default void hold() {
+    }
 
     /** Seals with the settings that were loaded last: all nodes have them. */
     void activate();

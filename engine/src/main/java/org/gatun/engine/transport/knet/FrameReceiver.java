@@ -27,6 +27,8 @@ final class FrameReceiver {
     private final KnetProtocol.ChannelListener listener;
     private final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
     private final MemorySegment message;
+    private final UndecryptedFrames undecrypted = new UndecryptedFrames();
+    private int keyGeneration;
     private boolean blocksUnlisted;
     private long refused;
     private int unopened;
@@ -56,6 +58,17 @@ final class FrameReceiver {
         return refused;
     }
 
+    /** Whether a key was loaded since the last {@link #replay}. */
+    boolean isReplayDue() {
+        return keyGeneration != sealing.generation();
+    }
+
+    /** Tries the new key on the datagrams that arrived before it. */
+    void replay(final long nowNs) {
+        keyGeneration = sealing.generation();
+        undecrypted.replay(this, nowNs);
+    }
+
     /** Handles one datagram. */
     void onDatagram(final MemorySegment bytes, final long offset, final int length, final Endpoint source,
         final long nowNs) {
@@ -71,6 +84,10 @@ final class FrameReceiver {
             : linkOf(peer, frame[KnetFrame.LINK], source);
         if (link == null) {
             refused++;
+            // Without encryption every datagram opens, and an encrypted one names no peer.
+            if (peer == null) {
+                keepIfFromPeer(bytes, offset, length, source, nowNs);
+            }
             if (opened < 0) {
                 tellUnopened(source, nowNs);
             } else if (peer != null && KnetFrame.type(frame) != KnetFrame.DATA && rejectedTold.permits(nowNs)) {
@@ -87,6 +104,17 @@ final class FrameReceiver {
         }, length);
         if (!take(link, opened, nowNs)) {
             refused++;
+        }
+    }
+
+    private void keepIfFromPeer(final MemorySegment bytes, final long offset, final int length, final Endpoint source,
+        final long nowNs) {
+        for (int i = 0; i < table.peers().size(); i++) {
+            final PeerLink link = linkFrom(table.peers().get(i), source);
+            if (link != null) {
+                undecrypted.add(bytes, offset, length, link.endpoint, nowNs);
+                return;
+            }
         }
     }
 

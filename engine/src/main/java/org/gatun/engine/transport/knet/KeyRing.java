@@ -28,8 +28,9 @@ final class KeyRing implements Sealing {
     /** What sealed before the newest was loaded; {@code null} when all nodes use the newest. */
     private FrameCrypto before;
     private boolean sealsWithNewest = true;
-    /** The newest was loaded, and {@link #activate} is still to come for it. */
-    private boolean pending;
+    /** Whether the last frame was opened with the newest settings while they were not active. */
+    private boolean openedAhead;
+    private int generation;
     private final Timing sealing;
     private final Timing opening;
     private long sealed;
@@ -94,33 +95,30 @@ final class KeyRing implements Sealing {
         newest = next;
         settings = wanted;
         sealsWithNewest = false;
-        pending = true;
+        generation++;
         index = LAST_INDEX + 1 - index;
         LOG.info("kronosnet crypto reconfigured on index {}: {}/{}/{}", index, wanted.model(),
             wanted.cipher(), wanted.hash());
         return Load.LOADED;
     }
 
-    @Override
-    public void hold() {
-        sealsWithNewest &= !pending;
+    /** Returns how often new settings were loaded. */
+    int generation() {
+        return generation;
     }
 
     @Override
     public void activate() {
-        pending = false;
         sealsWithNewest = true;
     }
 
     /**
-     * The next node seems not to have been able to open the last token: if {@link #activate} is still to come, seals
-     * with the settings that did not seal that one. The next node may have forgotten the old ones, or not have loaded
-     * the new ones yet.
+     * Activates the newest settings if they opened the last frame, which must be a token for this node. A C node
+     * forgets the old key only after it has sent a token with the new one. So if every node forwards the token under
+     * the newest key that it arrived with, each can open it, however late the services see the key change.
      */
-    void useOther() {
-        if (pending) {
-            sealsWithNewest = !sealsWithNewest;
-        }
+    void followToken() {
+        sealsWithNewest |= openedAhead;
     }
 
     /** All nodes seal with the newest settings: no others open a frame. */
@@ -172,9 +170,12 @@ final class KeyRing implements Sealing {
         // Anything could be a frame in clear, so that is looked at last.
         final boolean otherFirst = before != null && inUse() == FrameCrypto.CLEAR;
         int bytes = (otherFirst ? other : inUse()).open(datagram, length, frame);
+        boolean byOther = otherFirst;
         if (bytes < 0 && before != null) {
             bytes = (otherFirst ? inUse() : other).open(datagram, length, frame);
+            byOther = !otherFirst;
         }
+        openedAhead = byOther && !sealsWithNewest;
         opening.end(beginNs);
         opened += bytes < 0 ? 0 : 1;
         return bytes;

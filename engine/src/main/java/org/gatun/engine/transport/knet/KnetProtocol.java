@@ -139,6 +139,9 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
             channelListener.onMessage(channel, bytes, offset, length);
         } else if (length >= FrameTarget.END) {
             final int target = FrameTarget.get(bytes, offset);
+            if (target == nodeId) {
+                sealing.followToken();
+            }
             if (target == 0 || target == nodeId) {
                 input.onFrame(bytes, offset, length, nowNs);
             }
@@ -152,6 +155,10 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
         if (!reported && input != null) {
             reported = true;
             input.onInterfaceChange(true, now);
+            work++;
+        }
+        if (receiver.isReplayDue()) {
+            receiver.replay(now);
             work++;
         }
         // Pings go first: back-pressured data would fill the queue again.
@@ -170,8 +177,11 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
 
     /** Returns when {@link #doWork} is due next, which may be in the past. */
     public long nextDeadlineNs() {
+        if (!reported || receiver.isReplayDue()) {
+            return nowNs;
+        }
         final long nextNs = monitor.nextDeadlineNs();
-        return !reported ? nowNs : sender.isBackPressured() ? Math.min(nextNs, resumeNs) : nextNs;
+        return sender.isBackPressured() ? Math.min(nextNs, resumeNs) : nextNs;
     }
 
     /** Replaces the default, which drops the messages of other channels. */
@@ -256,11 +266,6 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
                 socket.port.disableSegmentation();
             }
         }
-    }
-
-    @Override
-    public void tokenUnanswered() {
-        sealing.useOther();
     }
 
     @Override

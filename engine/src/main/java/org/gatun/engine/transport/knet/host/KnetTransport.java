@@ -160,11 +160,6 @@ public final class KnetTransport implements RingTransport {
     }
 
     @Override
-    public void tokenUnanswered() {
-        protocol.tokenUnanswered();
-    }
-
-    @Override
     public void flush() {
         protocol.flush();
     }
