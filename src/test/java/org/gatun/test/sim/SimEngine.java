@@ -191,6 +191,11 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
     }
 
     @Override
+    public boolean supportsSafeDelivery() {
+        return ring.supports(Capability.SAFE_DELIVERY);
+    }
+
+    @Override
     public void synchronised() {
         synchronised = true;
     }

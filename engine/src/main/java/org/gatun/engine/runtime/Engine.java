@@ -75,6 +75,8 @@ final class Engine implements EngineControl {
     private final AgentLoop loop;
     /** What the log is to say of it. */
     private volatile String stopReason;
+    /** Written by the ring thread before the services of a new ring can synchronise. */
+    private volatile boolean safeDelivery;
     private boolean stopping;
     private int exitStatus;
     private String exitReason = "it was shut down";
@@ -182,6 +184,7 @@ final class Engine implements EngineControl {
 
     /** Called on the ring thread. */
     private void onRingInstalled() {
+        safeDelivery = ring.supports(Capability.SAFE_DELIVERY);
         if (exitNotifier != null) {
             // A C node would log the notice as an invalid packet.
             exitNotifier.setRecipients(ring.supports(Capability.EXIT_NOTICE) ? ring.members() : new int[0]);
@@ -282,6 +285,11 @@ final class Engine implements EngineControl {
     @Override
     public Path stateDirectory() {
         return process.stateDirectory();
+    }
+
+    @Override
+    public boolean supportsSafeDelivery() {
+        return safeDelivery;
     }
 
     @Override

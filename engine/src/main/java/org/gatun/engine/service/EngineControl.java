@@ -31,6 +31,9 @@ public interface EngineControl {
     /** Where to keep what the engine's next life has to know; {@code null} = nowhere. */
     Path stateDirectory();
 
+    /** Returns true if every member of the last installed ring supports safe delivery. */
+    boolean supportsSafeDelivery();
+
     /** All services are in step: clients are served from now on. Called after each synchronisation. */
     void synchronised();
 

@@ -256,11 +256,11 @@ public final class ServiceManager implements GroupListener {
         }
 
         @Override
-        public void onSyncCompleted(final boolean safe) {
+        public void onSyncCompleted() {
             LoggerFactory.getLogger("MAIN").info(LogMarkers.NOTICE,
                 "Completed service synchronization, ready to provide service.");
-            groups.synchronisationComplete(safe);
-            runtimeKeys.showSafeDelivery(safe);
+            groups.synchronisationComplete();
+            runtimeKeys.showSafeDelivery(context.control().supportsSafeDelivery());
             gateway.allowConnections();
             flowControl.evaluate();
             context.control().synchronised();

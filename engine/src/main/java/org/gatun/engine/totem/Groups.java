@@ -44,12 +44,8 @@ public interface Groups {
     /** Re-evaluates and returns the level of the send queue. */
     QueueLevel queueLevel();
 
-    /**
-     * Service synchronisation has ended on all members: ordinary messages may flow again.
-     *
-     * @param safe whether all members deliver {@link MessageKind#SAFE} messages as such, as all of them know
-     */
-    void synchronisationComplete(boolean safe);
+    /** Service synchronisation has ended on all members: ordinary messages may flow again. */
+    void synchronisationComplete();
 
     /** Asks for one {@link GroupListener#onTokenSent} at the next token visit; cancels a token hold. */
     void requestTokenCallback();

@@ -118,6 +118,11 @@ public final class TestNode implements NodeDirectory, EngineControl {
     }
 
     @Override
+    public boolean supportsSafeDelivery() {
+        return true;
+    }
+
+    @Override
     public void synchronised() {
         control.add("synchronised");
     }

@@ -105,7 +105,7 @@ public final class TestRing {
         }
 
         @Override
-        public void synchronisationComplete(final boolean safe) {
+        public void synchronisationComplete() {
             synchronisations++;
         }
 

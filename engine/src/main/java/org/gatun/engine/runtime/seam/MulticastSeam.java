@@ -115,8 +115,8 @@ public final class MulticastSeam implements Groups {
     }
 
     @Override
-    public void synchronisationComplete(final boolean safe) {
-        command(synchronisation, Kind.SYNCHRONISATION_COMPLETE, safe);
+    public void synchronisationComplete() {
+        command(synchronisation, Kind.SYNCHRONISATION_COMPLETE);
         synchronising = false;
         onSynchronised.run();
     }
@@ -183,7 +183,7 @@ public final class MulticastSeam implements Groups {
                 }
                 case SYNCHRONISATION_COMPLETE -> {
                     if (event.configuration == configurationCount) {
-                        target.synchronisationComplete(event.safe);
+                        target.synchronisationComplete();
                     }
                 }
                 case TOKEN_CALLBACK -> target.requestTokenCallback();
@@ -213,17 +213,16 @@ public final class MulticastSeam implements Groups {
     /** One that still waits does for both: clients can cause commands faster than the ring's agent takes them. */
     private void commandOnce(final Seam lane, final Kind kind) {
         if (!lane.endsWith(kind)) {
-            command(lane, kind, false);
+            command(lane, kind);
         }
     }
 
-    private void command(final Seam lane, final Kind kind, final boolean safe) {
+    private void command(final Seam lane, final Kind kind) {
         final SeamEvent event = lane.tryClaim(kind, 0);
         if (event == null) {
             throw new IllegalStateException("no slot left for a command: kind=" + kind);
         }
         event.configuration = configurations;
-        event.safe = safe;
         lane.publish();
     }
 }

@@ -21,8 +21,6 @@ final class SeamEvent {
     long payloadEnd;
     /** Number of the regular configuration that is reported, or in which a command was given. */
     long configuration;
-    /** Of the end of a synchronisation. */
-    boolean safe;
     boolean transitional;
     RingId ringId;
     int[] members;

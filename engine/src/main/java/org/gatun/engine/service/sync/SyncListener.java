@@ -5,10 +5,6 @@ public interface SyncListener {
     /** A configuration change: clients must wait. May be called again before the end. */
     void onSyncStarted();
 
-    /**
-     * All services of all members have been synchronised.
-     *
-     * @param safe whether all members deliver safe messages when all have them
-     */
-    void onSyncCompleted(boolean safe);
+    /** All services of all members have been synchronised. */
+    void onSyncCompleted();
 }

@@ -15,8 +15,7 @@ import org.gatun.ipc.message.RingId;
  *      28     4  -                   pad
  *      (a barrier ends here)
  *      32     4  count     i32       number of services
- *      36     4  safe      u32       {@link #SAFE}: the sender delivers safe messages when all have them;
- *                                    a pad of C nodes, 0
+ *      36     4  -                   pad
  *      40   512  services  i32[128]  service ids, ascending
  * </pre>
  * Source: corosync exec/sync.c.
@@ -28,12 +27,9 @@ final class SyncMessages {
     static final int SERVICE_BUILD_LENGTH = 552;
     static final int SERVICES_MAX = 128;
 
-    /** Nothing that stands in a pad by chance. */
-    private static final int SAFE = 0x65666173;
     private static final int REPRESENTATIVE = 16;
     private static final int SEQUENCE = 20;
     private static final int COUNT = 32;
-    private static final int SAFE_DELIVERY = 36;
     private static final int SERVICES = 40;
 
     private SyncMessages() {
@@ -46,7 +42,6 @@ final class SyncMessages {
     static void putServiceBuild(final MemorySegment segment, final RingId ringId, final int count) {
         putCommon(segment, SERVICE_BUILD, SERVICE_BUILD_LENGTH, ringId);
         Marshal.putInt(segment, COUNT, count);
-        Marshal.putInt(segment, SAFE_DELIVERY, SAFE);
     }
 
     static void putService(final MemorySegment segment, final int index, final int serviceId) {
@@ -60,11 +55,6 @@ final class SyncMessages {
 
     static int count(final MemorySegment segment, final long offset) {
         return Marshal.getInt(segment, offset + COUNT);
-    }
-
-    /** Whether the sender of a service build delivers safe messages when all members have them. */
-    static boolean deliversSafe(final MemorySegment segment, final long offset) {
-        return Marshal.getInt(segment, offset + SAFE_DELIVERY) == SAFE;
     }
 
     static int service(final MemorySegment segment, final long offset, final int index) {

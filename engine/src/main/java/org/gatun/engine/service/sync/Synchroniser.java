@@ -51,8 +51,6 @@ public final class Synchroniser {
     private int current;
     private boolean inProgress = true;
     private boolean buildUnsent;
-    /** All members that were heard deliver safe messages as such. */
-    private boolean safe;
     private boolean processed;
 
     /** It is in progress from the start, until the first configuration has been synchronised. */
@@ -115,7 +113,6 @@ public final class Synchroniser {
         rounds.addAll(local);
         current = 0;
         state = State.BUILD;
-        safe = true;
         sendServiceBuild();
         transitional = common(transitional, members);
         for (int i = 0; i < local.size(); i++) {
@@ -151,7 +148,6 @@ public final class Synchroniser {
             LOGGER.warn("service list of node {} is wrong: count={}", Integer.toUnsignedString(nodeId), count);
             return;
         }
-        safe &= SyncMessages.deliversSafe(segment, offset);
         for (int i = 0; i < count; i++) {
             addRound(SyncMessages.service(segment, offset, i));
         }
@@ -189,7 +185,7 @@ public final class Synchroniser {
         if (current == rounds.size()) {
             state = State.IDLE;
             inProgress = false;
-            listener.onSyncCompleted(safe);
+            listener.onSyncCompleted();
             return;
         }
         Arrays.fill(received, false);

@@ -192,8 +192,8 @@ public final class GroupLayer implements Groups, RingListener {
     }
 
     @Override
-    public void synchronisationComplete(final boolean safe) {
-        ring.synchronisationComplete(safe);
+    public void synchronisationComplete() {
+        ring.synchronisationComplete();
     }
 
     @Override

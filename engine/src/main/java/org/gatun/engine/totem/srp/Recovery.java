@@ -1,5 +1,6 @@
 package org.gatun.engine.totem.srp;
 
+import org.gatun.engine.totem.Capability;
 import org.gatun.ipc.message.RingId;
 
 /** Recovery of the old ring's messages on the new one, and the step to operational. One thread. */
@@ -106,7 +107,7 @@ final class Recovery {
      * dropped, as by C nodes.
      */
     void breakOff() {
-        if (!sending.isAgreedOnly() && retransFlgCount >= 2
+        if (ring.supports(Capability.SAFE_DELIVERY) && retransFlgCount >= 2
             && SequenceNumbers.lessOrEqual(installSeq, reception.aru())) {
             reception.keepRecovered(transMembers);
         }

@@ -2,6 +2,7 @@ package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.totem.Capability;
 
 /**
  * What this node multicasts on a visit of the token: messages that wait in the send queues, those that others ask for,
@@ -25,11 +26,6 @@ final class Sending {
     private final VisitBudget budget;
     /** The services synchronise: only what they send themselves goes out. */
     private boolean waitingTransAck = true;
-    /**
-     * Some member delivers safe messages as any others. Not known before the services have synchronised, when seldom
-     * one is sent.
-     */
-    private boolean agreedOnly;
     private MessageRestart restart = MessageRestart.NONE;
     private int claimed = FrameStore.NONE;
     /** What the members would send again together exceeds the numbers that a recovery has. */
@@ -107,18 +103,10 @@ final class Sending {
 
     void synchronising() {
         waitingTransAck = true;
-        agreedOnly = false;
     }
 
-    /** @param safe whether all members deliver safe messages when all have them */
-    void synchronised(final boolean safe) {
+    void synchronised() {
         waitingTransAck = false;
-        agreedOnly = !safe;
-    }
-
-    /** Whether this ring, or the last one while another is formed, has a member that does not. */
-    boolean isAgreedOnly() {
-        return agreedOnly;
     }
 
     // ---- a visit of the token, in this order
@@ -243,7 +231,7 @@ final class Sending {
         if (!waitingTransAck) {
             restart.onDequeued(frames.segment(handle), frames.offset(handle) + Mcast.LENGTH);
         }
-        if (agreedOnly) {
+        if (!ring.supports(Capability.SAFE_DELIVERY)) {
             Mcast.setAgreed(frames.segment(handle), frames.offset(handle));
         }
         return handle;

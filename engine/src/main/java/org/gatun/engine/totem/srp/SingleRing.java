@@ -270,9 +270,9 @@ public final class SingleRing implements TokenHolder {
         tokenPass.endLinger(keepsAgain, nowNs);
     }
 
-    /** Synchronisation has ended: ordinary messages flow again, safe ones as such if all members deliver them so. */
-    public void synchronisationComplete(final boolean safe) {
-        sending.synchronised(safe);
+    /** Synchronisation has ended: ordinary messages flow again. */
+    public void synchronisationComplete() {
+        sending.synchronised();
         ring.listener.onWaitingTransAck(false);
     }
 

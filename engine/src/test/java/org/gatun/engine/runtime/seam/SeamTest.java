@@ -144,11 +144,11 @@ final class SeamTest {
         seam.multicast(GroupName.SYNC, bytes, 0, 2, bytes, 0, 0);
         assertEquals(1, seam.poll(target, 1, 10, () -> true));
         // The end of a synchronisation that another configuration has overtaken counts for nothing.
-        seam.synchronisationComplete(false);
+        seam.synchronisationComplete();
         seam.poll(target, 2, 10, () -> true);
         seam.configurationReported(2);
         seam.multicast(GroupName.SYNC, bytes, 0, 3, bytes, 0, 0);
-        seam.synchronisationComplete(false);
+        seam.synchronisationComplete();
         seam.multicast(GroupName.SERVICES, bytes, 0, 4, bytes, 0, 0);
         seam.poll(target, 2, 10, () -> !target.seen.contains("complete"));
         assertEquals(List.of("message 2", "message 3", "complete", "message 1", "message 4"), target.seen);
@@ -306,7 +306,7 @@ final class SeamTest {
         }
 
         @Override
-        public void synchronisationComplete(final boolean safe) {
+        public void synchronisationComplete() {
             seen.add("complete");
         }
 

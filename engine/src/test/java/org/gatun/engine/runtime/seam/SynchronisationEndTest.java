@@ -98,7 +98,7 @@ final class SynchronisationEndTest {
             }
             seen.add(bytes.toString());
             if (bytes.getFirst() == LAST_OF_SYNCHRONISATION) {
-                multicasts.synchronisationComplete(false);
+                multicasts.synchronisationComplete();
             }
         }
 

@@ -80,7 +80,7 @@ final class CpgAllocationTest {
         }
 
         @Override
-        public void synchronisationComplete(final boolean safe) {
+        public void synchronisationComplete() {
             assertTrue(pending == null);
         }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -17,9 +16,6 @@ import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.Test;
 
 final class SynchroniserTest {
-    /** Where C nodes have nothing in a service build. */
-    private static final int PAD = 36;
-
     private final TestRing ring = new TestRing();
 
     /** A service that notes its hooks. */
@@ -71,7 +67,6 @@ final class SynchroniserTest {
         private final List<Recorder> recorders = new ArrayList<>();
         private final TestRing.Node node;
         private final Synchroniser synchroniser;
-        private boolean safe;
 
         private Member(final int nodeId, final int... services) {
             node = ring.add(nodeId);
@@ -108,9 +103,8 @@ final class SynchroniserTest {
         }
 
         @Override
-        public void onSyncCompleted(final boolean allSafe) {
+        public void onSyncCompleted() {
             hooks.add("completed");
-            safe = allSafe;
         }
 
         private List<String> takeHooks() {
@@ -242,23 +236,6 @@ final class SynchroniserTest {
     }
 
     @Test
-    void shouldTellWhetherAllMembersDeliverSafeMessages() {
-        final Member one = new Member(1, 2);
-        final Member two = new Member(2, 2);
-        ring.install(1, 2);
-        ring.run();
-        assertTrue(one.safe && two.safe);
-
-        ring.install(1, 2);
-        final MemorySegment message = MemorySegment.ofArray(new byte[SyncMessages.SERVICE_BUILD_LENGTH]);
-        SyncMessages.putServiceBuild(message, new RingId(1, 8), 0);
-        message.set(ValueLayout.JAVA_INT_UNALIGNED, PAD, 0);
-        one.synchroniser.onMessage(2, message, 0, SyncMessages.SERVICE_BUILD_LENGTH);
-        ring.run();
-        assertFalse(one.safe, "node 2 is of C");
-    }
-
-    @Test
     void shouldIgnoreGarbage() {
         final Member one = new Member(1, 2);
         ring.install(1);
@@ -290,7 +267,6 @@ final class SynchroniserTest {
         for (int i = 0; i < services.length; i++) {
             SyncMessages.putService(message, i, services[i]);
         }
-        message.set(ValueLayout.JAVA_INT_UNALIGNED, PAD, 0);
         final byte[] start = Arrays.copyOf((byte[])message.heapBase().orElseThrow(), 56);
         assertEquals("0100000000000000" + "2802000000000000" + "0100000005000000" + "0000000000000000"
             + "0400000000000000" + "0000000002000000" + "0300000005000000", HexFormat.of().formatHex(start));

@@ -66,7 +66,7 @@ final class LoneRing extends SilentHost implements GroupListener, AutoCloseable 
         if (ring.state() != RingState.OPERATIONAL) {
             throw new AssertionError("no ring: state=" + ring.state());
         }
-        ring.synchronisationComplete(false);
+        ring.synchronisationComplete();
         run(10);
         packets.clear();
         return this;
@@ -99,7 +99,7 @@ final class LoneRing extends SilentHost implements GroupListener, AutoCloseable 
         }
         run(10);
         packets.clear();
-        ring.synchronisationComplete(false);
+        ring.synchronisationComplete();
     }
 
     boolean send(final MemorySegment s, final int headLength, final int bodyLength) {

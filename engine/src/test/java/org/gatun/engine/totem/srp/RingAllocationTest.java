@@ -75,7 +75,7 @@ final class RingAllocationTest extends SilentHost implements RingListener {
             nowNs += 100_000;
             token.decode(toOther, 0, toOtherLength, false);
             if (ring.state() == RingState.OPERATIONAL) {
-                ring.synchronisationComplete(false);
+                ring.synchronisationComplete();
                 sendAndReceive(token);
             }
             token.aru = token.seq;

@@ -45,8 +45,6 @@ final class RingCluster implements AutoCloseable {
     boolean recording = true;
     /** Whether nodes that start have a group layer on their ring. */
     boolean grouped;
-    /** What the services tell the rings: whether all members deliver safe messages as such. */
-    boolean allSafe = true;
     final int firstSeq;
     private final Arena arena = Arena.ofConfined();
     private final SimWorld world = new SimWorld(nodes, 5_000 * MS);
@@ -343,7 +341,7 @@ final class RingCluster implements AutoCloseable {
             ring.doWork(nowNs());
             if (synchronise) {
                 synchronise = false;
-                ring.synchronisationComplete(allSafe);
+                ring.synchronisationComplete();
             }
         }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.function.Predicate;
+import org.gatun.engine.totem.Capability;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,7 +91,7 @@ final class SafeDeliveryTest {
     @Test
     void shouldWaitForNobodyWhereNotAllMembersDo() {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
-            cluster.allSafe = false;
+            cluster.node(3).capabilities.remove(Capability.SAFE_DELIVERY);
             form(cluster);
             cluster.loss = messagesTo(3);
             cluster.node(1).sendSafe(1);
@@ -179,7 +180,9 @@ final class SafeDeliveryTest {
     @ValueSource(booleans = {true, false})
     void shouldKeepWhatARecoveryBroughtWhereAllMembersDeliverSafeMessages(final boolean allSafe) {
         try (RingCluster cluster = new RingCluster(4, RingCluster.defaults().with("fail_recv_const", 1_000_000))) {
-            cluster.allSafe = allSafe;
+            if (!allSafe) {
+                cluster.node(3).capabilities.remove(Capability.SAFE_DELIVERY);
+            }
             form(cluster);
             cluster.loss = messagesTo(2);
             cluster.node(1).sendSafe(1);
