@@ -2,6 +2,7 @@ package org.gatun.test.sim;
 
 import java.lang.foreign.Arena;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -19,6 +20,7 @@ import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.srp.RingOptions;
 import org.gatun.engine.totem.srp.RingState;
+import org.gatun.engine.transport.knet.host.CryptoProviders;
 import org.gatun.sim.SimWorld;
 import org.gatun.test.evs.ConfigurationId;
 import org.gatun.test.evs.ProcessTrace;
@@ -92,10 +94,11 @@ final class SafetyHost implements SimWorld.Host {
             final TotemSettings totem = new TotemReader(file, new SimHostNames(id)).read();
             totem.publish(file.keys());
             trace.limits(totem.parameters().windowSize(), totem.parameters().maxMessages());
-            final SimTransport transport =
-                run.plan().isKnet() ? new SimKnet(totem, sockets, arena, random) : new PlainTransport(totem, sockets);
+            final SimTransport transport = run.plan().isKnet()
+                ? new SimKnet(totem, CryptoProviders.of(gatun.crypto()), sockets, arena, random)
+                : new PlainTransport(totem, sockets);
             engine = new ConfiguredEngine(this, file, totem, transport, options(gatun, transport), trace);
-        } catch (final ConfigurationException e) {
+        } catch (final ConfigurationException | GeneralSecurityException e) {
             throw new AssertionError("the generated configuration is refused: " + e.getMessage(), e);
         }
         submitNs = run.nowNs();
@@ -239,7 +242,7 @@ final class SafetyHost implements SimWorld.Host {
             submitted = false;
             run.onStall(new SafetyHistory.Stall(submitNs / MS, nowNs / MS, id));
             final long tokenNs = engine.ring.parameters().token() * MS;
-            submitNs = sending ? nowNs + 1 + random.nextLong(run.plan().busy() ? tokenNs / 4 : 2 * tokenNs) : NEVER;
+            submitNs = sending ? nowNs + 1 + random.nextLong(run.plan().busy() ? tokenNs / 2 : 3 * tokenNs) : NEVER;
         }
         if (!submitted && submitNs <= nowNs && client != null && client.isMember()
             && engine.takesRequests(CpgService.ID)) {

@@ -120,6 +120,9 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
             lines.add("auto_tie_breaker: 1");
         }
         lines.addAll(List.of("}", "gatun {"));
+        if (encrypted && random(3, node).nextInt(12) == 0) {
+            lines.add("crypto_library: java");
+        }
         if (engines.get(node - 1) == Engine.GATUN_TIMEOUT) {
             lines.add("failure_detection: timeout");
         }

@@ -12,11 +12,11 @@ import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.transport.KnetLinks;
+import org.gatun.engine.transport.knet.CryptoLibrary;
 import org.gatun.engine.transport.knet.DatagramBatch;
 import org.gatun.engine.transport.knet.DatagramNetwork;
 import org.gatun.engine.transport.knet.DatagramPort;
 import org.gatun.engine.transport.knet.Endpoint;
-import org.gatun.engine.transport.knet.JavaCrypto;
 import org.gatun.engine.transport.knet.KnetPorts;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.knet.SendResult;
@@ -113,11 +113,10 @@ final class SimKnet implements SimTransport, DatagramNetwork {
         }
     }
 
-    SimKnet(final TotemSettings settings, final SimSockets sockets, final SegmentAllocator memory,
-        final Random random) {
+    SimKnet(final TotemSettings settings, final CryptoLibrary crypto, final SimSockets sockets,
+        final SegmentAllocator memory, final Random random) {
         this.sockets = sockets;
-        protocol =
-            new KnetProtocol(settings, new KnetPorts(this, memory, new JavaCrypto(null), random::nextBytes, () -> 0));
+        protocol = new KnetProtocol(settings, new KnetPorts(this, memory, crypto, random::nextBytes, () -> 0));
     }
 
     @Override
