@@ -46,15 +46,21 @@ final class LinkStatePolicy {
 
     void start(final long nowNs) {
         prober.start(nowNs);
+        lastTickNs = nowNs;
     }
 
     /** The ring has left the operational state. A gather that ends within one join interval sends no probe. */
     void onGatherStart(final boolean tokenLost, final long nowNs) {
         gatherGrewNs = nowNs;
+        tickWithin(ring.parameters().join() * NANOS_PER_MS, nowNs);
         if (tokenLost) {
-            prober.activate(nowNs);
+            startProbing(nowNs);
         }
-        tickWithin(tokenLost ? 0 : ring.parameters().join() * NANOS_PER_MS, nowNs);
+    }
+
+    void startProbing(final long nowNs) {
+        prober.activate(nowNs);
+        tickWithin(minimumDelayNs(nowNs), nowNs);
     }
 
     /** Another node takes part in the gather. */
@@ -78,7 +84,7 @@ final class LinkStatePolicy {
     }
 
     private long minimumDelayNs(final long nowNs) {
-        return detector.intervalNs() / TICKS_PER_INTERVAL - (nowNs - lastTickNs);
+        return Math.max(0, detector.intervalNs() / TICKS_PER_INTERVAL - (nowNs - lastTickNs));
     }
 
     private void tickWithin(final long delayNs, final long nowNs) {
@@ -179,11 +185,11 @@ final class LinkStatePolicy {
     }
 
     /**
-     * Returns true if a ring of these nodes is expected to lose its token again. The representative then waits for the
-     * lossy link to recover, or for its timeout.
+     * Returns true if a ring of these nodes is expected to break again, because of a lossy link or a duplicate node id.
+     * The representative then waits for the fault to end, or for its timeout.
      */
-    boolean vetoes(final NodeSet members) {
-        return graph != null && graph.hasLossyLink(members);
+    boolean vetoes(final NodeSet members, final long nowNs) {
+        return graph != null && (graph.hasLossyLink(members) || prober.hasDuplicate(members, nowNs));
     }
 
     /** Returns true if a frame from a node outside the ring or gather may start a merge. */

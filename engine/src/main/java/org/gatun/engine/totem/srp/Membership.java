@@ -59,7 +59,7 @@ final class Membership {
     private final NodeSet excluded = new NodeSet();
     /** The capabilities that all nodes of the installed ring and of the current gather support. */
     private int capabilities;
-    /** When the ring last left the operational state. */
+    /** When this node entered gather from another state. */
     private long gatherStartNs;
     /** The last sequence that was not believed, 0 = none. */
     private long doubtedRingSeq;
@@ -96,6 +96,9 @@ final class Membership {
         if (ring.state() == RingState.OPERATIONAL) {
             startGather(reason == GatherReason.TOKEN_LOST_IN_OPERATIONAL, nowNs);
         }
+        if (ring.state() != RingState.GATHER) {
+            gatherStartNs = nowNs;
+        }
         breakOffRecovery();
         reception.restoreOld();
         procList.add(ring.myId);
@@ -121,7 +124,6 @@ final class Membership {
      */
     private void startGather(final boolean tokenLost, final long nowNs) {
         final long tokenNs = ring.parameters().token() * 1_000_000L;
-        gatherStartNs = nowNs;
         detector.startTimeouts(
             nowNs - (tokenLost ? tokenNs : Math.clamp(nowNs - ring.counters.lastTokenRxNs, 0, tokenNs)));
         if (usesLinkState()) {
@@ -306,6 +308,10 @@ final class Membership {
         final long nowNs) {
         if (isStranger(systemFrom) || !admits(systemFrom, nowNs)) {
             return;
+        }
+        if (usesLinkState() && ring.members().contains(systemFrom)) {
+            // The member has moved on, or a second host uses its id.
+            linkState.startProbing(nowNs);
         }
         if (procList.add(systemFrom) || ring.state() == RingState.OPERATIONAL) {
             linkState.onGatherGrown(nowNs);
@@ -516,7 +522,7 @@ final class Membership {
                 createRing(nowNs);
                 return true;
             }
-            if (isLowest() && !(usesLinkState() && linkState.vetoes(candidates))) {
+            if (isLowest() && !(usesLinkState() && linkState.vetoes(candidates, nowNs))) {
                 createRing(nowNs);
             }
         }

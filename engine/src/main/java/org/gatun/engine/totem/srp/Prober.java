@@ -5,6 +5,8 @@ import static org.gatun.engine.totem.srp.LinkStateAdvertisement.MEMBER;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SILENCE_TIMEOUT;
 
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -35,10 +37,15 @@ final class Prober {
     private final FlapDamper damper = new FlapDamper();
     private final MemorySegment bytes;
     private final NodeSet described = new NodeSet();
+    /** Origins whose advertisements have changed since the last tick. */
+    private final NodeSet changedOrigins = new NodeSet();
+    /** Members that the installed ring has just evicted. */
+    private final NodeSet evicted = new NodeSet();
     private LinkStateAdvertisement sent;
     private long sentNs;
     private long activeUntilNs;
     private long installedSeq;
+    private long installedNs;
     private int incarnation;
 
     Prober(final Ring ring) {
@@ -50,6 +57,7 @@ final class Prober {
 
     void start(final long nowNs) {
         activeUntilNs = nowNs;
+        sentNs = nowNs;
         incarnation = ring.options.random().applyAsInt(Integer.MAX_VALUE - 1) ^ Long.hashCode(nowNs);
     }
 
@@ -67,8 +75,10 @@ final class Prober {
     }
 
     /** Records the ring that was just installed, and the members of the ring before that it evicted. */
-    void onInstall(final NodeSet evicted, final long nowNs) {
+    void onInstall(final NodeSet evictedMembers, final long nowNs) {
         installedSeq = ring.seq();
+        installedNs = nowNs;
+        evicted.set(evictedMembers);
         for (int i = 0; i < evicted.size(); i++) {
             damper.onEviction(evicted.get(i), nowNs, consensusNs());
         }
@@ -88,8 +98,9 @@ final class Prober {
                 ring.counters.rxMsgDropped++;
                 return changed;
             }
-            if (isPeer(received.origin())) {
-                changed |= database.update(received, nowNs);
+            if (isPeer(received.origin()) && database.update(received, nowNs)) {
+                changed = true;
+                changedOrigins.add(received.origin());
             }
             if (at == ADVERTISEMENTS) {
                 changed |= !database.isDuplicate(received.origin(), nowNs) && detector.onProbe(received, nowNs);
@@ -102,12 +113,17 @@ final class Prober {
         return changed;
     }
 
+    /** Returns true if two hosts use the id of any of these nodes. */
+    boolean hasDuplicate(final NodeSet nodes, final long nowNs) {
+        return Arrays.stream(nodes.toArray()).anyMatch(nodeId -> database.isDuplicate(nodeId, nowNs));
+    }
+
     private boolean isPeer(final int nodeId) {
         return nodeId != 0 && nodeId != ring.myId && ring.network.isConfigured(nodeId);
     }
 
     /**
-     * Sends a probe if one is due or this node's links have changed.
+     * Sends a probe if one is due or its content has changed.
      *
      * @param known the nodes of the current ring or gather
      * @return the recent advertisements of all nodes, including this one, in a new list
@@ -115,10 +131,15 @@ final class Prober {
     List<LinkStateAdvertisement> probe(final NodeSet known, final long nowNs) {
         final List<LinkStateAdvertisement> recent = database.recent(nowNs);
         final LinkStateAdvertisement own = advertise(known, nowNs);
+        final List<LinkStateAdvertisement> relayed = new ArrayList<>(recent);
+        relayed.removeIf(other -> !isMissedByAny(other.origin(), recent));
+        final boolean changed = !own.hasSameContent(sent)
+            || relayed.stream().anyMatch(other -> changedOrigins.contains(other.origin()));
         // While the transport is back-pressured, it may still refer to the bytes of the last probe.
-        if ((!own.hasSameContent(sent) || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isWaiting()) {
-            send(own, recent, nowNs);
+        if ((changed || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isWaiting()) {
+            send(own, relayed, nowNs);
         }
+        changedOrigins.clear();
         recent.removeIf(other -> !isPeer(other.origin()) || detector.departed().contains(other.origin())
             || database.isDuplicate(other.origin(), nowNs));
         recent.add(own);
@@ -131,7 +152,11 @@ final class Prober {
     }
 
     private LinkStateAdvertisement advertise(final NodeSet known, final long nowNs) {
+        if (nowNs - installedNs >= detector.silenceNs()) {
+            evicted.clear();
+        }
         described.set(known);
+        described.merge(evicted);
         described.merge(ring.members());
         detector.addHeard(described, nowNs);
         described.remove(ring.myId);
@@ -151,9 +176,9 @@ final class Prober {
             links);
     }
 
-    /** No timeout runs while the token circulates. */
+    /** No timeout runs while the token circulates. Those that ended the last ring are repeated for its other nodes. */
     private int timeouts(final int nodeId, final long nowNs) {
-        if (ring.state() == RingState.OPERATIONAL) {
+        if (ring.state() == RingState.OPERATIONAL && !evicted.contains(nodeId)) {
             return 0;
         }
         return (detector.untilSilenceTimeoutNs(nodeId, nowNs) <= 0 ? SILENCE_TIMEOUT : 0)
@@ -169,7 +194,7 @@ final class Prober {
         // If not all fit, they take turns.
         Collections.rotate(others, others.isEmpty() ? 0 : ring.options.random().applyAsInt(others.size()));
         for (final LinkStateAdvertisement other : others) {
-            if (length + other.length() <= RELAY_LIMIT && isMissedByAny(other.origin(), others)) {
+            if (length + other.length() <= RELAY_LIMIT) {
                 length = other.encode(bytes, length);
             }
         }

@@ -166,6 +166,10 @@ final class RingCluster implements AutoCloseable {
         }
     }
 
+    /** A ring that a node installed. */
+    record View(long timeNs, List<Integer> members) {
+    }
+
     /** A frame on its way. */
     record Hop(long timeNs, long id, int from, Node to, int incarnation, byte[] bytes) {
         int type() {
@@ -207,6 +211,9 @@ final class RingCluster implements AutoCloseable {
         final List<Long> warnings = new ArrayList<>();
         final List<RingState> tokensLost = new ArrayList<>();
         final List<GatherReason> gathers = new ArrayList<>();
+        final List<View> views = new ArrayList<>();
+        final List<String> missingLinks = new ArrayList<>();
+        final List<Integer> duplicates = new ArrayList<>();
         /** The line of the last membership. */
         String formed;
         /** The token sequence sent last before the ring became operational. */
@@ -476,8 +483,19 @@ final class RingCluster implements AutoCloseable {
         @Override
         public void membershipFormed(final RingId ringId, final int[] members, final int[] joined, final int[] left,
             final int[] failedToAnnounce) {
+            views.add(new View(nowNs(), Arrays.stream(members).boxed().toList()));
             formed = ringId + " joined " + Arrays.toString(joined) + " left " + Arrays.toString(left) + " silent "
                 + Arrays.toString(failedToAnnounce);
+        }
+
+        @Override
+        public void linksMissing(final String pairs, final String companions) {
+            missingLinks.add(pairs);
+        }
+
+        @Override
+        public void duplicateNode(final int nodeId) {
+            duplicates.add(nodeId);
         }
 
         @Override

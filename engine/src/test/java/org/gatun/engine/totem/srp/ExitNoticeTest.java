@@ -1,0 +1,108 @@
+package org.gatun.engine.totem.srp;
+
+import static org.gatun.engine.totem.srp.LinkStateTest.ring;
+import static org.gatun.engine.totem.srp.LinkStateTest.timeoutMs;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ExitNotice;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ExitNoticeTest {
+    private static void notify(final RingCluster cluster, final ExitNotice notice, final int... receivers) {
+        for (final int id : receivers) {
+            cluster.node(id).inject(notice.text().getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+
+    @Test
+    void shouldExcludeAMemberAtOnce() {
+        try (RingCluster cluster = ring(3)) {
+            cluster.node(1).kill();
+            notify(cluster, cluster.node(1).exitNotice, 2, 3);
+            cluster.runUntil("a ring of two", 5, all -> all.node(2).operational(2, 3) && all.node(3).operational(2, 3));
+            cluster.node(1).start();
+            cluster.runUntil("a ring of three", 5, all -> all.node(1).operational(1, 2, 3));
+        }
+    }
+
+    @Test
+    void shouldExcludeAMemberSoonIfOnlyOneSurvivorGetsTheNotice() {
+        try (RingCluster cluster = ring(4)) {
+            cluster.node(2).kill();
+            notify(cluster, cluster.node(2).exitNotice, 4);
+            cluster.runUntil("a ring of three", 200, all -> all.node(1).operational(1, 3, 4));
+        }
+    }
+
+    @Test
+    void shouldIgnoreForgedNoticesAndThoseOfAnEarlierIncarnation() {
+        try (RingCluster cluster = ring(3)) {
+            final ExitNotice recorded = cluster.node(3).exitNotice;
+            cluster.node(3).kill();
+            cluster.form(3);
+            cluster.node(1).gathers.clear();
+            notify(cluster, recorded, 1, 2, 3);
+            notify(cluster, new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]), 1, 2, 3);
+            cluster.run(1000);
+            assertEquals(List.of(), cluster.node(1).gathers);
+        }
+    }
+
+    /** The survivors gather a token timeout earlier than the node that is cut off. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotExcludeAnIsolatedMemberEarlyWhenAnotherExitsOrACNodeJoins(final boolean cNodeJoins) {
+        try (RingCluster cluster = new RingCluster(6, new TotemParameters.Builder(6).with("consensus", 6000))) {
+            cluster.form(1, 2, 3, 4, 5);
+            cluster.nodes.forEach(node -> node.views.clear());
+            cluster.node(1).send(1);
+            cluster.run(2);
+            cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
+            if (cNodeJoins) {
+                cluster.node(6).capabilities.clear();
+                cluster.node(6).start();
+            } else {
+                cluster.node(5).kill();
+                notify(cluster, cluster.node(5).exitNotice, 1, 2, 4);
+            }
+            cluster.run(3 * timeoutMs(cluster));
+            final long overlapNs = cluster.node(3).views.getFirst().timeNs() - cluster.node(1).views.getFirst().timeNs();
+            assertTrue(overlapNs < 10 * RingCluster.MS, "overlap in ns: " + overlapNs);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EXIT_NOTICE", "LINK_STATE"})
+    void shouldWaitForTheTimeoutsIfAnyMemberLacksACapability(final Capability missing) {
+        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+            cluster.node(2).capabilities.remove(missing);
+            cluster.form(1, 2, 3);
+            cluster.node(3).kill();
+            notify(cluster, cluster.node(3).exitNotice, 1, 2);
+            final long took = cluster.runUntil("a ring of two", 9000, all -> all.node(1).operational(1, 2));
+            assertTrue(took > timeoutMs(cluster) - cluster.node(1).parameters.hold() - 1, "took " + took);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void shouldAgreeOnNoCapabilityWhileACNodeIsAMember(final int cNode) {
+        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+            cluster.node(cNode).capabilities.clear();
+            cluster.form(1, 2, 3);
+            assertTrue(cluster.nodes.stream().noneMatch(node -> node.ring.supports(Capability.EXIT_NOTICE)));
+            cluster.node(cNode).leave();
+            cluster.run(100);
+            assertTrue(cluster.nodes.stream()
+                .allMatch(node -> node.id == cNode || node.ring.supports(Capability.EXIT_NOTICE)));
+        }
+    }
+}

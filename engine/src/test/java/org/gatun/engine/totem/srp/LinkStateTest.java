@@ -1,0 +1,355 @@
+package org.gatun.engine.totem.srp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.gatun.engine.config.TotemParameters;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks every view that rings of Gatun nodes install under partial connectivity and loss. */
+final class LinkStateTest {
+    private static final int MINUTE = 60_000;
+    /** For forming the ring, and for a held token that moves on after the fault. */
+    private static final int SLACK_MS = 100;
+
+    static RingCluster ring(final int nodes, final TotemParameters.Builder parameters) {
+        final RingCluster cluster = new RingCluster(nodes, parameters);
+        cluster.form(IntStream.rangeClosed(1, nodes).toArray());
+        cluster.run(2000);
+        cluster.nodes.forEach(node -> node.views.clear());
+        return cluster;
+    }
+
+    static RingCluster ring(final int nodes) {
+        return ring(nodes, new TotemParameters.Builder(nodes));
+    }
+
+    static int timeoutMs(final RingCluster cluster) {
+        return cluster.node(1).parameters.token() + cluster.node(1).parameters.consensus();
+    }
+
+    /** Drops everything on the given directions, written as {@code from-to}. */
+    private static Predicate<RingCluster.Hop> cut(final String directions) {
+        final Set<String> cut = Set.of(directions.split(" "));
+        return hop -> cut.contains(hop.from() + "-" + hop.to().id);
+    }
+
+    private static List<Integer> ids(final String text) {
+        return Arrays.stream(text.split(" ")).map(Integer::valueOf).toList();
+    }
+
+    private static void assertViews(final RingCluster cluster, final int nodeId, final String... expected) {
+        assertEquals(Arrays.stream(expected).map(LinkStateTest::ids).toList(),
+            cluster.node(nodeId).views.stream().map(RingCluster.View::members).toList(), "views of node " + nodeId);
+    }
+
+    private static void awaitOneRing(final RingCluster cluster, final int limitMs) {
+        final int[] all = cluster.nodes.stream().mapToInt(node -> node.id).toArray();
+        cluster.runUntil("one ring", limitMs, c -> c.nodes.stream().allMatch(node -> node.operational(all)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, 3-1, 1 2",
+        "3, 1-3 3-1, 1 2",
+        "3, 1-2, 1 3",
+        "3, 1-3 2-3, 1 2",
+        "3, 1-2 1-3, 2 3",
+        "4, 4-1 1-3, 2 3 4",
+        "5, 3-2 3-4, 1 2 4 5",
+        "5, 5-1 5-2, 1 2 3 4",
+        "5, 1-4 4-1 1-5 5-1 2-4 4-2 2-5 5-2, 1 2 3",
+        "5, 1-3 3-1 1-4 4-1 1-5 5-1, 2 3 4 5",
+        "7, 1-2 3-4 5-6, 1 3 5 7"
+    })
+    void shouldInstallOneViewOfTheLargestCliqueAtTheTimeOfC(final int nodes, final String cuts, final String winners) {
+        for (int phaseMs = 0; phaseMs < 1200; phaseMs += 410) {
+            try (RingCluster cluster = ring(nodes)) {
+                cluster.run(phaseMs);
+                final long cutNs = cluster.nowNs();
+                final int holdMs = cluster.node(1).parameters.hold();
+                cluster.loss = cut(cuts);
+                cluster.run(MINUTE);
+                ids(winners).forEach(id -> assertViews(cluster, id, winners));
+                final long survivorsNs = cluster.node(ids(winners).getFirst()).views.getFirst().timeNs();
+                final long tookMs = (survivorsNs - cutNs) / RingCluster.MS;
+                assertTrue(tookMs >= timeoutMs(cluster) - holdMs - SLACK_MS && tookMs <= timeoutMs(cluster) + SLACK_MS,
+                    "took " + tookMs);
+                for (final RingCluster.Node node : cluster.nodes) {
+                    assertEquals(1, node.views.size(), node.views::toString);
+                    assertTrue(node.views.getFirst().timeNs() - survivorsNs <= (holdMs + SLACK_MS) * RingCluster.MS);
+                }
+                cluster.loss = hop -> false;
+                awaitOneRing(cluster, 1500);
+            }
+        }
+    }
+
+    @Test
+    void shouldChooseTheCliqueWithMoreVotesOverTheOneWithMoreNodes() {
+        try (RingCluster cluster = ring(4, new TotemParameters.Builder(4).withVotes(4, 3))) {
+            cluster.loss = cut("4-1 4-2");
+            cluster.run(MINUTE);
+            assertViews(cluster, 3, "3 4");
+            assertViews(cluster, 1, "1 2");
+        }
+    }
+
+    @Test
+    void shouldKeepARingWhoseTokenAvoidsTheDeadLink() {
+        try (RingCluster cluster = ring(4)) {
+            cluster.loss = cut("2-4 4-2");
+            cluster.run(MINUTE);
+            cluster.node(3).ring.forceGather();
+            cluster.run(MINUTE);
+            assertViews(cluster, 4, "1 2 3 4");
+            assertEquals(List.of("2-4"), cluster.node(1).missingLinks);
+            cluster.loss = hop -> false;
+            cluster.run(MINUTE);
+            assertEquals(List.of("2-4", ""), cluster.node(1).missingLinks);
+        }
+    }
+
+    /** With node 1, the ring would have as many votes as with node 2 or, with node 5 as well, more. */
+    @Test
+    void shouldNotSplitAMajorityForNodesThatArrive() {
+        try (RingCluster cluster = new RingCluster(5, new TotemParameters.Builder(5))) {
+            cluster.loss = cut("1-2 2-1 5-2 2-5");
+            cluster.form(2, 3, 4);
+            cluster.nodes.forEach(node -> node.views.clear());
+            cluster.form(1, 5);
+            cluster.run(3 * MINUTE);
+            assertTrue(cluster.node(3).views.stream().allMatch(view -> view.members().equals(ids("2 3 4"))),
+                cluster.node(3).views::toString);
+            assertTrue(cluster.node(3).operational(2, 3, 4) && cluster.node(1).operational(1, 5));
+        }
+    }
+
+    @Test
+    void shouldSplitAMinorityForAMajority() {
+        try (RingCluster cluster = ring(5)) {
+            cluster.node(5).kill();
+            cluster.loss = hop -> hop.from() <= 2 != hop.to().id <= 2;
+            cluster.run(MINUTE / 4);
+            cluster.loss = cut("1-3 1-4 3-1 4-1");
+            cluster.run(MINUTE);
+            assertViews(cluster, 3, "3 4", "2 3 4");
+            assertViews(cluster, 1, "1 2", "1");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1, 50", "3, 3, 90", "5, 3, 50", "5, 1, 40"})
+    void shouldExcludeALossyNodeForGood(final int nodes, final int lossy, final int percent) {
+        try (RingCluster cluster = ring(nodes)) {
+            final Random random = new Random(percent);
+            cluster.loss = hop -> (hop.from() == lossy || hop.to().id == lossy) && random.nextInt(100) < percent;
+            final List<Integer> healthy = IntStream.rangeClosed(1, nodes).filter(id -> id != lossy).boxed().toList();
+            final RingCluster.Node observer = cluster.node(healthy.getFirst());
+            cluster.runUntil("the exclusion", 10 * MINUTE, all -> observer.ring.members().length == healthy.size());
+            final int views = observer.views.size();
+            cluster.run(5 * MINUTE);
+            assertEquals(views, observer.views.size(), observer.views::toString);
+            assertTrue(observer.views.stream().allMatch(view -> view.members().containsAll(healthy)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 25, 40})
+    void shouldExcludeNobodyForLossThatAffectsAllAlike(final int percent) {
+        try (RingCluster cluster = ring(4)) {
+            final Random random = new Random(percent);
+            cluster.loss = hop -> random.nextInt(100) < percent;
+            for (int i = 0; i < 30; i++) {
+                cluster.node(1 + i % 4).ring.forceGather();
+                cluster.run(MINUTE / 3);
+            }
+            for (final RingCluster.Node node : cluster.nodes) {
+                assertTrue(!node.views.isEmpty() && node.views.stream().allMatch(view -> view.members().size() == 4),
+                    node.views::toString);
+            }
+        }
+    }
+
+    /** Node 2 follows C corosync's rules, so nothing but silence keeps it from gathering for the deaf node. */
+    @Test
+    void shouldNotDisturbOthersWhileDeaf() {
+        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+            cluster.node(2).capabilities.clear();
+            cluster.form(1, 2, 3);
+            cluster.loss = hop -> hop.to().id == 3;
+            cluster.run(MINUTE / 3);
+            cluster.node(2).gathers.clear();
+            cluster.node(3).send(1);
+            cluster.run(3 * MINUTE);
+            assertEquals(List.of(), cluster.node(2).gathers);
+            assertTrue(cluster.node(2).operational(1, 2) && cluster.node(3).operational(3));
+            cluster.loss = hop -> false;
+            awaitOneRing(cluster, 1000);
+        }
+    }
+
+    @Test
+    void shouldMergeIsolatedNodesAfterProbingHasEnded() {
+        try (RingCluster cluster = ring(2)) {
+            cluster.loss = hop -> true;
+            cluster.run(3 * MINUTE);
+            cluster.loss = hop -> false;
+            awaitOneRing(cluster, 1500);
+        }
+    }
+
+    @Test
+    void shouldStopProbingOnceTheRingIsHealthy() {
+        try (RingCluster cluster = ring(3)) {
+            assertEquals(List.of(), cluster.sent(0, TotemHeader.HOLD_CANCEL));
+            cluster.node(1).ring.forceGather();
+            cluster.run(2 * MINUTE);
+            final int from = cluster.wire.size();
+            assertTrue(cluster.sent(0, TotemHeader.HOLD_CANCEL).size() > 100);
+            cluster.run(MINUTE);
+            assertEquals(List.of(), cluster.sent(from, TotemHeader.HOLD_CANCEL));
+        }
+    }
+
+    @Test
+    void shouldGiveEachOutageItsOwnTimeout() {
+        try (RingCluster cluster = ring(5)) {
+            cluster.node(5).kill();
+            cluster.run(timeoutMs(cluster) - 2500);
+            cluster.loss = hop -> hop.from() == 2 || hop.to().id == 2;
+            cluster.run(cluster.node(1).parameters.token());
+            cluster.loss = hop -> false;
+            cluster.run(MINUTE);
+            assertViews(cluster, 2, "1 2 3 4");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldEvictNobodyWhenAllNodesWerePaused(final boolean duringGather) {
+        try (RingCluster cluster = ring(3)) {
+            cluster.loss = hop -> duringGather;
+            cluster.run(cluster.node(1).parameters.token() + 500);
+            cluster.nodes.forEach(RingCluster.Node::pause);
+            cluster.run(MINUTE);
+            cluster.loss = hop -> false;
+            for (final RingCluster.Node node : cluster.nodes) {
+                node.resume(true);
+                cluster.run(500);
+            }
+            cluster.run(MINUTE);
+            assertViews(cluster, 1, "1 2 3");
+        }
+    }
+
+    /** With {@code two_node}, a view of its own would make the returning node fence the healthy one. */
+    @Test
+    void shouldReturnFromAPauseWithoutAViewOfItsOwn() {
+        try (RingCluster cluster = ring(2)) {
+            cluster.node(2).pause();
+            cluster.run(2 * timeoutMs(cluster));
+            cluster.node(2).resume(true);
+            awaitOneRing(cluster, 1000);
+            assertViews(cluster, 2, "1 2");
+        }
+    }
+
+    @Test
+    void shouldReadmitAFlappingNodeLaterEachTime() {
+        try (RingCluster cluster = ring(3)) {
+            final int consensusMs = cluster.node(1).parameters.consensus();
+            final List<Long> waits = new ArrayList<>();
+            for (int i = 0; i < 7; i++) {
+                cluster.loss = cut("1-3 3-1");
+                cluster.run(timeoutMs(cluster) + 1000);
+                cluster.loss = hop -> false;
+                waits.add(cluster.runUntil("readmission", MINUTE, all -> all.node(3).operational(1, 2, 3))
+                    / consensusMs);
+            }
+            assertEquals(List.of(0L, 0L, 1L, 2L, 4L, 8L, 8L), waits);
+        }
+    }
+
+    @Test
+    void shouldFallBackToTheRulesOfCWhenNodesDisagreeAboutVotes() {
+        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+            cluster.node(2).parameters = RingCluster.defaults().withVotes(3, 2).build(2);
+            cluster.form(1, 2, 3);
+            cluster.loss = cut("1-3 3-1");
+            cluster.run(MINUTE);
+            assertTrue(cluster.node(2).gathers.contains(GatherReason.CONSENSUS_TIMEOUT));
+            cluster.loss = hop -> false;
+            awaitOneRing(cluster, MINUTE);
+        }
+    }
+
+    @Test
+    void shouldExcludeAndReportANodeIdThatTwoHostsUse() {
+        try (RingCluster cluster = new RingCluster(4, RingCluster.defaults())) {
+            cluster.form(1, 2, 3);
+            cluster.node(4).parameters = cluster.node(3).parameters;
+            cluster.node(4).start();
+            cluster.run(MINUTE);
+            assertEquals(List.of(3), cluster.node(1).duplicates);
+            cluster.node(1).gathers.clear();
+            cluster.run(3 * MINUTE);
+            assertEquals(List.of(), cluster.node(1).gathers);
+            assertTrue(cluster.node(1).views.stream().skip(1)
+                .allMatch(view -> view.members().containsAll(ids("1 2"))));
+        }
+    }
+
+    @Test
+    void shouldNotTakeRestartsForADuplicate() {
+        try (RingCluster cluster = ring(3)) {
+            cluster.node(1).ring.forceGather();
+            for (int i = 0; i < 20; i++) {
+                cluster.node(3).kill();
+                cluster.node(3).start();
+                cluster.run(700);
+            }
+            assertEquals(List.of(), cluster.node(1).duplicates);
+            awaitOneRing(cluster, 1000);
+        }
+    }
+
+    @Test
+    void shouldSettleWhateverLinksAreMissing() {
+        for (int seed = 0; seed < Integer.getInteger("gatun.seeds", 12); seed++) {
+            final Random random = new Random(seed * 104_729L);
+            final int nodes = 3 + random.nextInt(5);
+            try (RingCluster cluster = ring(nodes)) {
+                cluster.recording = false;
+                for (int step = random.nextInt(6); step >= 0; step--) {
+                    final double density = random.nextDouble() / 3;
+                    final boolean[][] cut = new boolean[nodes + 1][nodes + 1];
+                    for (final boolean[] row : cut) {
+                        IntStream.range(0, row.length).forEach(to -> row[to] = random.nextDouble() < density);
+                    }
+                    cluster.loss = hop -> cut[hop.from()][hop.to().id];
+                    cluster.run(random.nextInt(2 * timeoutMs(cluster)));
+                }
+                cluster.run(2 * MINUTE);
+                cluster.nodes.forEach(node -> node.gathers.clear());
+                cluster.run(MINUTE);
+                for (final RingCluster.Node node : cluster.nodes) {
+                    assertEquals(List.of(), node.gathers, "seed " + seed + ": " + cluster.nodes);
+                    assertEquals(RingState.OPERATIONAL, node.ring.state(), "seed " + seed);
+                }
+                cluster.loss = hop -> false;
+                awaitOneRing(cluster, MINUTE);
+            }
+        }
+    }
+}
