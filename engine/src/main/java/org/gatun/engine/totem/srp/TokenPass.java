@@ -1,6 +1,7 @@
 package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
+import org.gatun.engine.config.TotemParameters;
 
 /**
  * Handles the ORF token: visits, linger, hold, hand-off and retransmission. See {@link TokenState} for the state
@@ -179,10 +180,12 @@ final class TokenPass {
         sending.sendMessages(token, allowed, retransmitted, nowNs);
         updateAru();
         aruCount = token.aru == aruBefore && token.aruAddr != 0 ? aruCount + 1 : 0;
-        if (aruCount == 0) {
+        if (aruCount <= 1) {
             aruSinceNs = nowNs;
         }
-        if (aruCount > ring.parameters().failRecvConst() && token.aruAddr == ring.myId) {
+        // A busy ring uses up the visits in a fraction of the token timeout, and no shorter outage may evict a node.
+        if (aruCount > ring.parameters().failRecvConst() && token.aruAddr == ring.myId
+            && nowNs - aruSinceNs >= ring.parameters().token() * 1_000_000L) {
             ring.transport.flush();
             lastToken.enter(TokenState.NONE);
             membership.failedToReceive(nowNs);
@@ -199,9 +202,11 @@ final class TokenPass {
             // all wait for that.
             holdExpected = false;
         }
-        final boolean hold = isHolder && holdExpected;
+        final boolean idleHold = isHolder && holdExpected;
+        final int holdMs = idleHold ? holdMs(nowNs) : paceMs(nowNs);
+        final boolean hold = idleHold || holdMs > 0;
         if (hold) {
-            final boolean idle = !installs && token.entries == 0 && token.fcc == 0;
+            final boolean idle = idleHold && !installs && token.entries == 0 && token.fcc == 0;
             endVisit(idle ? TokenState.HELD_IDLE : TokenState.HELD, nowNs);
         } else {
             final boolean alone =
@@ -210,7 +215,7 @@ final class TokenPass {
         }
         ring.counters.tokenSent();
         if (hold) {
-            ring.timers.arm(RingTimers.HOLD_RETRANSMIT, holdMs(nowNs), nowNs);
+            ring.timers.arm(RingTimers.HOLD_RETRANSMIT, holdMs, nowNs);
         }
         if (installs) {
             // Only now: what is delivered to the application must not keep the token waiting.
@@ -234,6 +239,23 @@ final class TokenPass {
         final int hold = ring.parameters().hold();
         return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL ? hold
             : Math.clamp((nowNs - aruSinceNs) / (VISITS_TO_MEND * 1_000_000), 1, hold);
+    }
+
+    /**
+     * Returns how many milliseconds to delay the token to protect a C member that misses a message, or 0. C corosync
+     * leaves the ring after {@code fail_recv_const} visits, however short they were. The first half of them runs at
+     * full speed, and the second half is spread over the token timeout. The schedule is absolute, so the delays of
+     * several Gatun members do not add up.
+     */
+    private int paceMs(final long nowNs) {
+        final TotemParameters p = ring.parameters();
+        final int unpaced = p.failRecvConst() / 2;
+        if (aruCount <= unpaced || aruCount > p.failRecvConst() || token.aruAddr == ring.myId
+            || ring.state() != RingState.OPERATIONAL || ring.capabilities() != 0) {
+            return 0;
+        }
+        final long dueMs = (long)p.token() * (aruCount - unpaced) / (p.failRecvConst() - unpaced);
+        return Math.clamp(dueMs - (nowNs - aruSinceNs) / 1_000_000, 0, p.hold() / ring.members().size());
     }
 
     private boolean endsRecovery(final boolean holds) {

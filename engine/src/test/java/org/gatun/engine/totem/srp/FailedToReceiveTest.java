@@ -1,0 +1,77 @@
+package org.gatun.engine.totem.srp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A busy ring in which node 3 receives the token but no messages. */
+final class FailedToReceiveTest {
+    private static RingCluster ringWithDeafNode(final boolean mixed, final int failRecvConst) {
+        final RingCluster cluster = new RingCluster(3, RingCluster.defaults().with("fail_recv_const", failRecvConst));
+        if (mixed) {
+            cluster.node(3).capabilities = Set.of();
+        }
+        cluster.form(1, 2, 3);
+        cluster.run(2000);
+        cluster.recording = false;
+        cluster.nodes.forEach(node -> node.gathers.clear());
+        cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 3;
+        return cluster;
+    }
+
+    /** Sends often enough that the ring never becomes idle. */
+    private static void runBusy(final RingCluster cluster, final int durationMs) {
+        for (int ms = 0; ms < durationMs; ms += 2) {
+            cluster.node(1).send(ms);
+            cluster.run(2);
+        }
+    }
+
+    private static void assertRecoversInTheSameRing(final RingCluster cluster) {
+        cluster.loss = hop -> false;
+        cluster.node(2).send(-1);
+        cluster.runUntil("all messages", 2000, all -> all.node(3).events.contains("2:-1"));
+        cluster.nodes.forEach(node -> assertEquals(List.of(), node.gathers));
+    }
+
+    @Test
+    void shouldSurviveALossShorterThanTheTokenTimeout() {
+        try (RingCluster cluster = ringWithDeafNode(false, 2500)) {
+            final RingCluster.Node deaf = cluster.node(3);
+            final long visitsBefore = deaf.counters.orfTokenRx;
+            runBusy(cluster, deaf.parameters.token() - 50);
+            assertTrue(deaf.counters.orfTokenRx - visitsBefore > 2 * 2500, "an all-Gatun ring is not paced");
+            assertRecoversInTheSameRing(cluster);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldFailToReceiveAtTheTokenTimeout(final boolean mixed) {
+        try (RingCluster cluster = ringWithDeafNode(mixed, 2500)) {
+            final RingCluster.Node deaf = cluster.node(3);
+            runBusy(cluster, deaf.parameters.token() - 10);
+            assertFalse(deaf.failedToReceive);
+            runBusy(cluster, 30);
+            assertTrue(deaf.failedToReceive);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {50, 2500})
+    void shouldPaceTheTokenSoThatACMemberDoesNotRunOutOfVisits(final int failRecvConst) {
+        try (RingCluster cluster = ringWithDeafNode(true, failRecvConst)) {
+            final RingCluster.Node deaf = cluster.node(3);
+            final long visitsBefore = deaf.counters.orfTokenRx;
+            runBusy(cluster, deaf.parameters.token() - deaf.parameters.tokenRetransmit());
+            final long visits = deaf.counters.orfTokenRx - visitsBefore;
+            assertTrue(visits > failRecvConst / 2 && visits < failRecvConst, "visits=" + visits);
+        }
+    }
+}
