@@ -53,6 +53,12 @@ final class LastToken {
         target = requester;
     }
 
+    /** Sends a copy of a handed-off token along the ring, and returns the member that it is addressed to. */
+    int relay(final TokenRelay relay) {
+        relay.send(target, bytes, length);
+        return target;
+    }
+
     /** Sends or retransmits the token, after the multicasts that the transport has queued. */
     void send() {
         if (state == TokenState.NONE) {

@@ -13,7 +13,8 @@ final class RingTimers {
     static final int HEARTBEAT = 8;
     static final int SEND_JOIN = 9;
     static final int PROBE = 10;
-    static final int COUNT = 11;
+    static final int TOKEN_RELAY = 11;
+    static final int COUNT = 12;
 
     private final long[] deadlines = new long[COUNT];
     private int armed;

@@ -116,6 +116,7 @@ public final class SingleRing implements TokenHolder {
                         tokenPass.onHoldCancel(s, o, length, big, nowNs);
                     }
                     case Envelope.PROBE -> membership.onProbe(s, o, length, big, nowNs);
+                    case Envelope.TOKEN_RELAY -> tokenPass.onRelay(s, o, length, big, nowNs);
                     default -> {
                         // A beacon, which only had to be heard, or an extension of a later version.
                     }
@@ -199,6 +200,7 @@ public final class SingleRing implements TokenHolder {
             case RingTimers.TOKEN_RETRANSMIT -> tokenPass.onRetransmitTimer(nowNs);
             case RingTimers.HOLD_RETRANSMIT -> tokenPass.onHoldTimer(nowNs);
             case RingTimers.MERGE_DETECT -> tokenPass.onMergeTimer(nowNs);
+            case RingTimers.TOKEN_RELAY -> tokenPass.onRelayTimer(nowNs);
             case RingTimers.JOIN -> membership.onJoinTimer(nowNs);
             case RingTimers.CONSENSUS -> membership.onConsensusTimer(nowNs);
             case RingTimers.SEND_JOIN -> membership.sendJoinNow(nowNs);

@@ -2,6 +2,7 @@ package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.totem.Capability;
 
 /**
  * Handles the ORF token: visits, linger, hold, hand-off and retransmission. See {@link TokenState} for the state
@@ -14,6 +15,9 @@ final class TokenPass {
     private final Membership membership;
     private final Recovery recovery;
     private final LastToken lastToken;
+    private final TokenRelay relay;
+    /** Members of this ring that get no more hand-offs, because one had to be relayed. */
+    private final NodeSet noHandOff = new NodeSet();
     private final OrfToken token;
     private final MemorySegment control;
     /** The number that the token had here last. */
@@ -41,6 +45,8 @@ final class TokenPass {
     private boolean holdExpected;
     /** Whether this node was the last to wake the idle ring. */
     private boolean wokeLast;
+    /** Whether this node held the token of this ring and missed the multicast of a hold cancel. */
+    private boolean missedHoldCancel;
     /** The caller's permission to linger; the next visit consumes it. */
     private boolean lingerAllowed;
 
@@ -52,6 +58,7 @@ final class TokenPass {
         this.membership = membership;
         this.recovery = recovery;
         this.lastToken = ring.lastToken;
+        this.relay = new TokenRelay(ring);
         this.token = new OrfToken(ring.options.arena().allocate(OrfToken.LENGTH_MAX, 8));
         this.control = ring.options.arena().allocate(MergeDetect.LENGTH + Envelope.CAPABILITIES_LENGTH, 8);
     }
@@ -67,6 +74,8 @@ final class TokenPass {
         seqUnchanged = 0;
         aruCount = 0;
         wokeLast = false;
+        missedHoldCancel = false;
+        noHandOff.clear();
     }
 
     /** Returns false if a member has lacked the same message for more than {@code seqno_unchanged_const} rotations. */
@@ -127,16 +136,19 @@ final class TokenPass {
     }
 
     /**
-     * Who woke the ring last is likely to do so again, and need not wait for the token if that rests there. C
-     * corosync's rests with the representative. So does Gatun's where the other one lets it pass, since that runs C
-     * corosync, or has gone, or some member lacks a message; and a node that finds it resting elsewhere leaves it
-     * there.
+     * Returns whether this node should hold the idle token. The node that woke the ring last is likely to do so again,
+     * and need not wait for a token that it holds. The representative holds it if that node lets it pass, and no node
+     * holds a token that is already held elsewhere. With a C member only the representative holds it, as in C corosync:
+     * C nodes do not relay a hold cancel that misses another holder.
      */
     private boolean isPreferredHolder(final long nowNs) {
+        if (!ring.supports(Capability.TOKEN_HAND_OFF)) {
+            return ring.isRep();
+        }
         final boolean heldElsewhere = nowNs - passedNs > ring.parameters().hold() * 1_000_000L / 2;
         return !heldElsewhere && (ring.isRep()
             ? wokeLast || seqUnchanged > ring.parameters().seqnoUnchangedConst() + 1
-            : wokeLast && token.aru == token.seq);
+            : wokeLast && !missedHoldCancel && token.aru == token.seq);
     }
 
     private boolean isInRing() {
@@ -162,6 +174,7 @@ final class TokenPass {
     /** @param isHolder whether the ring is idle, and this node is the one to hold its token */
     private void accept(final boolean isHolder, final long nowNs) {
         lastToken.enter(TokenState.VISITING);
+        ring.timers.cancel(RingTimers.TOKEN_RELAY);
         ring.counters.tokenReceived(nowNs, token.backlog);
         ring.listener.onTokenReceived();
         final int aruBefore = lastAru;
@@ -411,32 +424,88 @@ final class TokenPass {
     }
 
     void onHoldCancel(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
-        if (length < HoldCancel.LENGTH) {
-            ring.counters.rxMsgDropped++;
+        if (!isHoldCancelOfThisRing(s, o, length, big)) {
             return;
         }
-        if (ring.isMyRing(HoldCancel.ringRep(s, o, big), HoldCancel.ringSeq(s, o, big))) {
-            seqUnchanged = 0;
-            wokeLast = TotemHeader.nodeId(s, o, big) == ring.myId;
-            final TokenState state = lastToken.state();
-            // Under back pressure, a token that follows multicasts waits for its timer.
-            final boolean blocked = state == TokenState.HELD && ring.transport.isWaiting();
-            if ((state.isHeld() || state == TokenState.LINGERING) && !blocked) {
-                handOffIfIdle(TotemHeader.nodeId(s, o, big));
-                sendToken(nowNs);
-            }
+        final int requester = TotemHeader.nodeId(s, o, big);
+        if (requester != ring.myId) {
+            handOffIfPossible(requester, nowNs);
+        } else if (ring.supports(Capability.TOKEN_HAND_OFF) && !ring.timers.isArmed(RingTimers.TOKEN_RELAY)) {
+            // This node's own request has been looped back: the token should arrive soon.
+            armRelayTimer(nowNs);
+        }
+        endHold(requester, nowNs);
+    }
+
+    private boolean isHoldCancelOfThisRing(final MemorySegment s, final long o, final int length, final boolean big) {
+        if (length < HoldCancel.LENGTH) {
+            ring.counters.rxMsgDropped++;
+            return false;
+        }
+        return ring.isMyRing(HoldCancel.ringRep(s, o, big), HoldCancel.ringSeq(s, o, big));
+    }
+
+    /** Restarts the idle count, and passes the token to the successor if it is held or lingers here. */
+    private void endHold(final int requester, final long nowNs) {
+        seqUnchanged = 0;
+        wokeLast = requester == ring.myId;
+        final TokenState state = lastToken.state();
+        // Under back pressure, a token that follows multicasts waits for its timer.
+        final boolean blocked = state == TokenState.HELD && ring.transport.isWaiting();
+        if ((state.isHeld() || state == TokenState.LINGERING) && !blocked) {
+            sendToken(nowNs);
         }
     }
 
     /**
-     * Addresses an idle held token to the requester, skipping the members in between. They miss nothing: freeing a
-     * message takes a full rotation and another token. A lingering token is never handed off, because every member's
-     * flow control must count its messages.
+     * Sends an idle held token to the requester, skipping the members in between. They miss nothing: freeing a message
+     * takes a full rotation and another token. A lingering token is never handed off, because every member's flow
+     * control must count its messages.
      */
-    private void handOffIfIdle(final int requester) {
-        if (lastToken.state().isHeldIdle() && ring.state() == RingState.OPERATIONAL && requester != ring.myId
-            && ring.members().contains(requester)) {
+    private void handOffIfPossible(final int requester, final long nowNs) {
+        if (lastToken.state().isHeldIdle() && ring.state() == RingState.OPERATIONAL
+            && ring.supports(Capability.TOKEN_HAND_OFF) && ring.members().contains(requester)
+            && requester != ring.successor() && !noHandOff.contains(requester)) {
             lastToken.handOff(requester);
+            sendToken(nowNs);
+            armRelayTimer(nowNs);
+        }
+    }
+
+    private void armRelayTimer(final long nowNs) {
+        final TotemParameters p = ring.parameters();
+        ring.timers.arm(RingTimers.TOKEN_RELAY, Math.max(1, Math.min(p.join(), p.tokenRetransmit())), nowNs);
+    }
+
+    /** No token has arrived since this node handed it off or requested it: the direct path may be dead. */
+    void onRelayTimer(final long nowNs) {
+        if (ring.state() != RingState.OPERATIONAL) {
+            return;
+        }
+        if (lastToken.state() == TokenState.HANDED_OFF) {
+            noHandOff.add(lastToken.relay(relay));
+            // The members in between do not retransmit a relay, so repeat it more often than an ordinary token.
+            armRelayTimer(nowNs);
+        } else {
+            relay.send(ring.myId, control, HoldCancel.encode(control, ring.myId, ring.rep(), ring.seq()));
+        }
+    }
+
+    /** Handles a {@link TokenRelay} frame. Only its target takes a token; every member acts on a hold cancel. */
+    void onRelay(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
+        if (!isInRing() || !relay.isValid(s, o, length, big)) {
+            return;
+        }
+        final boolean forwarded = relay.forward(s, o, length, big);
+        final long content = o + TokenRelay.CONTENT;
+        final int contentLength = length - TokenRelay.CONTENT;
+        final int type = TotemHeader.type(s, content);
+        if (type == TotemHeader.ORF_TOKEN && !forwarded) {
+            ring.counters.orfTokenRx++;
+            onToken(s, content, contentLength, big, nowNs);
+        } else if (type == TotemHeader.HOLD_CANCEL && isHoldCancelOfThisRing(s, content, contentLength, big)) {
+            missedHoldCancel |= lastToken.state().isHeldIdle();
+            endHold(TotemHeader.nodeId(s, content, big), nowNs);
         }
     }
 

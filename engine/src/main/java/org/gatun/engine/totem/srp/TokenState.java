@@ -21,7 +21,7 @@ package org.gatun.engine.totem.srp;
  *  RESUMING    PASSED      as from HELD_IDLE
  *  RESUMING    HANDED_OFF  as from HELD_IDLE
  *  PASSED      PASSED      retransmit timer
- *  HANDED_OFF  HANDED_OFF  retransmit timer
+ *  HANDED_OFF  HANDED_OFF  retransmit timer; relay timer
  * </pre>
  *
  * A token that has been sent never changes its destination: there is no transition between {@link #PASSED} and
