@@ -91,7 +91,7 @@ public abstract class SocketTransport implements RingTransport {
         this.interfaces = interfaces;
         this.port = parameters.port();
         this.members = new MemberTable(arena, port);
-        this.errors = new SocketErrors(arena, (names, name, quoted, length) -> { });
+        this.errors = new SocketErrors(arena);
         this.sending = new SendBatch(arena, counters.sending, (address, errno) -> { }, errors);
         this.blockUnlistedIps = parameters.blockUnlistedIps();
         this.downcheckNs = parameters.downcheckMs() * MS;

@@ -3,15 +3,12 @@ package org.gatun.engine.transport.datagram;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.List;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Files;
 import org.gatun.natives.linux.SocketAddresses;
@@ -29,7 +26,7 @@ class UdpSocketsTest {
     @Test
     @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldNotInsistWhereNothingCanBeRead() {
-        final SocketErrors errors = new SocketErrors(Arena.ofAuto(), (names, name, quoted, length) -> fail());
+        final SocketErrors errors = new SocketErrors(Arena.ofAuto());
         for (int i = 0; i < 10_000; i++) {
             assertEquals(0, UdpSockets.discard(-1));
             assertFalse(errors.read(-1));
@@ -44,7 +41,6 @@ class UdpSocketsTest {
         assertTrue(UdpSockets.isElsewhere(InetAddress.ofLiteral("2001:db8::1")));
     }
 
-    /** Somebody's closed port is told by an error, which the next read gets instead of what waits. */
     @Test
     void shouldDiscardWhatWaitsBehindAnError() {
         final int fd = Errno.check("socket", UdpSockets.open(false));
@@ -69,7 +65,7 @@ class UdpSocketsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1"})
-    void shouldTellWhereNobodyListens(final String address) {
+    void shouldDrainAnIcmpError(final String address) {
         final InetAddress loopback = InetAddress.ofLiteral(address);
         final boolean ipv6 = loopback instanceof Inet6Address;
         final int fd = Errno.check("socket", UdpSockets.open(ipv6));
@@ -77,15 +73,11 @@ class UdpSocketsTest {
             UdpSockets.tellDrops(fd, ipv6);
             final MemorySegment closed = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int length = SocketAddresses.setInet(closed, 0, loopback, NOBODY, 0);
-            final List<String> told = new ArrayList<>();
-            final SocketErrors errors =
-                new SocketErrors(arena, (names, name, quoted, count) -> told.add(SocketAddresses.inet(names, name)
-                .getHostAddress() + ' ' + SocketAddresses.port(names, name) + ' ' + quoted.getString(0)));
+            final SocketErrors errors = new SocketErrors(arena);
             final MemorySegment text = arena.allocateFrom("anybody there?");
             Errno.check("sendto", Sockets.sendto(fd, text, 0, text.byteSize(), Sockets.MSG_DONTWAIT, closed, length));
 
             assertTrue(errors.read(fd));
-            assertEquals(List.of(loopback.getHostAddress() + " 1 anybody there?"), told);
             assertFalse(errors.read(fd));
         } finally {
             Files.close(fd);

@@ -34,7 +34,7 @@ final class UdpNetwork implements DatagramNetwork {
         this.arena = arena;
         this.receiving = new ReceiveBatch(arena);
         this.source = new SocketEndpoint(receiving.names());
-        this.errors = new SocketErrors(arena, (names, name, quoted, length) -> { });
+        this.errors = new SocketErrors(arena);
     }
 
     /** Sockets that are bound from now on are added to the epoll instance, with the link number in the low bits. */
