@@ -128,11 +128,17 @@ final class RingLog implements RingTrace {
     public void linksMissing(final String pairs, final String companions) {
         history.linksMissing(pairs);
         if (pairs.isEmpty()) {
-            LOG.info(LogMarkers.NOTICE, "All running nodes reach each other again.");
+            LOG.info(LogMarkers.NOTICE, "No link between running nodes is dead or lossy any more.");
         } else {
-            LOG.warn("These running nodes do not reach each other: {}. The largest ring for this node is {}.", pairs,
+            LOG.warn("Links between running nodes are dead or lossy: {}. The best ring for this node is {}.", pairs,
                 companions);
         }
+    }
+
+    @Override
+    public void duplicateNode(final int nodeId) {
+        LOG.warn("Possible duplicate of node {}: its probes alternate between two senders",
+            Integer.toUnsignedString(nodeId));
     }
 
     @Override

@@ -90,7 +90,7 @@ final class LinkStateTest {
                     assertTrue(node.views.getFirst().timeNs() - survivorsNs <= (holdMs + SLACK_MS) * RingCluster.MS);
                 }
                 cluster.loss = hop -> false;
-                awaitOneRing(cluster, 1500);
+                awaitOneRing(cluster, cluster.node(1).parameters.token());
             }
         }
     }
