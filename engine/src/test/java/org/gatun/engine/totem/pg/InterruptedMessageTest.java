@@ -26,8 +26,8 @@ final class InterruptedMessageTest {
             final List<byte[]> sent = fillQueue(node, length);
             node.runUntilNextPacket();
             for (int i = 0; i < changes; i++) {
-                node.runUntilNextPacket();
-                node.reform();
+                node.gather();
+                node.installRing();
             }
             final int deliveredBefore = node.messages.size();
             assertTrue(deliveredBefore < sent.size(), "the queue must not be empty yet");
@@ -46,8 +46,9 @@ final class InterruptedMessageTest {
     @CsvSource({"100", "1000"})
     void shouldKeepTheOrderWhenTheQueueIsFullAtAChange(final int length) {
         try (LoneRing node = new LoneRing().started()) {
+            node.gather();
             final List<byte[]> sent = fillQueue(node, length);
-            node.reform();
+            node.installRing();
             node.run(2000);
             assertMessages(sent, node.messages);
         }

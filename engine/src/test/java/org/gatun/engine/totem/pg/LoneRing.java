@@ -90,10 +90,15 @@ final class LoneRing extends SilentHost implements GroupListener, AutoCloseable 
         }
     }
 
-    /** Forms a new ring and completes its synchronisation. {@link #packets} then starts with that ring. */
-    void reform() {
+    /** Enters the gather state, in which nothing is sent. */
+    void gather() {
         regular = false;
         ring.forceGather();
+        ring.doWork(nowNs);
+    }
+
+    /** Installs and synchronises the ring after {@link #gather}. {@link #packets} then starts with that ring. */
+    void installRing() {
         for (int i = 0; i < 10_000 && !regular; i++) {
             run(1);
         }
