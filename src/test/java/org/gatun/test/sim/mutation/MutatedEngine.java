@@ -23,8 +23,9 @@ final class MutatedEngine extends ClassLoader {
 
     /** Runs the simulator with this engine: from a seed to what it found, {@code null} if nothing. */
     @SuppressWarnings("unchecked")
-    LongFunction<String> simulator() throws ReflectiveOperationException {
-        return (LongFunction<String>)loadClass(SeedRun.class.getName()).getConstructor().newInstance();
+    LongFunction<String> simulator(final Class<? extends LongFunction<String>> kind)
+        throws ReflectiveOperationException {
+        return (LongFunction<String>)loadClass(kind.getName()).getConstructor().newInstance();
     }
 
     @Override

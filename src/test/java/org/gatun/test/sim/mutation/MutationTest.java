@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import org.gatun.test.sim.SafetySeedRun;
 import org.gatun.test.sim.SilentEngines;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,6 +39,9 @@ class MutationTest {
     /** Without a fault; {@code SimulationTest} runs all of them. */
     private static final int CONTROL_SEEDS = Math.min(SEEDS, 600);
     private static final String CHOSEN = System.getProperty("gatun.mutations", "");
+    /** Faults whose id starts with this are searched for in safety runs. */
+    private static final String SAFETY = "safety-";
+    private static final int SAFETY_SEEDS = Math.min(SEEDS, 20);
     private static final String NONE = "(none)";
     private static final Queue<String> TABLE = new ConcurrentLinkedQueue<>();
     private static final Map<String, Future<String>> FINDINGS = new HashMap<>();
@@ -52,8 +56,14 @@ class MutationTest {
     static void start() {
         pool = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
         look(NONE, () -> firstFinding(NONE, Map.of(), CONTROL_SEEDS));
+        look(SAFETY + NONE, () -> firstFinding(SAFETY + NONE, Map.of(), SAFETY_SEEDS));
         mutations().forEach(mutation -> look(mutation.id(),
-            () -> firstFinding(mutation.id(), Compiled.classes(mutation.className(), mutation.source()), SEEDS)));
+            () -> firstFinding(mutation.id(), Compiled.classes(mutation.className(), mutation.source()),
+                seedsFor(mutation))));
+    }
+
+    private static int seedsFor(final Mutation mutation) {
+        return mutation.id().startsWith(SAFETY) ? SAFETY_SEEDS : SEEDS;
     }
 
     private static void look(final String what, final Callable<String> search) {
@@ -71,17 +81,20 @@ class MutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void isFound(final Mutation mutation) throws InterruptedException {
-        assertNotNull(finding(mutation.id()), () -> "nothing found in " + SEEDS + " seeds: " + mutation.breaks());
+        assertNotNull(finding(mutation.id()), () ->
+            "nothing found in " + seedsFor(mutation) + " seeds: " + mutation.breaks());
     }
 
     @Test
     void nothingIsFoundWithoutAFault() throws InterruptedException {
         assertNull(finding(NONE));
+        assertNull(finding(SAFETY + NONE));
     }
 
     private static String firstFinding(final String what, final Map<String, byte[]> classes, final int seeds)
         throws ReflectiveOperationException {
-        final LongFunction<String> simulator = new MutatedEngine(classes).simulator();
+        final LongFunction<String> simulator =
+            new MutatedEngine(classes).simulator(what.startsWith(SAFETY) ? SafetySeedRun.class : SeedRun.class);
         final long startNs = System.nanoTime();
         String found = null;
         long seed = 0;

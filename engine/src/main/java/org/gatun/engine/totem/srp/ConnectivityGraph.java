@@ -3,6 +3,7 @@ package org.gatun.engine.totem.srp;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.LOSS_TIMEOUT;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.MEMBER;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SILENCE_TIMEOUT;
+import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SUPPRESSED;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -83,10 +84,15 @@ final class ConnectivityGraph {
             }
         }
         nextRings = partition(gathering, false);
-        final BitSet all = new BitSet(count);
-        all.set(0, count);
-        final Partition merged = partition(all, true);
-        mergeable = merged.cliques.get(merged.rankOf(me));
+        mergeable = ownClique(true);
+    }
+
+    /** Partitions all nodes and returns the clique of this one. */
+    private BitSet ownClique(final boolean keepsRings) {
+        final BitSet all = new BitSet(nodes.size());
+        all.set(0, nodes.size());
+        final Partition partition = partition(all, keepsRings);
+        return partition.cliques.get(partition.rankOf(me));
     }
 
     private PeerStatus heardBy(final int receiver, final int sender) {
@@ -140,7 +146,8 @@ final class ConnectivityGraph {
         for (int a = 0; a < adjacent.length; a++) {
             adjacent[a] = new BitSet(adjacent.length);
             for (int b = 0; b < adjacent.length; b++) {
-                adjacent[a].set(b, status[a][b].isAtLeast(least));
+                adjacent[a].set(b, status[a][b].isAtLeast(least)
+                    && !(keepsRings && (reports(a, b, SUPPRESSED) || reports(b, a, SUPPRESSED))));
             }
         }
         final Comparator<BitSet> weight = Comparator.comparingLong(this::votesOf).thenComparingInt(BitSet::cardinality);
@@ -208,10 +215,10 @@ final class ConnectivityGraph {
             && !reports(vertex, me, MEMBER);
     }
 
-    /** Returns the ids of the nodes that this node {@link #canMergeWith}, separated by spaces. */
-    String mergeableNodes() {
+    /** Returns the ids of this node's clique, whatever rings are installed, separated by spaces. */
+    String bestRing() {
         final StringJoiner text = new StringJoiner(" ");
-        mergeable.stream().forEach(vertex -> text.add(Integer.toUnsignedString(nodes.get(vertex))));
+        ownClique(false).stream().forEach(vertex -> text.add(Integer.toUnsignedString(nodes.get(vertex))));
         return text.toString();
     }
 

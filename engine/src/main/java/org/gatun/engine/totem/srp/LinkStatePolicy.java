@@ -173,7 +173,7 @@ final class LinkStatePolicy {
             missingSinceNs = nowNs;
         } else if (!missing.equals(reportedLinks) && nowNs - missingSinceNs >= 2 * detector.silenceNs()) {
             reportedLinks = missing;
-            ring.trace.linksMissing(missing, graph.mergeableNodes());
+            ring.trace.linksMissing(missing, graph.bestRing());
         }
     }
 

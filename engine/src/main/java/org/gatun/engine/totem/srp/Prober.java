@@ -3,6 +3,7 @@ package org.gatun.engine.totem.srp;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.LOSS_TIMEOUT;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.MEMBER;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SILENCE_TIMEOUT;
+import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SUPPRESSED;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -164,13 +165,10 @@ final class Prober {
         final SortedMap<Integer, Integer> links = new TreeMap<>();
         for (int i = 0; i < described.size(); i++) {
             final int nodeId = described.get(i);
-            PeerStatus status = detector.status(nodeId, nowNs);
-            if (damps && !known.contains(nodeId)
-                && damper.isSuppressed(nodeId, detector.heardForNs(nodeId, nowNs), nowNs, consensusNs())) {
-                status = status == PeerStatus.SILENT ? status : PeerStatus.PROBATION;
-            }
-            links.put(nodeId, status.ordinal() | timeouts(nodeId, nowNs)
-                | (ring.members().contains(nodeId) ? MEMBER : 0));
+            final boolean suppressed = damps && !known.contains(nodeId)
+                && damper.isSuppressed(nodeId, detector.heardForNs(nodeId, nowNs), nowNs, consensusNs());
+            links.put(nodeId, detector.status(nodeId, nowNs).ordinal() | timeouts(nodeId, nowNs)
+                | (ring.members().contains(nodeId) ? MEMBER : 0) | (suppressed ? SUPPRESSED : 0));
         }
         return new LinkStateAdvertisement(ring.myId, incarnation, sent == null ? 0 : sent.sequence() + 1, installedSeq,
             links);
