@@ -48,7 +48,7 @@ class KeySetTest {
     /** Those of Gatun's own work. */
     private static final Pattern GATUN =
         Pattern.compile(
-        "((stats\\.engine|runtime\\.services\\.history|internal_configuration\\.service\\.63)\\.|runtime\\.safe_delivery ).*");
+        "(stats\\.engine\\.|runtime\\.safe_delivery ).*");
 
     /** Each key with its type, and its value where that must be the same; without those of Gatun's own work. */
     private static String keys(final Engine engine, final int peer) {

@@ -18,7 +18,6 @@ import org.gatun.engine.service.ServiceManager;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.engine.service.cmap.CmapService;
 import org.gatun.engine.service.cpg.CpgService;
-import org.gatun.engine.service.history.HistoryService;
 import org.gatun.engine.service.pload.PloadService;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.engine.service.stats.SchedulingMisses;
@@ -27,6 +26,7 @@ import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.pg.Unpacker;
+import org.gatun.engine.totem.srp.HistoryExchange;
 import org.gatun.engine.totem.srp.RingCounters;
 import org.gatun.engine.totem.srp.RingOptions;
 import org.gatun.engine.totem.srp.SingleRing;
@@ -151,7 +151,10 @@ final class Engine implements EngineControl {
         services.load(new PloadService());
         process.services().forEach(services::load);
         services.load(new QuorumService());
-        services.load(new HistoryService(statistics, history::text));
+        final HistoryQuery historyQuery =
+            new HistoryQuery(parameters.nodeId(), statistics, history::text, doorbell::ring);
+        final HistoryExchange historyExchange = ring.exchangeHistory(historyQuery);
+        historyQuery.track(configuration.keys(), () -> ringThread.execute(historyExchange::request));
         ringAgent = new RingAgent(transport, ring);
         final Agent scheduling =
             new SchedulingWatch(live::tokenTimeoutMs, new SchedulingMisses(statistics), logWork::executeAlone);
@@ -161,7 +164,7 @@ final class Engine implements EngineControl {
         final Poller network = dedicated == null ? waiter.ring() : dedicated.poller();
         transport.register(network.descriptor(), (long)RING << Poller.OWNER_SHIFT, network::wake);
         final List<Agent> agents =
-            new ArrayList<>(List.of(new StopAgent(), scheduling, formation, transportStatistics));
+            new ArrayList<>(List.of(new StopAgent(), scheduling, formation, transportStatistics, historyQuery));
         agents.addAll(process.agents());
         agents.addAll(backgrounds);
         if (dedicated == null) {

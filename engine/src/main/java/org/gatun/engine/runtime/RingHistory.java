@@ -8,9 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.gatun.engine.service.history.Departure;
-import org.gatun.engine.service.history.HistoryService;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.engine.totem.srp.GatherReason;
+import org.gatun.engine.totem.srp.HistoryExchange;
 import org.gatun.ipc.message.RingId;
 
 /**
@@ -85,7 +85,7 @@ final class RingHistory {
     private void keep(final String change) {
         changes.add(change);
         String all = String.join(RingChange.SEPARATOR, changes);
-        while (changes.size() > CHANGES_MAX || all.length() > HistoryService.TEXT_MAX) {
+        while (changes.size() > CHANGES_MAX || all.length() > HistoryExchange.MAX_LENGTH) {
             changes.remove();
             all = String.join(RingChange.SEPARATOR, changes);
         }

@@ -16,7 +16,6 @@ import org.gatun.engine.config.Value;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.engine.service.cmap.CmapService;
 import org.gatun.engine.service.cpg.CpgService;
-import org.gatun.engine.service.history.HistoryService;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.engine.service.votequorum.VoteQuorumService;
 import org.gatun.engine.totem.GroupName;
@@ -108,7 +107,6 @@ final class ServiceFuzzTest {
         node.manager().load(new CfgService());
         node.manager().load(new CpgService());
         node.manager().load(new QuorumService());
-        node.manager().load(new HistoryService(node.statistics(), () -> "record"));
         return node;
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.gatun.client.CmapValue;
-import org.gatun.engine.service.history.HistoryService;
+import org.gatun.engine.service.history.HistoryKeys;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.ipc.message.RingId;
 import org.gatun.tools.observe.EngineState;
@@ -73,7 +73,7 @@ final class RingDocument {
 
     private Collection<Change> changes(final EngineState state) {
         final CmapValue record =
-            state.statistics().get(HistoryService.KEYS + Integer.toUnsignedString(state.localNodeId()));
+            state.statistics().get(HistoryKeys.KEYS + Integer.toUnsignedString(state.localNodeId()));
         if (record == null) {
             return seen;
         }

@@ -11,7 +11,7 @@ import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.engine.service.MemberKeys;
-import org.gatun.engine.service.history.HistoryService;
+import org.gatun.engine.service.history.HistoryKeys;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
@@ -23,7 +23,8 @@ import org.gatun.ipc.message.CsError;
  * @param silent  members that have told nothing
  */
 public record MemberRecords(SortedMap<Integer, List<RingChange>> changes, List<Integer> silent) {
-    private static final long ANSWERS_NS = 1_000_000_000;
+    private static final int ATTEMPTS = 4;
+    private static final long ATTEMPT_NS = 250_000_000;
     private static final long LOOK_NS = 10_000_000;
 
     /**
@@ -34,18 +35,22 @@ public record MemberRecords(SortedMap<Integer, List<RingChange>> changes, List<I
      */
     public static Optional<MemberRecords> ask(final IpcEndpoint endpoint) throws CsException {
         try (Cmap config = Cmap.open(endpoint, CmapMap.ICMAP); Cmap statistics = Cmap.open(endpoint, CmapMap.STATS)) {
-            if (statistics.keys(HistoryService.KEYS).isEmpty()) {
+            if (statistics.keys(HistoryKeys.KEYS).isEmpty()) {
                 return Optional.empty();
             }
-            final CsError error = config.set(HistoryService.ASK_KEY, CmapValue.ofU8(1));
-            if (error != CsError.OK) {
-                throw new CsException(HistoryService.ASK_KEY, error);
-            }
             final List<Integer> members = members(config);
-            final long startNs = System.nanoTime();
-            while (statistics.keys(HistoryService.KEYS).size() < members.size()
-                && System.nanoTime() - startNs < ANSWERS_NS) {
-                LockSupport.parkNanos(LOOK_NS);
+            boolean complete = false;
+            // Requests and replies may be lost.
+            for (int attempt = 1; attempt <= ATTEMPTS && !complete; attempt++) {
+                final CsError error = config.set(HistoryKeys.ASK_KEY, CmapValue.ofU8(attempt));
+                if (error != CsError.OK) {
+                    throw new CsException(HistoryKeys.ASK_KEY, error);
+                }
+                final long startNs = System.nanoTime();
+                while (!complete && System.nanoTime() - startNs < ATTEMPT_NS) {
+                    LockSupport.parkNanos(LOOK_NS);
+                    complete = statistics.keys(HistoryKeys.KEYS).size() >= members.size();
+                }
             }
             return Optional.of(read(statistics, members));
         }
@@ -66,7 +71,7 @@ public record MemberRecords(SortedMap<Integer, List<RingChange>> changes, List<I
         final SortedMap<Integer, List<RingChange>> changes = new TreeMap<>(Integer::compareUnsigned);
         final List<Integer> silent = new ArrayList<>();
         for (final int member : members) {
-            final Optional<CmapValue> text = statistics.find(HistoryService.KEYS + Integer.toUnsignedString(member));
+            final Optional<CmapValue> text = statistics.find(HistoryKeys.KEYS + Integer.toUnsignedString(member));
             if (text.isPresent()) {
                 changes.put(member, RingChange.parseAll(text.get().toString()));
             } else {

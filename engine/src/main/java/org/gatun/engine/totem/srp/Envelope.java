@@ -28,6 +28,10 @@ final class Envelope {
     static final int TOKEN_RELAY = 3;
     /** No body. An isolated node announces itself without disturbing any ring. */
     static final int BEACON = 4;
+    /** No body. Requests a {@link #HISTORY_REPLY} from every member. */
+    static final int HISTORY_REQUEST = 5;
+    /** The body is the sender's membership history, as text. */
+    static final int HISTORY_REPLY = 6;
 
     static final int HEADER_LENGTH = 8;
     /** Offset of the body in an envelope that is a frame of its own. */

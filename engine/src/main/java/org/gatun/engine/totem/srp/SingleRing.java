@@ -36,6 +36,7 @@ public final class SingleRing implements TokenHolder {
     private final Sending sending;
     private final Membership membership;
     private final TokenPass tokenPass;
+    private HistoryExchange history;
     private boolean begun;
     private boolean started;
     private boolean gatherForced;
@@ -114,6 +115,11 @@ public final class SingleRing implements TokenHolder {
                     case Envelope.NONE -> {
                         ring.counters.tokenHoldCancelRx++;
                         tokenPass.onHoldCancel(s, o, length, big, nowNs);
+                    }
+                    case Envelope.HISTORY_REQUEST, Envelope.HISTORY_REPLY -> {
+                        if (history != null) {
+                            history.onFrame(s, o, length, big, nowNs);
+                        }
                     }
                     case Envelope.PROBE -> membership.onProbe(s, o, length, big, nowNs);
                     case Envelope.TOKEN_RELAY -> tokenPass.onRelay(s, o, length, big, nowNs);
@@ -240,6 +246,12 @@ public final class SingleRing implements TokenHolder {
     /** Sets the source of packets that precede the ordinary send queue. Call it before the ring starts. */
     public void setMessageRestart(final MessageRestart restart) {
         sending.setMessageRestart(restart);
+    }
+
+    /** Makes this node take part in the exchange of membership histories, which it ignores otherwise. */
+    public HistoryExchange exchangeHistory(final HistoryExchange.Listener listener) {
+        history = new HistoryExchange(ring, listener);
+        return history;
     }
 
     /** Frames that can still be queued now. */
