@@ -11,10 +11,9 @@ import java.util.stream.Collectors;
  * @param endMs      the end of the recording
  * @param recovered  whether the ring was complete, stable and delivering messages again at the end
  */
-record EpisodeHistory(List<View> views, List<Delivery> deliveries, long endMs, boolean recovered) {
-
+public record EpisodeHistory(List<View> views, List<Delivery> deliveries, long endMs, boolean recovered) {
     /** A quorum notification on a node. A view without members means that the schedule ended the node's engine. */
-    record View(int node, long atMs, long ring, boolean quorate, List<Integer> members) {
+    public record View(int node, long atMs, long ring, boolean quorate, List<Integer> members) {
         static View down(final int node, final long atMs) {
             return new View(node, atMs, 0, false, List.of());
         }
@@ -26,7 +25,7 @@ record EpisodeHistory(List<View> views, List<Delivery> deliveries, long endMs, b
     }
 
     /** A message that a node's probe had to send at {@code dueMs} and received at {@code atMs}. */
-    record Delivery(int node, long dueMs, long atMs) {
+    public record Delivery(int node, long dueMs, long atMs) {
     }
 
     List<View> viewsOf(final int node) {

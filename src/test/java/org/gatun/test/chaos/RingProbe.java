@@ -14,7 +14,7 @@ import org.gatun.test.engines.CPrograms;
 import org.gatun.test.engines.Engine;
 
 /** Runs {@code ringprobe.c} on one node and collects its reports across restarts of the engine. Thread-safe. */
-final class RingProbe {
+public final class RingProbe {
     /** The time between two messages. */
     static final int INTERVAL_MS = 250;
 
@@ -25,18 +25,18 @@ final class RingProbe {
     private Process process;
     private long latenessMs;
 
-    RingProbe(final Engine engine, final int messageBytes) {
+    public RingProbe(final Engine engine, final int messageBytes) {
         this.engine = engine;
         this.messageBytes = messageBytes;
     }
 
     /** Returns the time on the probes' clock, which is the one that {@link System#nanoTime} reads on Linux. */
-    static long nowMs() {
+    public static long nowMs() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     /** Starts the client, which exits with its engine. */
-    synchronized void start() {
+    public synchronized void start() {
         final List<String> command = RealTime.command(CPrograms.ringProbe().toString(),
             Integer.toString(INTERVAL_MS), Integer.toString(messageBytes));
         try {
@@ -85,12 +85,12 @@ final class RingProbe {
     }
 
     /** Returns whether a message that was due at or after this time has been delivered. */
-    synchronized boolean hasDeliveredSince(final long dueMs) {
+    public synchronized boolean hasDeliveredSince(final long dueMs) {
         return !deliveries.isEmpty() && deliveries.getLast().dueMs() >= dueMs;
     }
 
     /** Returns the views since {@code startMs}, with times relative to it. */
-    synchronized List<View> viewsSince(final long startMs) {
+    public synchronized List<View> viewsSince(final long startMs) {
         return views.stream().filter(view -> view.atMs() >= startMs)
             .map(view -> new View(view.node(), view.atMs() - startMs, view.ring(), view.quorate(), view.members()))
             .toList();

@@ -1,74 +1,136 @@
 package org.gatun.test.interop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
-import org.gatun.test.engines.Cluster;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.gatun.engine.totem.ExitNotice;
+import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.Signals;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.Transport;
+import org.gatun.test.hosts.Layout;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * With the timers that corosync has by default, three nodes need 8 seconds to go on without one. What the network tells
- * of it makes that shorter.
- */
+/** In a ring of Gatun nodes, an exit notice excludes a node at once, and nothing else does. TCP is blocked. */
 @Tag("interop")
-@ParameterizedClass(name = "{0}", allowZeroInvocations = true)
-@MethodSource("mixes")
-class FailoverTest extends FailoverScenario {
-    /** So long that links are down, and shorter than the token's timeout. */
-    private static final Duration AWAY = Duration.ofMillis(2300);
-    private static final Duration BACK = Duration.ofMillis(1500);
-    private static final Duration OUTAGE = Duration.ofSeconds(5);
+@Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class FailoverTest {
+    private static final Mix GATUN = new Mix("GGD");
+    private static final int TOKEN_MS = 5000;
+    private static final ClusterSettings SETTINGS = ClusterSettings.DEFAULT.withTokenMs(TOKEN_MS);
+    private static final ClusterSettings ENCRYPTED =
+        SETTINGS.withTransport(Transport.KNET_IPV4).with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+    private static final Duration OUTAGE = Duration.ofSeconds(2);
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("GGG", "GGC", "CGG");
-    }
-
-    @Override
-    ClusterSettings settings() {
-        return DEFAULT_TIMERS.withTransport(Transport.KNET_IPV4)
-            .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
-    }
-
-    /** Longer than the token's timeout, and shorter than that and the consensus. */
-    @Test
-    void shouldLoseNobodyWhenTheNetworkIsAwayForFiveSeconds() throws InterruptedException {
-        final long before = left();
-        cluster().network().partition(nodes().stream().map(List::of).toList());
-        Thread.sleep(OUTAGE);
-        cluster().network().heal();
-        cluster().awaitRing(nodes(), Cluster.FORMATION);
-        assertEquals(before, left(), cluster()::diagnosis);
-    }
-
-    /** The timers may still find the token lost: links that were down take their time to be up again. */
-    @Test
-    void shouldNotTakeANodeForFailedThatIsAwayForAShortTime() throws InterruptedException {
-        final long before = failed();
-        for (final int id : nodes()) {
-            cluster().engine(id).pause();
-            Thread.sleep(AWAY);
-            cluster().engine(id).resume();
-            Thread.sleep(BACK);
-            cluster().network().partition(List.of(without(id), List.of(id)));
-            Thread.sleep(AWAY);
-            cluster().network().heal();
-            Thread.sleep(BACK);
+    @ParameterizedTest
+    @EnumSource(names = {"KNET_IPV4", "UDPU_IPV4", "UDP_MULTICAST_IPV6"})
+    void shouldExcludeAKilledOrStoppedEngineAtOnce(final Transport transport) {
+        try (ObservedRing ring = new ObservedRing(GATUN,
+            transport == Transport.KNET_IPV4 ? ENCRYPTED : SETTINGS.withTransport(transport))) {
+            ring.restore();
+            assertEquals("", ring.engine(1).host().run("ss", "-H", "--tcp", "--all").orThrow().output().strip());
+            assertExcludedAtOnce(ring, 1, Engine::kill);
+            assertTrue(ring.logged(2, "member-exited") + ring.logged(3, "member-exited") > 0,
+                ring.cluster()::diagnosis);
+            ring.restore();
+            assertExcludedAtOnce(ring, 3, Engine::stop);
         }
-        cluster().awaitRing(nodes(), Cluster.FORMATION);
-        assertEquals(before, failed(), cluster()::diagnosis);
     }
 
-    /** How many nodes have failed by what was seen of them, as all logs say. */
-    private long failed() {
-        return cluster().engines().stream().flatMap(engine -> engine.log().stream())
-            .filter(line -> line.contains("forming new configuration without node")).count();
+    @Test
+    void shouldSendTheNoticeOnALinkLocalSecondLinkWhenTheFirstIsDown() {
+        try (ObservedRing ring = new ObservedRing(GATUN, SETTINGS.withTransport(Transport.KNET_TWO_LINKS))) {
+            for (final Engine engine : ring.cluster().engines()) {
+                engine.host().run("ip", "address", "add", "fe80::77:" + engine.nodeId() + "/64", "dev", "eth0", "nodad")
+                    .orThrow();
+                engine.editConfiguration(text -> text.replace("fd77::", "fe80::77:"));
+            }
+            ring.restore();
+            ring.closeFirewall(2, "accept", "meta nfproto ipv4 drop");
+            assertExcludedAtOnce(ring, 2, Engine::kill);
+            final String why = ring.engine(3).run(Layout.gatun().toString(), "why").orThrow().output();
+            assertTrue(why.contains("the exit notice of node 2") && !why.contains("Nothing is told"), why);
+        }
+    }
+
+    /** The nodes do not reload at the same instant, so each finds the new port of another closed for a moment. */
+    @Test
+    void shouldFollowAReloadAndReplaceAKilledCompanion() {
+        try (ObservedRing ring = new ObservedRing(GATUN, SETTINGS)) {
+            ring.restore();
+            ring.cluster().engines().forEach(engine -> engine.editConfiguration(text ->
+                text.replace("totem {\n", "totem {\ninterface {\nlinknumber: 0\nmcastport: 5406\n}\n")));
+            ring.engine(1).run("corosync-cfgtool", "-R").orThrow();
+            final ProcessHandle companion = ring.awaitCompanion(1, null);
+            companion.destroyForcibly();
+            ring.awaitCompanion(1, companion);
+            ring.assertNoEviction();
+            assertEquals(1, ring.logged(1, "exit-notice-unavailable"), ring.cluster()::diagnosis);
+            assertExcludedAtOnce(ring, 1, Engine::kill);
+            ring.restore();
+            assertExcludedAtOnce(ring, 2, Engine::kill);
+        }
+    }
+
+    /** Node 3 cannot object while it is paused, and its host answers with ICMP errors as if it had exited. */
+    @Test
+    void shouldIgnoreIcmpErrorsAndForgedOrReplayedNotices() throws InterruptedException {
+        try (ObservedRing ring = new ObservedRing(GATUN, ENCRYPTED)) {
+            ring.restore();
+            // A stopped companion holds back the valid notice of this incarnation.
+            final ProcessHandle old = ring.awaitCompanion(3, null);
+            try {
+                Processes.kill((int) old.pid(), Signals.SIGSTOP);
+                ring.engine(3).stop();
+                ring.restore();
+                ring.engine(3).pause();
+                Processes.kill((int) old.pid(), Signals.SIGCONT);
+                ring.await("the old notice",
+                    () -> ring.noticesReceived(1) == 3 ? Optional.empty() : Optional.of("not all copies on node 1"));
+            } finally {
+                old.destroyForcibly();
+            }
+            ring.engine(3).host().run("bash", "-c", "printf " + new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text()
+                + " >/dev/udp/" + ring.engine(1).host().ipv4() + "/5405").orThrow();
+            ring.closeFirewall(3, "reject", "accept");
+            Thread.sleep(OUTAGE);
+            ring.openFirewall(3);
+            ring.engine(3).resume();
+            ring.assertNoEviction();
+            assertEquals(4, ring.noticesReceived(1));
+            assertEquals(0, ring.logged(1, "member-exited"), ring.cluster()::diagnosis);
+        }
+    }
+
+    /** With {@code two_node}, both halves of a split would be quorate and fence each other. */
+    @ParameterizedTest
+    @EnumSource(names = {"KNET_IPV4", "UDPU_IPV4"})
+    void shouldKeepTwoNodesTogetherWhileAFirewallRejectsBriefly(final Transport transport) throws InterruptedException {
+        try (ObservedRing ring = new ObservedRing(new Mix("GG"), SETTINGS.withTransport(transport))) {
+            ring.cluster().engines().forEach(engine ->
+                engine.editConfiguration(text -> text.replace("quorum {\n", "quorum {\ntwo_node: 1\n")));
+            ring.restore();
+            ring.closeFirewall(2, "reject", "reject");
+            Thread.sleep(OUTAGE);
+            ring.openFirewall(2);
+            ring.assertNoEviction();
+        }
+    }
+
+    /** The timeouts take 2.5 times as long as this allows. {@code bin/bench failover} measures the real time. */
+    private static void assertExcludedAtOnce(final ObservedRing ring, final int nodeId, final Consumer<Engine> end) {
+        final List<Long> timesMs = ring.end(nodeId, end);
+        assertTrue(timesMs.stream().allMatch(ms -> ms < TOKEN_MS), () -> timesMs + " ms\n" + ring.cluster().diagnosis());
     }
 }
