@@ -57,7 +57,7 @@ class WhyTest {
             cluster.start();
             cluster.engine(2).kill();
             cluster.awaitRing(List.of(1, 3), STEP);
-            assertTold("node 2 was lost. Node 1 heard from the host of node 2 that no engine listens there. Members now 1 3, after ");
+            assertTold("node 2 was lost. Node 1 got no ", "Members now 1 3, after ");
             cluster.engine(2).start();
             cluster.awaitRing(ALL, Cluster.FORMATION);
             assertTold(": node 2 started. Members now 1 2 3");

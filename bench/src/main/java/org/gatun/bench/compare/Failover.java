@@ -58,7 +58,7 @@ public final class Failover implements Callable<Integer> {
     private enum Event {
         KILL("an engine is killed", true, Engine::kill),
         HOST("a host is dead", true, engine -> {
-            // First, or the kernel would tell the others that there is no engine.
+            // First, or the exit notice would reach the others.
             engine.host().setInterfaceUp(false);
             engine.kill();
         }),

@@ -209,8 +209,7 @@ public final class Chronicle {
             gone.retainAll(left.keySet());
             if (!gone.isEmpty()) {
                 switch (departure) {
-                    case ENDED ->
-                        texts.add("heard from the host of " + Nodes.named(gone) + " that no engine listens there");
+                    case ENDED -> texts.add("received the exit notice of " + Nodes.named(gone));
                     case SILENT -> texts.add("got no answer from " + Nodes.named(gone) + " on any link");
                     case MISSING -> {
                         if (change.tokenMs() > 0) {

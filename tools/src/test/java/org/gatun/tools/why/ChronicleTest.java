@@ -38,7 +38,7 @@ final class ChronicleTest {
             "ring 1.10; before 1.c; took 20; members 1 2 3; joined 3");
         record(3, "ring 1.10; before 0.0; took 10; members 1 2 3; joined 1 2 3");
         assertStory("1.8: nodes 1 2 started and met node 3. Members now 1 2 3.",
-            "1.c: node 3 was lost. Node 1 heard from the host of node 3 that no engine listens there. Members now 1 2, after 130 ms.",
+            "1.c: node 3 was lost. Node 1 received the exit notice of node 3. Members now 1 2, after 130 ms.",
             "1.10: node 3 started. Members now 1 2 3, after 30 ms.");
         assertEquals(Set.of(3), concernedLast());
     }

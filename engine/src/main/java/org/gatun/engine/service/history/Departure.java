@@ -4,7 +4,7 @@ package org.gatun.engine.service.history;
 public enum Departure {
     /** It said that it leaves. */
     ANNOUNCED,
-    /** Its host said that no engine listens there. */
+    /** Its exit notice arrived. */
     ENDED,
     /** It answered on no link, and sent no joins. */
     SILENT,
