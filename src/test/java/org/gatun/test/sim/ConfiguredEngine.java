@@ -95,9 +95,7 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
 
     @Override
     public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
-        // The recorder reads the token again when the ring accepts it, which may be after the call.
-        recorder.arrives(length > Frames.SHORTEST && Frames.isToken(segment, offset)
-            ? MemorySegment.ofArray(new byte[length]).copyFrom(segment.asSlice(offset, length)) : MemorySegment.NULL);
+        recorder.arrives(segment.asSlice(offset, length));
         ring.onFrame(segment, offset, length, nowNs);
     }
 

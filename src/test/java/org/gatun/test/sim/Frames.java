@@ -30,6 +30,7 @@ import org.gatun.ipc.message.RingId;
  *             17  u32 nodes, u32 failed nodes, u64 ring sequence; from 33 u32 each: nodes, failed nodes
  *  commit     17  u32 ring representative, u64 ring sequence
  *  cancel     13  u32 ring representative, u64 ring sequence
+ *  relay      30  u8  3, in an envelope behind a hold cancel; from 49 the relayed frame
  * </pre>
  */
 final class Frames {
@@ -43,6 +44,10 @@ final class Frames {
     static final int MERGE_DETECT = 2;
     static final int JOIN = 3;
     static final int COMMIT_TOKEN = 4;
+    private static final int HOLD_CANCEL = 5;
+    private static final int ENVELOPE_TYPE = 30;
+    private static final int RELAY = 3;
+    private static final int RELAYED = 49;
     private static final int JOIN_PROC = 17;
     private static final int JOIN_FAILED = 21;
     private static final int JOIN_LISTS = 33;
@@ -56,6 +61,12 @@ final class Frames {
 
     static boolean isToken(final MemorySegment s, final long o) {
         return s.get(JAVA_BYTE, o + 3) == TOKEN;
+    }
+
+    /** The frame that a token relay carries; any other frame as it is. */
+    static MemorySegment unwrapRelay(final MemorySegment s) {
+        return s.byteSize() > RELAYED && type(s, 0) == HOLD_CANCEL && s.get(JAVA_BYTE, ENVELOPE_TYPE) == RELAY
+            ? s.asSlice(RELAYED) : s;
     }
 
     static boolean isMcast(final MemorySegment s, final long o) {

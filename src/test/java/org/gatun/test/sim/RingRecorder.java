@@ -66,7 +66,8 @@ final class RingRecorder implements RingListener {
     /** A frame is about to be handed to the ring. */
     void arrives(final MemorySegment frame) {
         tookToken = false;
-        incoming = frame.byteSize() >= 57 && Frames.isToken(frame, 0) ? frame : null;
+        final MemorySegment content = Frames.unwrapRelay(frame);
+        incoming = content.byteSize() >= 57 && Frames.isToken(content, 0) ? content : null;
     }
 
     /** The ring multicasts a frame. */

@@ -23,6 +23,9 @@ final class SafetyChecker {
     static final int SLACK_MS = 250;
     /** Views that one node may install while one intermittent fault lasts. */
     static final int VIEWS_MAX = 8;
+    /** A delay is long if so many rotations with it take more than a token timeout. */
+    private static final int SLOW_ROTATIONS = 20;
+    private static final int SLOW_KBIT_PER_S = 256;
 
     /**
      * What the checker needs to know of the configuration.
@@ -213,15 +216,8 @@ final class SafetyChecker {
         if (fault.culprits().isEmpty() || others.isEmpty()) {
             return;
         }
-        exercised.add(Invariant.BOUNDED_STALL);
-        for (final Stall stall : history.stalls) {
-            // A link that is repaired during the stall is not usable at once.
-            final int boundMs = cluster.exclusionMs() + cluster.holdMs() + SLACK_MS
-                + (stall.endMs() > fault.endMs() ? cluster.linkUpMs() : 0);
-            if (others.contains(stall.node()) && stall.endMs() - stall.startMs() > boundMs) {
-                violate(Invariant.BOUNDED_STALL, "node " + stall.node() + " waits " + (stall.endMs() - stall.startMs())
-                    + " ms for a delivery" + at(stall.startMs()) + ", allowed are " + boundMs);
-            }
+        if (!onlySlowsRing(fault)) {
+            checkStalls(fault, others);
         }
         final long settledMs = fault.startMs() + settlingMs();
         if (fault.endMs() <= settledMs) {
@@ -237,6 +233,31 @@ final class SafetyChecker {
                     + " views during the fault, the last" + at(views.getLast().timeMs()));
             }
         }
+    }
+
+    private void checkStalls(final InjectedFault fault, final List<Integer> others) {
+        exercised.add(Invariant.BOUNDED_STALL);
+        for (final Stall stall : history.stalls) {
+            // A link that is repaired during the stall is not usable at once.
+            final int boundMs = cluster.exclusionMs() + cluster.holdMs() + SLACK_MS
+                + (stall.endMs() > fault.endMs() ? cluster.linkUpMs() : 0);
+            if (others.contains(stall.node()) && stall.endMs() - stall.startMs() > boundMs) {
+                violate(Invariant.BOUNDED_STALL, "node " + stall.node() + " waits " + (stall.endMs() - stall.startMs())
+                    + " ms for a delivery" + at(stall.startMs()) + ", allowed are " + boundMs);
+            }
+        }
+    }
+
+    /**
+     * A node behind a long delay or a slow line still reaches every node, so it stays a member, and each rotation
+     * waits for it. C corosync has no bound on the stall then, either.
+     */
+    private boolean onlySlowsRing(final InjectedFault fault) {
+        return switch (fault.kind()) {
+            case DELAY, JITTER -> fault.level() > cluster.tokenMs() / SLOW_ROTATIONS;
+            case LINE_RATE, SLOW_INTERFACE -> fault.level() < SLOW_KBIT_PER_S;
+            default -> false;
+        };
     }
 
     /** All survivors of a kill report the ring without the killed node within {@link #FAILOVER_MS}. */

@@ -55,6 +55,12 @@ final class SafetyCheckerTest {
             return this;
         }
 
+        Episode level(final int level) {
+            history.faults.replaceAll(
+                f -> new InjectedFault(f.kind(), f.startMs(), f.endMs(), f.culprits(), f.paths(), f.link(), level));
+            return this;
+        }
+
         Episode votes(final Integer... byNode) {
             votes = List.of(byNode);
             return this;
@@ -184,6 +190,12 @@ final class SafetyCheckerTest {
         lossy(LONG_MS).stall(1, STALL_MS + 1).violates(Invariant.BOUNDED_STALL);
         lossy(TOKEN_MS).stall(1, STALL_MS + LINK_UP_MS).holds();
         lossy(TOKEN_MS).stall(1, STALL_MS + LINK_UP_MS + 1).violates(Invariant.BOUNDED_STALL);
+    }
+
+    @Test
+    void shouldExcuseStallOnlyBehindLongDelay() {
+        new Episode(FaultKind.DELAY, LONG_MS, DEAF_3, 3).level(TOKEN_MS / 2).stall(1, LONG_MS).holds();
+        new Episode(FaultKind.DELAY, LONG_MS, DEAF_3, 3).level(10).stall(1, LONG_MS).violates(Invariant.BOUNDED_STALL);
     }
 
     @Test

@@ -38,6 +38,8 @@ final class SafetyHost implements SimWorld.Host {
     private static final int BACKGROUND_NS = 20_000_000;
     /** How long after a kill the companion process may send the exit notice. */
     private static final int EXIT_NS = 20_000_000;
+    /** When it sends the copies of the notice. */
+    private static final List<Integer> NOTICE_TIMES_MS = List.of(0, 10, 40);
     private static final int SHORT_MESSAGE = 200;
     private static final int LONG_MESSAGE = 5000;
     private static final int QUORUM_PID = 99;
@@ -132,18 +134,20 @@ final class SafetyHost implements SimWorld.Host {
         report(new SafetyHistory.Quorum(run.nowMs(), id, 0, List.of(), false));
         if (exitNotice != null) {
             final byte[] notice = exitNotice.text().getBytes(StandardCharsets.US_ASCII);
-            run.later(random.nextInt(EXIT_NS), () -> sendExitNotice(notice, kind == FaultKind.KILL_NOTICE_LOST));
+            final int exitNs = random.nextInt(EXIT_NS);
+            for (int to = 1; to <= run.plan().nodes(); to++) {
+                if (to != id && (kind != FaultKind.KILL_NOTICE_LOST || random.nextInt(3) == 0)) {
+                    sendExitNotice(notice, to, exitNs);
+                }
+            }
         }
     }
 
     /** Does what the companion process does. */
-    private void sendExitNotice(final byte[] notice, final boolean lossy) {
-        for (int to = 1; to <= run.plan().nodes(); to++) {
-            if (to != id && !(lossy && random.nextInt(3) > 0)) {
-                for (int link = 0; link < Math.max(1, run.plan().links()); link++) {
-                    run.network().send(new Datagram(link, id, to, notice));
-                }
-            }
+    private void sendExitNotice(final byte[] notice, final int to, final int exitNs) {
+        for (int link = 0; link < Math.max(1, run.plan().links()); link++) {
+            final Datagram datagram = new Datagram(link, id, to, notice);
+            NOTICE_TIMES_MS.forEach(ms -> run.later(exitNs + ms * MS, () -> run.network().send(datagram)));
         }
     }
 
