@@ -1,6 +1,7 @@
 package org.gatun.test.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.Transport;
+import org.gatun.test.hosts.Layout;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,6 +42,8 @@ class ForeignMulticastTest {
             for (final int id : BOTH) {
                 awaitLine(cluster, id, "Dropping multicasts from 10.77.0.3 that claim to be from node 2");
             }
+            final String why = cluster.engine(1).run(Layout.gatun().toString(), "why").orThrow().output();
+            assertTrue(why.contains("node 1 received multicasts with the id of node 2 from an unlisted address"), why);
             foreign.stop();
 
             cluster.record(1, "after");

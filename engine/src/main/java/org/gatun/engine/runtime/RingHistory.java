@@ -7,8 +7,12 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.gatun.engine.service.history.ConflictRecord;
 import org.gatun.engine.service.history.Departure;
 import org.gatun.engine.service.history.RingChange;
+import org.gatun.engine.totem.IdConflict;
 import org.gatun.engine.totem.srp.GatherReason;
 import org.gatun.engine.totem.srp.HistoryExchange;
 import org.gatun.ipc.message.RingId;
@@ -18,9 +22,11 @@ import org.gatun.ipc.message.RingId;
  */
 final class RingHistory {
     private static final int CHANGES_MAX = 32;
+    private static final int CONFLICTS_MAX = 8;
     private static final long NANOS_PER_MS = 1_000_000;
 
     private final ArrayDeque<String> changes = new ArrayDeque<>();
+    private final ArrayDeque<ConflictRecord> conflicts = new ArrayDeque<>();
     private final Map<Integer, Departure> failed = new HashMap<>();
     private RingId before = RingId.NONE;
     private boolean isGathering;
@@ -48,6 +54,15 @@ final class RingHistory {
 
     void exited(final int nodeId) {
         failed.put(nodeId, Departure.ENDED);
+    }
+
+    void idConflict(final IdConflict kind, final int nodeId) {
+        conflicts.removeIf(earlier -> earlier.kind() == kind && earlier.nodeId() == nodeId);
+        conflicts.add(new ConflictRecord(kind, nodeId, System.currentTimeMillis()));
+        if (conflicts.size() > CONFLICTS_MAX) {
+            conflicts.remove();
+        }
+        publish();
     }
 
     void stoodStill(final long ms) {
@@ -84,11 +99,20 @@ final class RingHistory {
 
     private void keep(final String change) {
         changes.add(change);
-        String all = String.join(RingChange.SEPARATOR, changes);
+        publish();
+    }
+
+    private void publish() {
+        String all = join();
         while (changes.size() > CHANGES_MAX || all.length() > HistoryExchange.MAX_LENGTH) {
             changes.remove();
-            all = String.join(RingChange.SEPARATOR, changes);
+            all = join();
         }
         text = all;
+    }
+
+    private String join() {
+        return Stream.concat(changes.stream(), conflicts.stream().map(ConflictRecord::toString))
+            .collect(Collectors.joining(RingChange.SEPARATOR));
     }
 }

@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.totem.IdConflict;
 import org.gatun.engine.totem.srp.GatherReason;
 import org.gatun.engine.totem.srp.RingState;
 import org.gatun.engine.totem.srp.RingTrace;
@@ -136,7 +137,13 @@ final class RingLog implements RingTrace {
     }
 
     @Override
+    public void idConflict(final IdConflict kind, final int nodeId) {
+        history.idConflict(kind, nodeId);
+    }
+
+    @Override
     public void duplicateNode(final int nodeId) {
+        idConflict(IdConflict.TWO_SENDERS, nodeId);
         LOG.warn("Possible duplicate of node {}: its probes alternate between two senders",
             Integer.toUnsignedString(nodeId));
     }

@@ -5,6 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.LongToIntFunction;
+import org.gatun.engine.totem.IdConflict;
 import org.gatun.engine.totem.TokenHolder;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.totem.srp.SingleRing;
@@ -149,6 +150,11 @@ final class TokenStay implements TotemInput {
     @Override
     public int originatorOf(final MemorySegment segment, final long offset, final int length) {
         return ring.originatorOf(segment, offset, length);
+    }
+
+    @Override
+    public void onIdConflict(final IdConflict kind, final int nodeId) {
+        ring.onIdConflict(kind, nodeId);
     }
 
     @Override

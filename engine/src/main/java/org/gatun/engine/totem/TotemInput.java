@@ -21,6 +21,10 @@ public interface TotemInput {
         return 0;
     }
 
+    /** Reports an observation for {@code gatun why}. It has no effect on the membership. The caller limits the rate. */
+    default void onIdConflict(final IdConflict kind, final int nodeId) {
+    }
+
     /** Returns true if the ring is operational, includes the node, and is not stalled on a missing message. */
     default boolean isHealthyMember(final int nodeId) {
         return false;

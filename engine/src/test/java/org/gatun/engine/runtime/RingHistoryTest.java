@@ -4,14 +4,29 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Map;
+import org.gatun.engine.service.history.ConflictRecord;
 import org.gatun.engine.service.history.Departure;
 import org.gatun.engine.service.history.RingChange;
+import org.gatun.engine.totem.IdConflict;
 import org.gatun.engine.totem.srp.GatherReason;
 import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.Test;
 
 class RingHistoryTest {
     private static final int[] NOBODY = {};
+
+    @Test
+    void shouldKeepTheLatestConflictsBesideTheChanges() {
+        final RingHistory history = new RingHistory();
+        history.formed(new RingId(1, 4), new int[] {1}, new int[] {1}, NOBODY, NOBODY);
+        for (int nodeId = 1; nodeId <= 10; nodeId++) {
+            history.idConflict(IdConflict.TWO_SENDERS, nodeId);
+            history.idConflict(IdConflict.TWO_SENDERS, nodeId);
+        }
+        assertEquals(List.of(3, 4, 5, 6, 7, 8, 9, 10),
+            ConflictRecord.parseAll(history.text()).stream().map(ConflictRecord::nodeId).toList());
+        assertEquals(1, RingChange.parseAll(history.text()).size());
+    }
 
     @Test
     void shouldTellBySignHowNodesWent() {

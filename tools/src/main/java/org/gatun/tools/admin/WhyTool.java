@@ -1,7 +1,9 @@
 package org.gatun.tools.admin;
 
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.gatun.client.CsException;
@@ -45,27 +47,34 @@ public final class WhyTool extends HelpfulTool {
             + ": the engine of this host keeps no record, as C corosync; ask on a node that runs Gatun"));
         final List<Chapter> chapters = Chronicle.of(records.changes()).stream()
             .filter(chapter -> node == 0 || chapter.concerned().contains(node)).toList();
+        final List<String> conflicts = new ArrayList<>();
+        records.conflicts().forEach((observer, observed) -> observed.stream()
+            .filter(conflict -> node == 0 || conflict.nodeId() == node)
+            .forEach(conflict -> conflicts.add(TIME.format(Instant.ofEpochMilli(conflict.atMs())) + ' '
+                + Nodes.named(List.of(observer)) + ' ' + conflict.describe())));
         if (isJson) {
-            output().line(json(chapters, records.silent()));
+            output().line(json(chapters, conflicts, records.silent()));
         } else {
-            print(chapters, records.silent());
+            print(chapters, conflicts, records.silent());
         }
         return 0;
     }
 
-    private void print(final List<Chapter> chapters, final List<Integer> silent) {
+    private void print(final List<Chapter> chapters, final List<String> conflicts, final List<Integer> silent) {
         chapters.forEach(chapter ->
             output().line(TIME.format(chapter.at()) + " ring " + chapter.ring() + ": " + chapter.text()));
         if (chapters.isEmpty()) {
             output().line("No member has recorded a change with " + Nodes.named(List.of(node)) + '.');
         }
+        conflicts.forEach(output()::line);
         if (!silent.isEmpty()) {
             output().line("Nothing is told by " + Nodes.named(silent)
                 + ": no answer came in time, and C corosync never gives one.");
         }
     }
 
-    private static String json(final List<Chapter> chapters, final List<Integer> silent) {
+    private static String json(final List<Chapter> chapters, final List<String> conflicts,
+        final List<Integer> silent) {
         final Json json = new Json().object().name("changes").array();
         for (final Chapter chapter : chapters) {
             json.object().field("ring", chapter.ring().toString()).field("at", chapter.at().toString()).name("nodes")
@@ -73,6 +82,8 @@ public final class WhyTool extends HelpfulTool {
             chapter.concerned().forEach(id -> json.plain(Integer.toUnsignedString(id)));
             json.endArray().field("text", chapter.text()).endObject();
         }
+        json.endArray().name("conflicts").array();
+        conflicts.forEach(json::value);
         json.endArray().name("silent").array();
         silent.forEach(id -> json.plain(Integer.toUnsignedString(id)));
         return json.endArray().endObject().toString();

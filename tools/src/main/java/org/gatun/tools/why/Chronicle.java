@@ -99,7 +99,7 @@ public final class Chronicle {
         restarted.retainAll(left.keySet());
         left.keySet().removeAll(restarted);
         final List<String> news = new ArrayList<>();
-        tell(news, restarted, "was started anew", "were started anew");
+        tell(news, restarted, "left and rejoined at once", "left and rejoined at once");
         tellDepartures(news, change, left);
         tellArrivals(news, reports, change, restarted);
         final StringBuilder text = new StringBuilder(news.isEmpty() ? "the same nodes formed the ring anew"
@@ -210,13 +210,12 @@ public final class Chronicle {
             if (!gone.isEmpty()) {
                 switch (departure) {
                     case ENDED -> texts.add("received the exit notice of " + Nodes.named(gone));
-                    case SILENT -> texts.add("got no answer from " + Nodes.named(gone) + " on any link");
                     case MISSING -> {
                         if (change.tokenMs() > 0) {
-                            texts.add(noToken + ", and then no answer from " + Nodes.named(gone));
+                            texts.add(noToken + ", and then no agreement from " + Nodes.named(gone));
                         } else if (gone.stream().anyMatch(node -> left.get(node) == Departure.MISSING)) {
                             // Another member was the first to ask for a new ring, and nobody knows more of them.
-                            texts.add("got no answer from " + Nodes.named(gone));
+                            texts.add("got no agreement from " + Nodes.named(gone));
                         }
                     }
                     case ANNOUNCED -> {
@@ -226,7 +225,7 @@ public final class Chronicle {
             }
         });
         if (!change.gaps().isEmpty()) {
-            texts.add("found running nodes that do not reach each other: " + change.gaps());
+            texts.add("found dead or lossy links between running nodes: " + change.gaps());
         }
         if (texts.isEmpty() && change.tokenMs() > 0) {
             texts.add(noToken);

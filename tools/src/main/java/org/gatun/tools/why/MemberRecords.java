@@ -11,6 +11,7 @@ import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.engine.service.MemberKeys;
+import org.gatun.engine.service.history.ConflictRecord;
 import org.gatun.engine.service.history.HistoryKeys;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.ipc.IpcEndpoint;
@@ -20,9 +21,11 @@ import org.gatun.ipc.message.CsError;
  * What the members of a ring have recorded of its changes, each for itself.
  *
  * @param changes by node, the oldest first
- * @param silent  members that have told nothing
+ * @param conflicts by node: what it has observed of conflicts over node ids
+ * @param silent   members that have told nothing
  */
-public record MemberRecords(SortedMap<Integer, List<RingChange>> changes, List<Integer> silent) {
+public record MemberRecords(SortedMap<Integer, List<RingChange>> changes,
+    SortedMap<Integer, List<ConflictRecord>> conflicts, List<Integer> silent) {
     private static final int ATTEMPTS = 4;
     private static final long ATTEMPT_NS = 250_000_000;
     private static final long LOOK_NS = 10_000_000;
@@ -69,15 +72,17 @@ public record MemberRecords(SortedMap<Integer, List<RingChange>> changes, List<I
 
     private static MemberRecords read(final Cmap statistics, final List<Integer> members) throws CsException {
         final SortedMap<Integer, List<RingChange>> changes = new TreeMap<>(Integer::compareUnsigned);
+        final SortedMap<Integer, List<ConflictRecord>> conflicts = new TreeMap<>(Integer::compareUnsigned);
         final List<Integer> silent = new ArrayList<>();
         for (final int member : members) {
             final Optional<CmapValue> text = statistics.find(HistoryKeys.KEYS + Integer.toUnsignedString(member));
             if (text.isPresent()) {
                 changes.put(member, RingChange.parseAll(text.get().toString()));
+                conflicts.put(member, ConflictRecord.parseAll(text.get().toString()));
             } else {
                 silent.add(member);
             }
         }
-        return new MemberRecords(changes, silent);
+        return new MemberRecords(changes, conflicts, silent);
     }
 }

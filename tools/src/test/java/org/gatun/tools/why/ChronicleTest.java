@@ -50,7 +50,7 @@ final class ChronicleTest {
         record(2, "ring 1.c; before 1.8; took 1200; members 1 2; missing 3; token 1000",
             "ring 1.10; before 1.c; took 30; members 1 2 3; joined 3");
         record(3, "ring 1.10; before 1.8; took 60; members 1 2 3; joined 1 2; missing 1 2; token 1000; pause 5000");
-        assertStory("1.c: node 3 was lost. Node 3 stood still for 5.0 s. Nodes 1 2 got no token for 1.0 s, and then no answer from node 3."
+        assertStory("1.c: node 3 was lost. Node 3 stood still for 5.0 s. Nodes 1 2 got no token for 1.0 s, and then no agreement from node 3."
             + " Members now 1 2, after 2.2 s.", "1.10: node 3 came back. Members now 1 2 3, after 30 ms.");
     }
 
@@ -58,26 +58,26 @@ final class ChronicleTest {
     @Test
     void shouldTellWhoDidNotAnswerWhenAnotherNodeAsked() {
         record(1, "ring 1.c; before 1.8; took 1200; members 1 3; missing 2");
-        assertStory("1.c: node 2 was lost. Node 1 got no answer from node 2. Members now 1 3, after 1.2 s.");
+        assertStory("1.c: node 2 was lost. Node 1 got no agreement from node 2. Members now 1 3, after 1.2 s.");
     }
 
     @Test
     void shouldTellWhoDidNotReachWhom() {
         record(1, "ring 1.c; before 1.8; took 1200; members 1 2; missing 3; token 1000; gaps 1-3");
         record(2, "ring 1.c; before 1.8; took 1200; members 1 2; missing 3; token 1000; gaps 1-3");
-        assertStory("1.c: node 3 was lost. Nodes 1 2 got no token for 1.0 s, and then no answer from node 3."
-            + " Nodes 1 2 found running nodes that do not reach each other: 1-3. Members now 1 2, after 2.2 s.");
+        assertStory("1.c: node 3 was lost. Nodes 1 2 got no token for 1.0 s, and then no agreement from node 3."
+            + " Nodes 1 2 found dead or lossy links between running nodes: 1-3. Members now 1 2, after 2.2 s.");
     }
 
     /** Both sides give their ring the same number, and the clock of one is an hour slow. */
     @Test
     void shouldTellBothSidesOfACut() {
-        record(1, "ring 1.c; before 1.8; at 7200000; took 1200; members 1 2; silent 3; token 1000",
+        record(1, "ring 1.c; before 1.8; at 7200000; took 1200; members 1 2; missing 3; token 1000",
             "ring 1.10; before 1.c; at 7300000; members 1 2 3; joined 3");
-        record(3, "ring 3.c; before 1.8; at 3600000; took 1200; members 3; silent 1 2; token 1000",
+        record(3, "ring 3.c; before 1.8; at 3600000; took 1200; members 3; missing 1 2; token 1000",
             "ring 1.10; before 3.c; at 3700000; members 1 2 3; joined 1 2");
-        assertStory("1.c: nodes 1 2 lost touch with node 3. Node 1 got no answer from node 3 on any link. Members now 1 2, after 2.2 s.",
-            "3.c: node 3 lost touch with nodes 1 2. Node 3 got no answer from nodes 1 2 on any link. Members now 3, after 2.2 s.",
+        assertStory("1.c: nodes 1 2 lost touch with node 3. Node 1 got no token for 1.0 s, and then no agreement from node 3. Members now 1 2, after 2.2 s.",
+            "3.c: node 3 lost touch with nodes 1 2. Node 3 got no token for 1.0 s, and then no agreement from nodes 1 2. Members now 3, after 2.2 s.",
             "1.10: node 3 came back. Members now 1 2 3, after 0 ms.");
     }
 
@@ -88,7 +88,7 @@ final class ChronicleTest {
             "ring 1.14; before 1.10; took 300; members 1 2; token 1000",
             "ring 1.18; before 1.14; members 1 2 4; joined 4");
         assertStory("1.c: node 3 left in order. Members now 1 2, after 20 ms.",
-            "1.10: node 2 was started anew. Members now 1 2, after 20 ms.",
+            "1.10: node 2 left and rejoined at once. Members now 1 2, after 20 ms.",
             "1.14: the same nodes formed the ring anew. Node 1 got no token for 1.0 s. Members now 1 2, after 1.3 s.",
             "1.18: node 4 joined. Members now 1 2 4, after 0 ms.");
     }
@@ -108,7 +108,7 @@ final class ChronicleTest {
             List.of("", "ring", "ring 1.x; members 1", "ring 1.8; members one").stream()
             .map(text -> RingChange.parse(text).isEmpty()).toList());
         final String text =
-            "ring 1.c; before 1.8; at 5; took 6; members 1 4294967295; joined 4294967295; ended 3; silent 4 5; token 1000; pause 7; deaf; gaps 1-3 2-4";
+            "ring 1.c; before 1.8; at 5; took 6; members 1 4294967295; joined 4294967295; ended 3; missing 4 5; token 1000; pause 7; deaf; gaps 1-3 2-4";
         assertEquals(text, RingChange.parse(text + "; later more").orElseThrow().toString());
     }
 }

@@ -6,8 +6,6 @@ public enum Departure {
     ANNOUNCED,
     /** Its exit notice arrived. */
     ENDED,
-    /** It answered on no link, and sent no joins. */
-    SILENT,
     /** It did not come along; nothing else is known. */
     MISSING
 }

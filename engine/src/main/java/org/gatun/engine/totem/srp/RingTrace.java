@@ -1,5 +1,6 @@
 package org.gatun.engine.totem.srp;
 
+import org.gatun.engine.totem.IdConflict;
 import org.gatun.ipc.message.RingId;
 
 /** What happens on the ring, for the log. Called on the ring's thread; must not call back. */
@@ -46,16 +47,20 @@ public interface RingTrace {
     }
 
     /**
-     * For some time now, nodes that run do not all reach each other, or other ones than before.
+     * The set of dead or lossy links between running nodes has changed, and has been stable for a while.
      *
-     * @param pairs those that do not, as {@code 1-3 2-4}; empty when all do again
-     * @param companions with whom this node is to form a ring
+     * @param pairs the links, as {@code 1-3 2-4}; empty when there are none any more
+     * @param companions the nodes of this node's clique
      */
     default void linksMissing(final String pairs, final String companions) {
     }
 
     /** Two running hosts send probes with the same node id. */
     default void duplicateNode(final int nodeId) {
+    }
+
+    /** The transport has observed, and logged, a conflict over a node id. */
+    default void idConflict(final IdConflict kind, final int nodeId) {
     }
 
     /** Says nothing. */

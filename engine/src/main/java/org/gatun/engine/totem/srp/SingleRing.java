@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
+import org.gatun.engine.totem.IdConflict;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TokenHolder;
 import org.gatun.engine.totem.TotemTransport;
@@ -149,6 +150,11 @@ public final class SingleRing implements TokenHolder {
         // The header of a leave has no node ID.
         return TotemHeader.type(s, o) == TotemHeader.JOIN && length >= Join.LENGTH
             ? Wire.getInt(s, o + TotemHeader.LENGTH, big) : TotemHeader.nodeId(s, o, big);
+    }
+
+    @Override
+    public void onIdConflict(final IdConflict kind, final int nodeId) {
+        ring.trace.idConflict(kind, nodeId);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.gatun.engine.transport.knet;
 
+import java.util.function.IntConsumer;
 import org.gatun.engine.config.AddressText;
 import org.gatun.engine.config.RepeatLimit;
 import org.slf4j.Logger;
@@ -44,7 +45,7 @@ final class DuplicateDetector {
     }
 
     /** Returns true if the ping is from another process than the previous ping of the link. */
-    boolean onPing(final PeerLink link, final byte[] ping, final long nowNs) {
+    boolean onPing(final PeerLink link, final byte[] ping, final IntConsumer onDuplicate, final long nowNs) {
         final long sender = KnetFrame.instance(ping);
         final long seconds = sender == KnetFrame.NO_INSTANCE
             ? Integer.reverseBytes((int)(KnetFrame.getLong(ping, KnetFrame.TIME) >>> Integer.SIZE))
@@ -54,6 +55,7 @@ final class DuplicateDetector {
         if ((clockRegressed || otherInstance && sender == previousInstance) && alternations.add(nowNs)) {
             LOG.warn("Possible duplicate of node {}: pings from {} on link {} alternate between two senders",
                 link.peer.nodeId, AddressText.of(link.destination), link.number());
+            onDuplicate.accept(link.peer.nodeId);
         }
         if (otherInstance) {
             previousInstance = instance;

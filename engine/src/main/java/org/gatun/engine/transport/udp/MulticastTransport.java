@@ -3,6 +3,7 @@ package org.gatun.engine.transport.udp;
 import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import org.gatun.engine.totem.IdConflict;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SendBatch;
 import org.gatun.engine.transport.datagram.UdpSockets;
@@ -31,7 +32,8 @@ final class MulticastTransport extends SocketTransport {
     private final MemorySegment group = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
     private final MemberTable self = new MemberTable(arena, parameters.port());
     private final SourceFilter sources =
-        new SourceFilter(parameters.nodeId(), members, nodeId -> input().isHealthyMember(nodeId));
+        new SourceFilter(parameters.nodeId(), members, nodeId -> input().isHealthyMember(nodeId),
+            nodeId -> input().onIdConflict(IdConflict.UNLISTED_ADDRESS, nodeId));
     private final InetAddress groupAddress;
     private int groupLength;
     private int multicastFd = -1;

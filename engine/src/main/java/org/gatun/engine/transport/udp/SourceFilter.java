@@ -3,6 +3,7 @@ package org.gatun.engine.transport.udp;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.gatun.engine.config.AddressText;
 import org.gatun.engine.config.RepeatLimit;
@@ -50,15 +51,19 @@ final class SourceFilter {
     private final int localNodeId;
     private final MemberTable members;
     private final IntPredicate isHealthyMember;
+    /** Receives the node id of each logged claim. */
+    private final IntConsumer onLogged;
     private final List<Claim> claims = new ArrayList<>();
     private final RepeatLimit dropLog = new RepeatLimit(LOG_INTERVAL_NS);
     private final RepeatLimit aliasLog = new RepeatLimit(LOG_INTERVAL_NS);
 
     /** @param isHealthyMember see {@link org.gatun.engine.totem.TotemInput#isHealthyMember} */
-    SourceFilter(final int localNodeId, final MemberTable members, final IntPredicate isHealthyMember) {
+    SourceFilter(final int localNodeId, final MemberTable members, final IntPredicate isHealthyMember,
+        final IntConsumer onLogged) {
         this.localNodeId = localNodeId;
         this.members = members;
         this.isHealthyMember = isHealthyMember;
+        this.onLogged = onLogged;
     }
 
     /**
@@ -113,6 +118,7 @@ final class SourceFilter {
                     + "causes: NAT, a foreign cluster on this multicast group, or a duplicate node ID ({} similar "
                     + "messages suppressed)", sourceOf(claim), Integer.toUnsignedString(nodeId), addressOf(nodeId),
                     aliasLog.takeSuppressed());
+                onLogged.accept(nodeId);
             }
         }
         if (!accepted && dropLog.permits(nowNs)) {
@@ -120,6 +126,7 @@ final class SourceFilter {
                 + "causes: a foreign cluster on this multicast group, or a duplicate node ID ({} similar messages "
                 + "suppressed)", sourceOf(claim), Integer.toUnsignedString(nodeId), addressOf(nodeId),
                 dropLog.takeSuppressed());
+            onLogged.accept(nodeId);
         }
         return accepted;
     }
