@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.gatun.test.chaos.Comparison.Difference;
@@ -18,13 +19,17 @@ import picocli.CommandLine.Option;
     description = "Runs generated faults on a C, a Gatun and a mixed ring, and fails if one of the latter is"
         + " reproducibly worse than C; needs root.")
 final class CompareCommand implements Callable<Integer> {
+    /** The three rings of the largest configuration. They keep about half a CPU busy. */
+    private static final int ENGINES_PER_JOB = 15;
+
     @Option(names = "--seed", paramLabel = "N", description = "the first seed; by default from the time")
     private long seed = System.currentTimeMillis() / 1000;
 
     @Option(names = "--seeds", paramLabel = "K", description = "the number of seeds: ${DEFAULT-VALUE}")
     private int seeds = 1;
 
-    @Option(names = "--jobs", paramLabel = "J", description = "concurrent configurations: ${DEFAULT-VALUE}")
+    @Option(names = "--jobs", paramLabel = "J", description = "run J times " + ENGINES_PER_JOB
+        + " engines at a time, at most one job for each CPU: ${DEFAULT-VALUE}")
     private int jobs = 1;
 
     @Option(names = "--episodes", paramLabel = "E", split = ",", description = "only these episodes, of 1 to "
@@ -40,9 +45,11 @@ final class CompareCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Requirement.require(Requirement.NFTABLES, Requirement.TAP);
-        try (ExecutorService pool = Executors.newFixedThreadPool(jobs)) {
+        final Semaphore engines = new Semaphore(jobs * ENGINES_PER_JOB, true);
+        // Small rings and repetitions leave room for further configurations.
+        try (ExecutorService pool = Executors.newFixedThreadPool(2 * jobs + 1)) {
             for (final ComparePlan plan : ComparePlan.of(seed, seeds)) {
-                pool.execute(() -> compare(plan.only(episode -> episodes.contains(episode.number()))));
+                pool.execute(() -> compare(plan.only(episode -> episodes.contains(episode.number())), engines));
             }
         }
         final long failed = results.stream().filter(result -> !result.reproducible().isEmpty()).count();
@@ -62,9 +69,16 @@ final class CompareCommand implements Callable<Integer> {
         return results.stream().map(part).flatMap(List::stream).filter(one -> one.metric() == metric).count();
     }
 
-    private void compare(final ComparePlan plan) {
+    private void compare(final ComparePlan plan, final Semaphore engines) {
         try {
-            final Comparison comparison = new Comparison(plan, RingRun::run);
+            final Comparison comparison = new Comparison(plan, (part, mix) -> {
+                engines.acquireUninterruptibly(mix.size());
+                try {
+                    return RingRun.run(part, mix);
+                } finally {
+                    engines.release(mix.size());
+                }
+            });
             for (final Result result : comparison.run()) {
                 synchronized (results) {
                     results.add(result);

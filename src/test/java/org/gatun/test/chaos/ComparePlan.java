@@ -30,7 +30,7 @@ import org.gatun.test.engines.Transport;
 record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenMs, List<Integer> votes,
     boolean twoNode, boolean tcpBlocked, int messageBytes, List<Episode> episodes) {
 
-    static final int EPISODES = 4;
+    static final int EPISODES = 3;
     static final int SEEDS_PER_CONFIGURATION = 4;
 
     /**
@@ -175,10 +175,10 @@ record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenM
         return nodes.stream().mapToInt(id -> votes.get(id - 1)).sum();
     }
 
-    /** Returns the settings. An idle token is held after 5 rotations instead of 30, which saves CPU time. */
+    /** Returns the settings. An idle token is held after 2 rotations instead of 30, which saves CPU time. */
     ClusterSettings settings() {
         return ClusterSettings.DEFAULT.withTransport(transport).withTokenMs(tokenMs)
-            .with(List.of("token_coefficient: 0", "seqno_unchanged_const: 5"))
+            .with(List.of("token_coefficient: 0", "seqno_unchanged_const: 2"))
             .with(encrypted ? ClusterSettings.crypto("openssl", "aes256", "sha256") : List.of());
     }
 

@@ -36,7 +36,7 @@ final class ComparisonTest {
 
     private static Outcome outcome(final boolean extraView) {
         final List<View> views = extraView ? List.of(new View(1, 40, 8, true, List.of(1, 2, 3))) : List.of();
-        return new Outcome(new EpisodeHistory(views, List.of(), 100, true), "logs");
+        return new Outcome(new EpisodeHistory(views, List.of(), 100, true), "logs", 0);
     }
 
     @Test

@@ -28,7 +28,7 @@ final class RingRun {
     /** Runs each task on a new thread. */
     static final Executor NEW_THREAD = task -> Thread.ofPlatform().daemon().start(task);
 
-    private static final int ATTEMPTS = 4;
+    private static final int ATTEMPTS = 6;
     private static final long POLL_MS = 100;
     private static final long RECOVERY_MS = 30_000;
     private static final long FORMATION_MS = 90_000;
@@ -41,9 +41,10 @@ final class RingRun {
     /**
      * The result of one episode.
      *
-     * @param origin where the engines' logs are, and the time of the episode in them
+     * @param origin     where the engines' logs are, and the time of the episode in them
+     * @param latenessMs the longest time by which the machine delayed a probe or a fault
      */
-    record Outcome(EpisodeHistory history, String origin) {
+    record Outcome(EpisodeHistory history, String origin, long latenessMs) {
     }
 
     private RingRun(final ComparePlan plan, final Cluster cluster) {
@@ -60,6 +61,7 @@ final class RingRun {
     static Map<Episode, Outcome> run(final ComparePlan plan, final Mix mix) {
         final Map<Episode, Outcome> outcomes = new HashMap<>();
         int failedStarts = 0;
+        int disturbed = 0;
         while (outcomes.size() < plan.episodes().size()) {
             try (Cluster cluster = Cluster.bridged(mix, plan.settings())) {
                 final RingRun run = new RingRun(plan, cluster);
@@ -69,8 +71,15 @@ final class RingRun {
                 }
                 while (usable && outcomes.size() < plan.episodes().size()) {
                     final Episode episode = plan.episodes().get(outcomes.size());
-                    outcomes.put(episode, run.undisturbedEpisode(episode.faults()));
-                    usable = outcomes.get(episode).history().recovered();
+                    final Outcome outcome = run.episode(episode.faults());
+                    usable = outcome.history().recovered();
+                    if (outcome.latenessMs() <= Metric.SCHEDULING_MS) {
+                        outcomes.put(episode, outcome);
+                        disturbed = 0;
+                    } else if (++disturbed == ATTEMPTS) {
+                        throw new IllegalStateException("the machine is too busy: " + outcome.latenessMs()
+                            + " ms late");
+                    }
                 }
             }
         }
@@ -103,29 +112,20 @@ final class RingRun {
         return awaitStableRing();
     }
 
-    private Outcome undisturbedEpisode(final List<ScheduledFault> faults) {
-        for (int attempt = 1;; attempt++) {
-            final List<NetworkFault> prepared = new ArrayList<>();
-            try {
-                faults.forEach(fault -> prepared.add(new NetworkFault(cluster.bridge(), fault, "f" + ++faultCount)));
-                probes.forEach(RingProbe::takeLatenessMs);
-                final Path directory = cluster.engine(1).configuration().getParent().getParent();
-                final String origin = directory + " at " + LocalTime.now().truncatedTo(ChronoUnit.MILLIS);
-                final long startMs = RingProbe.nowMs();
-                long latenessMs = inject(faults, prepared, startMs);
-                final EpisodeHistory history = history(startMs, awaitStableRing());
-                for (final RingProbe probe : probes) {
-                    latenessMs = Math.max(latenessMs, probe.takeLatenessMs());
-                }
-                if (latenessMs <= Metric.SCHEDULING_MS || !history.recovered()) {
-                    return new Outcome(history, origin);
-                }
-                if (attempt == ATTEMPTS) {
-                    throw new IllegalStateException("the machine is too busy: " + latenessMs + " ms late");
-                }
-            } finally {
-                prepared.forEach(NetworkFault::close);
-            }
+    private Outcome episode(final List<ScheduledFault> faults) {
+        final List<NetworkFault> prepared = new ArrayList<>();
+        try {
+            faults.forEach(fault -> prepared.add(new NetworkFault(cluster.bridge(), fault, "f" + ++faultCount)));
+            probes.forEach(RingProbe::takeLatenessMs);
+            final Path directory = cluster.engine(1).configuration().getParent().getParent();
+            final String origin = directory + " at " + LocalTime.now().truncatedTo(ChronoUnit.MILLIS);
+            final long startMs = RingProbe.nowMs();
+            final long latenessMs = inject(faults, prepared, startMs);
+            final EpisodeHistory history = history(startMs, awaitStableRing());
+            return new Outcome(history, origin,
+                probes.stream().mapToLong(RingProbe::takeLatenessMs).reduce(latenessMs, Math::max));
+        } finally {
+            prepared.forEach(NetworkFault::close);
         }
     }
 

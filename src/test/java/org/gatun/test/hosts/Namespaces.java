@@ -14,10 +14,14 @@ final class Namespaces {
     private static final String PREFIX = "gatun";
     private static final AtomicInteger NEXT = new AtomicInteger();
     private static final Set<String> MADE = ConcurrentHashMap.newKeySet();
+    private static volatile boolean exiting;
 
     static {
         removeStale();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> MADE.forEach(Namespaces::remove), "namespaces-clean-up"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            exiting = true;
+            MADE.forEach(Namespaces::remove);
+        }, "namespaces-clean-up"));
     }
 
     private Namespaces() {
@@ -29,6 +33,9 @@ final class Namespaces {
     }
 
     static void add(final String name) {
+        if (exiting) {
+            throw new IllegalStateException("the JVM is exiting");
+        }
         MADE.add(name);
         Commands.run("ip", "netns", "add", name).orThrow();
     }
