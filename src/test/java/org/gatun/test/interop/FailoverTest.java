@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.gatun.engine.service.history.HistoryKeys;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.natives.linux.Processes;
 import org.gatun.natives.linux.Signals;
@@ -15,7 +16,6 @@ import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.Transport;
-import org.gatun.test.hosts.Layout;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,8 +59,12 @@ class FailoverTest {
             ring.restore();
             ring.closeFirewall(2, "accept", "meta nfproto ipv4 drop");
             assertExcludedAtOnce(ring, 2, Engine::kill);
-            final String why = ring.engine(3).run(Layout.gatun().toString(), "why").orThrow().output();
-            assertTrue(why.contains("the exit notice of node 2") && !why.contains("Nothing is told"), why);
+            ring.await("the exit in the history, and that of node 1 on node 3", () -> {
+                ring.engine(3).run("corosync-cmapctl", "-s", HistoryKeys.ASK_KEY, "u8", "2").orThrow();
+                final String keys = ring.engine(3).run("corosync-cmapctl", "-m", "stats", HistoryKeys.KEYS).output();
+                return keys.contains(HistoryKeys.KEYS + 1) && keys.contains("ended 2") ? Optional.empty()
+                    : Optional.of(keys);
+            });
         }
     }
 

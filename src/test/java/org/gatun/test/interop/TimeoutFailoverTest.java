@@ -87,7 +87,6 @@ class TimeoutFailoverTest {
 
     private static void assertExcludedByTimeouts(final ObservedRing ring, final Consumer<Engine> fault) {
         final List<Long> timesMs = ring.end(1, fault);
-        System.out.println("TIMES " + timesMs);
         assertTrue(timesMs.stream().allMatch(ms -> ms > TOKEN_MS + CONSENSUS_MS - SKEW_MS),
             () -> timesMs + " ms\n" + ring.cluster().diagnosis());
         assertEquals(List.of(0L, 0L), List.of(ring.noticesReceived(2), ring.noticesReceived(3)));

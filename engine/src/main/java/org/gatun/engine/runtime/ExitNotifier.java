@@ -69,7 +69,8 @@ final class ExitNotifier {
             final long startNs = System.nanoTime();
             try (CompanionProcess companion = CompanionProcess.start(BASH, notice)) {
                 supervise(companion);
-            } catch (final IOException e) {
+            } catch (final IOException | OutOfMemoryError e) {
+                // The JDK throws the error when it cannot create the thread that waits for the shell.
                 LOG.warn("The exit notice process is not running and will be restarted: {}", e.getMessage());
             }
             final long endNs = System.nanoTime();
