@@ -197,6 +197,7 @@ final class ClientPass {
             }
         }
         if (view != Clients.NEVER) {
+            steps.made(p, view, client.size());
             ghosts();
         }
     }

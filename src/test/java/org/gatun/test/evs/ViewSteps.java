@@ -8,6 +8,8 @@ import java.util.Map;
  * a client that was not told of all who left and came back are not judged.
  */
 final class ViewSteps {
+    private static final long SETTLED = 0xffff_ffffL;
+
     private final Clients clients;
     private final DroppedPackets dropped;
     private final Report report;
@@ -23,13 +25,14 @@ final class ViewSteps {
         this.report = report;
     }
 
+    /** @param next the event of the next view, or the size of the trace if the client settled in this view */
     void made(final int client, final int view, final int next) {
         if (clients.clients[client].isUntold(view + 1, next)) {
             return;
         }
         final Step made = new Step(client, view + 1, next);
-        final Step before =
-            steps.putIfAbsent((long) clients.nodeOf[client][view] << 32 | clients.nodeOf[client][next], made);
+        final long entered = next == clients.clients[client].size() ? SETTLED : clients.nodeOf[client][next];
+        final Step before = steps.putIfAbsent((long) clients.nodeOf[client][view] << 32 | entered, made);
         if (before != null) {
             report.exercised(Property.C5);
             if (set(before) != set(made)) {
@@ -38,7 +41,8 @@ final class ViewSteps {
                 final Step without = missing == null ? before : made;
                 if (message != null) {
                     report.broken(Property.C5, "one only of two who see the same views", message,
-                        clients.event(without.client, without.to));
+                        clients.event(without.client,
+                            Math.min(without.to, clients.clients[without.client].size() - 1)));
                 }
             }
         }

@@ -63,12 +63,6 @@ final class FormerFailuresTest {
         assertNull(Simulation.run(SimPlan.of(760_020_140L).unwatched().agreed()).failure());
     }
 
-    /** A node joined in the middle of a chain of fragments, and its client lacked messages. */
-    @Test
-    void shouldDeliverAnInterruptedMessageToANodeThatJoins() {
-        assertNull(Simulation.run(SimPlan.of(820_000_215L).unwatched().agreed()).failure());
-    }
-
     /** A changed frame took votes, messages of clients, and messages that a synchronisation waited for. */
     @ParameterizedTest
     @ValueSource(longs = {1795752958226L, 1795752962171L, 1795756512422L})

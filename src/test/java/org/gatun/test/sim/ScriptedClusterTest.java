@@ -80,6 +80,18 @@ final class ScriptedClusterTest {
         });
     }
 
+    /** An isolated node returns while the others are in the middle of fragmented messages. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void shouldDeliverTheSameMessagesToANodeThatMergesUnderLoad(final long seed) {
+        play(seed, 3, 0, Load.FULL, cluster -> {
+            cluster.network().partition(new int[] {0, 1, 1, 2});
+            cluster.awaitRings(List.of(side(cluster, 1, 2), side(cluster, 3)));
+            side(cluster, 1, 2).forEach(node -> node.wantToSend(1000));
+            cluster.run(2);
+        });
+    }
+
     /** The survivors deliver the same messages of the dead node, all of them before the change. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})

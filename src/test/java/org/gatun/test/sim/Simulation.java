@@ -66,7 +66,6 @@ public final class Simulation implements SimNetwork.Receiver {
         this.plan = plan;
         this.observer = observer;
         random = new Random(plan.seed());
-        // Messages share packets; all engines are Gatun.
         network = new SimNetwork(plan.nodes(), random, this, faults);
         for (int id = 1; id <= plan.nodes(); id++) {
             nodes.add(new SimNode(this, id, random));
