@@ -118,11 +118,13 @@ final class SafetyChecker {
      * After a clean split, C corosync's timers on both sides start from the last token, at most one hold and one
      * retransmission apart. After any other fault, the excluded node may have agreed with joins that it still
      * received. C corosync then waits a token timeout for its commit token, or a consensus timeout for another's, and
-     * needs one more consensus timeout to form a ring of its own.
+     * needs one more consensus timeout to form a ring of its own. Gatun nodes keep the shorter bound after any single
+     * total fault.
      */
     private int allowedSkewMs() {
         final int skewMs = cluster.holdMs() + cluster.retransmitMs() + SLACK_MS;
-        return isCleanSplit() ? skewMs : skewMs + 2 * cluster.consensusMs();
+        return isCleanSplit() || cluster.allGatun() && faults.size() == 1 && faults.getFirst().isTotal() ? skewMs
+            : skewMs + 2 * cluster.consensusMs();
     }
 
     private boolean isCleanSplit() {

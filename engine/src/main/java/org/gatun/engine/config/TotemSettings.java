@@ -43,6 +43,12 @@ public record TotemSettings(
             parameters, nodes, localNode, newLinks, knet);
     }
 
+    /** Returns the longest time, in milliseconds, that knet takes to bring a working link up again. */
+    public int knetLinkRecoveryMs() {
+        return Math.clamp(links.stream().mapToLong(link -> (link.knetPongCount() + 1L) * link.knetPingInterval())
+            .max().orElse(0), 0, Integer.MAX_VALUE);
+    }
+
     /** These settings with other timers and limits, whose {@link TotemTunables#refusal()} is {@code null}. */
     public TotemSettings with(final TotemTunables others) {
         return new TotemSettings(transport, ipVersion, clusterName, configVersion, others,

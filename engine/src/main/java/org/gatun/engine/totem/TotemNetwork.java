@@ -34,6 +34,11 @@ public interface TotemNetwork {
         // Nothing to do where they leave as before.
     }
 
+    /** Returns the longest time, in milliseconds, for which frames are still dropped after an outage has ended. */
+    default int linkRecoveryMs() {
+        return 0;
+    }
+
     /** A ring of so many members is being installed. */
     default void membershipSize(final int members) {
         // Nothing to do where the state of the network is watched in another way.

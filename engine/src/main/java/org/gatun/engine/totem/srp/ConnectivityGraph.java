@@ -74,7 +74,8 @@ final class ConnectivityGraph {
         }
         final BitSet gathering = new BitSet(count);
         for (int a = 0; a < count; a++) {
-            votes[a] = parameters.votesOf(nodes.get(a));
+            // A node that nobody hears cannot form a ring, however many votes it has.
+            votes[a] = advertisements[a] == null ? 0 : parameters.votesOf(nodes.get(a));
             gathering.set(a, a == me || candidates.contains(nodes.get(a)));
             ringOf[a] = new BitSet(count);
             for (int b = 0; b < count; b++) {

@@ -3,6 +3,7 @@ package org.gatun.engine.totem.srp;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
+import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
 
@@ -22,8 +23,8 @@ import org.gatun.engine.totem.ExitNotice;
  *  departed   a join, or a ring is installed                  SILENT
  * </pre>
  * The window holds the last 32 probes. A status alone never excludes a node. That also takes an expired timeout: the
- * peer has been {@code SILENT}, or below {@code USABLE}, for token + consensus without interruption. The timeouts start
- * no earlier than the last token, so they never expire sooner than C corosync's.
+ * peer has been {@code SILENT}, or below {@code USABLE}, for longer than any outage that must be tolerated, and token +
+ * consensus has passed since the last token, as in C corosync.
  *
  * <p>Only frames that the transport has authenticated, and exit notices, reach this class. ICMP errors and link states
  * of the transport do not. Confined to the ring thread.
@@ -231,6 +232,18 @@ final class FailureDetector {
     }
 
     private long untilTimeoutNs(final int nodeId, final long lastGoodNs, final long nowNs) {
-        return departed.contains(nodeId) ? 0 : timeoutNs() - Math.min(nowNs - lastGoodNs, nowNs - timeoutsStartNs);
+        return departed.contains(nodeId) ? 0
+            : Math.max(timeoutNs() - (nowNs - timeoutsStartNs), faultTimeoutNs() - (nowNs - lastGoodNs));
+    }
+
+    /**
+     * Returns how long a fault that begins during a gather must last. C corosync allows a consensus timeout. That can
+     * be less than the longest tolerated outage appears to last, as the link has to recover and be rated afterwards.
+     */
+    private long faultTimeoutNs() {
+        final TotemParameters p = ring.parameters();
+        final long outageNs = ((long)p.token() - p.tokenRetransmit() + ring.network.linkRecoveryMs()) * NANOS_PER_MS
+            + (PROBATION_PROBES + 1) * intervalNs();
+        return Math.min(timeoutNs(), Math.max(p.consensus() * NANOS_PER_MS, outageNs));
     }
 }

@@ -10,7 +10,7 @@ import org.gatun.engine.totem.Capability;
  * <p>A node of the gather is excluded while one of these holds:
  * <ol>
  * <li>It has left or exited.
- * <li>It belongs in another clique, because of a link that has been bad for token + consensus.
+ * <li>It belongs in another clique, because of a link whose timeout has expired.
  * <li>It is a member, has installed a later ring without this node, and is not about to merge again.
  * <li>It is not a member, does not belong in the next ring, and the gather has waited a consensus timeout for it.
  * </ol>
@@ -108,7 +108,7 @@ final class LinkStatePolicy {
             notEvictedNs = nowNs;
         }
         lastTickNs = nowNs;
-        if (ring.state() != RingState.OPERATIONAL || !reportedLinks.isEmpty()) {
+        if (ring.state() != RingState.OPERATIONAL || !missingLinks.isEmpty() || !reportedLinks.isEmpty()) {
             prober.activate(nowNs);
         }
         if (prober.isActive(nowNs)) {
@@ -194,12 +194,17 @@ final class LinkStatePolicy {
 
     /** Returns true if a frame from a node outside the ring or gather may start a merge. */
     boolean admits(final int nodeId, final long nowNs) {
-        if (!prober.isActive(nowNs) || !detector.supports(nodeId, Capability.LINK_STATE)
-            || graph != null && graph.canMergeWith(nodeId)) {
+        final boolean fits = prober.isActive(nowNs)
+            ? graph != null && graph.canMergeWith(nodeId) : !prober.isFlapping(nodeId, nowNs);
+        if (fits || !detector.supports(nodeId, Capability.LINK_STATE)) {
             return true;
         }
         // Once probing has ended, the node would be admitted unchecked.
-        prober.activate(nowNs);
+        if (ring.timers.isArmed(RingTimers.PROBE)) {
+            prober.activate(nowNs);
+        } else {
+            startProbing(nowNs);
+        }
         return false;
     }
 }

@@ -21,12 +21,12 @@ import java.util.TreeMap;
  *       4     n  advertisements        the sender's {@link LinkStateAdvertisement}, then any that it relays
  * </pre>
  * A healthy ring sends no probes. Probing starts with a lost token or a slow gather, spreads to every node that receives
- * a probe, and ends by itself. The first advertisement also measures the link that it arrives on. Confined to the ring
+ * a probe, and ends when no link is bad. The first advertisement also measures the link that it arrives on. Confined to the ring
  * thread.
  */
 final class Prober {
-    /** Consensus timeouts for which probing continues, so that the next token loss finds the links rated. */
-    private static final int ACTIVE_TIMEOUTS = 16;
+    /** Consensus timeouts for which probing continues after its last cause. One is needed to rate the links. */
+    private static final int ACTIVE_TIMEOUTS = 2;
     /** Relayed advertisements keep a probe within the minimum MTU of IPv6, with headers and encryption. */
     private static final int RELAY_LIMIT = 1100;
     private static final int ADVERTISEMENTS = Envelope.BODY + Integer.BYTES;
@@ -112,6 +112,11 @@ final class Prober {
             at += received.length();
         } while (at < length);
         return changed;
+    }
+
+    /** Returns true if the node's readmission is damped. */
+    boolean isFlapping(final int nodeId, final long nowNs) {
+        return ring.hasMajority() && damper.isSuppressed(nodeId, 0, nowNs, consensusNs());
     }
 
     /** Returns true if two hosts use the id of any of these nodes. */

@@ -54,6 +54,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     private final FrameReceiver receiver;
     private final TotemSettings initialSettings;
     private TotemInput input;
+    private int linkRecoveryMs;
     private ChannelListener channelListener = (channel, bytes, offset, length) -> { };
     private boolean reported;
     private long resumeNs;
@@ -120,6 +121,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
 
     /** Applies settings whose nodes and links are those in use. */
     public void tune(final TotemSettings settings) {
+        linkRecoveryMs = settings.knetLinkRecoveryMs();
         receiver.blockUnlisted(settings.blockUnlistedIps());
         monitor.configure(settings.knet(), nowNs);
     }
@@ -231,6 +233,11 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     @Override
     public int room() {
         return network.receiveBufferBytes() / Math.max(1, table.peers().size());
+    }
+
+    @Override
+    public int linkRecoveryMs() {
+        return linkRecoveryMs;
     }
 
     @Override

@@ -137,6 +137,11 @@ public final class LibknetTransport implements RingTransport {
     }
 
     @Override
+    public int linkRecoveryMs() {
+        return settings.knetLinkRecoveryMs();
+    }
+
+    @Override
     public boolean isConfigured(final int nodeId) {
         for (final NodeEntry node : settings.nodes()) {
             if (node.nodeId() == nodeId) {

@@ -235,6 +235,19 @@ final class LinkStateTest {
         }
     }
 
+    /** The node with most votes has a dead link, and then fails altogether. */
+    @ParameterizedTest
+    @CsvSource({"1, 1500", "3, 5500"})
+    void shouldNotRestartTheTimeoutForANodeThatFailsDuringTheGather(final int votes, final int failsAfterMs) {
+        try (RingCluster cluster = ring(3, RingCluster.defaults().withVotes(2, votes))) {
+            cluster.loss = cut("1-2 2-1");
+            cluster.run(failsAfterMs);
+            cluster.node(2).pause();
+            cluster.runUntil("a ring of two", timeoutMs(cluster) - failsAfterMs + SLACK_MS,
+                all -> all.node(1).operational(1, 3));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldEvictNobodyWhenAllNodesWerePaused(final boolean duringGather) {

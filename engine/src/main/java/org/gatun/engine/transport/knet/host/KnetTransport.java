@@ -140,6 +140,11 @@ public final class KnetTransport implements RingTransport {
     }
 
     @Override
+    public int linkRecoveryMs() {
+        return protocol.linkRecoveryMs();
+    }
+
+    @Override
     public boolean isConfigured(final int nodeId) {
         return protocol.isConfigured(nodeId);
     }
