@@ -109,7 +109,7 @@ final class ObservedTraceTest {
     @CsvSource(delimiter = '|', textBlock = """
         got 3 33 0 c0;got 1 11 0 a0;         | got 1 11 0 a0;got 3 33 0 c0;   | C4
         got 3 33 0 c0;                       | ''                             | C5
-        got 2 22 0 b0;                       | ''                             | C6
+        got 2 22 0 b0;                       | ''                             | C5,C6
         got 2 22 0 b0;                       | got 2 22 0 b1;                 | C6
         got 1 11 1 a1;                       | got 1 11 1 a1;got 1 11 1 a1;   | C6
         view 1:11,2:22 3:33/3 -              | view 1:11,2:22,3:33 3:33/3 -   | C1,C7

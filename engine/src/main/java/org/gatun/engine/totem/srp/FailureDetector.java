@@ -84,6 +84,14 @@ final class FailureDetector {
         timeoutsStartNs = startNs;
     }
 
+    /**
+     * Keeps any timeout from expiring within the next two probe intervals. A longer delay would let a node that is cut
+     * off keep its quorum after the others have excluded it.
+     */
+    void deferTimeouts(final long nowNs) {
+        timeoutsStartNs = nowNs - Math.min(nowNs - timeoutsStartNs, timeoutNs() - 2 * intervalNs());
+    }
+
     /** Returns true if token + consensus has passed since the timeouts started. */
     boolean hasTimeoutElapsed(final long nowNs) {
         return nowNs - timeoutsStartNs >= timeoutNs();

@@ -102,9 +102,8 @@ final class LinkStatePolicy {
      */
     void onTick(final NodeSet known, final long nowNs) {
         if (nowNs - nextTickNs > detector.silenceNs()) {
-            // This process was paused: the others get a consensus timeout to be heard again.
-            detector.startTimeouts(nowNs - ring.parameters().token() * NANOS_PER_MS);
-            gatherGrewNs = nowNs;
+            // This process was paused, and has yet to read what the others sent meanwhile.
+            detector.deferTimeouts(nowNs);
             notEvictedNs = nowNs;
         }
         lastTickNs = nowNs;

@@ -259,10 +259,22 @@ final class LinkStateTest {
             cluster.loss = hop -> false;
             for (final RingCluster.Node node : cluster.nodes) {
                 node.resume(true);
-                cluster.run(500);
+                cluster.run(duringGather ? 50 : 500);
             }
             cluster.run(MINUTE);
             assertViews(cluster, 1, "1 2 3");
+        }
+    }
+
+    @Test
+    void shouldNotKeepTheRingLongerForAPauseWhileCutOff() {
+        try (RingCluster cluster = ring(3)) {
+            cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
+            cluster.run(5000);
+            cluster.node(3).pause();
+            cluster.run(1500);
+            cluster.node(3).resume(true);
+            cluster.runUntil("a ring of one", timeoutMs(cluster) - 6500 + SLACK_MS, all -> all.node(3).operational(3));
         }
     }
 
