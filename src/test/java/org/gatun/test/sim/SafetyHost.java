@@ -275,6 +275,9 @@ final class SafetyHost implements SimWorld.Host {
 
     /** Marks the traces as complete: no fault lasts, and no message is under way. */
     void settled() {
+        if (engine.transport instanceof final SimKnet knet) {
+            knet.checkStatistics(id, run.plan().encrypted());
+        }
         run.trace().process(id).settled();
         client.trace().settled();
     }

@@ -11,6 +11,7 @@ import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
+import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.knet.CryptoLibrary;
 import org.gatun.engine.transport.knet.DatagramBatch;
@@ -154,6 +155,20 @@ final class SimKnet implements SimTransport, DatagramNetwork {
     public boolean isFullyConnected() {
         final KnetLinks links = protocol.knetLinks();
         return links.all().stream().allMatch(link -> links.state(link).up());
+    }
+
+    /** Fails unless the statistics show that all links carried pings, and encryption as configured. */
+    void checkStatistics(final int nodeId, final boolean encrypted) {
+        final KnetLinks links = protocol.knetLinks();
+        if (links.figure("tx_crypt_byte_overhead") > 0 != encrypted) {
+            throw new AssertionError("node " + nodeId + " does not encrypt as configured: encrypted=" + encrypted);
+        }
+        for (final KnetLink link : links.all()) {
+            if (link.nodeId() != nodeId && (!links.isReachable(link.nodeId()) || links.figure(link, "up_count") == 0
+                || links.figure(link, "tx_ping_packets") == 0 || links.figure(link, "rx_pong_packets") == 0)) {
+                throw new AssertionError("node " + nodeId + " has no statistics of a link that is up: " + link);
+            }
+        }
     }
 
     @Override
