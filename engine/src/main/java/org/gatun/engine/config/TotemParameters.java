@@ -65,6 +65,12 @@ public record TotemParameters(
             Map.copyOf(votes));
     }
 
+    /** Returns the time after which a circulating token counts as lost: {@code token}, or a shorter heartbeat. */
+    public int tokenLossMs() {
+        return heartbeatFailuresAllowed == 0 ? token
+            : (int)Math.min(token, (long)heartbeatFailuresAllowed * tokenRetransmit + maxNetworkDelay);
+    }
+
     /** Returns the configured votes of a node; a node outside the nodelist has none. */
     public long votesOf(final int id) {
         return Integer.toUnsignedLong(votes.getOrDefault(id, 0));

@@ -43,7 +43,7 @@ final class RingLog implements RingTrace {
     @Override
     public void stateEntered(final RingState state, final GatherReason reason, final RingId ringId) {
         if (reason != null) {
-            history.gathers(reason, parameters.get().token());
+            history.gathers(reason, parameters.get().tokenLossMs());
         }
         if (!LOG.isDebugEnabled()) {
             return;

@@ -1,9 +1,9 @@
 package org.gatun.engine.totem.srp;
 
+import static org.gatun.engine.totem.srp.LinkStateAdvertisement.DEPARTED;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.LOSS_TIMEOUT;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.MEMBER;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SILENCE_TIMEOUT;
-import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SUPPRESSED;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -147,8 +147,7 @@ final class ConnectivityGraph {
         for (int a = 0; a < adjacent.length; a++) {
             adjacent[a] = new BitSet(adjacent.length);
             for (int b = 0; b < adjacent.length; b++) {
-                adjacent[a].set(b, status[a][b].isAtLeast(least)
-                    && !(keepsRings && (reports(a, b, SUPPRESSED) || reports(b, a, SUPPRESSED))));
+                adjacent[a].set(b, status[a][b].isAtLeast(least));
             }
         }
         final Comparator<BitSet> weight = Comparator.comparingLong(this::votesOf).thenComparingInt(BitSet::cardinality);
@@ -183,17 +182,39 @@ final class ConnectivityGraph {
     }
 
     /**
-     * Returns true if a candidate belongs in another ring because of a link whose timeout has expired. The link must
-     * lead from whichever of the two nodes has the lower precedence to the other's clique, so both decide alike.
+     * Returns true if a candidate belongs in another ring and may be excluded now.
+     *
+     * <p>The node with the lower precedence goes first: it gives up the other clique when any of its links to that
+     * clique has timed out. The clique with the higher precedence waits for that. It acts on its own only when the node
+     * has timed out at all of its members, because by then they have timed out at the node too. So a member loses
+     * quorum before it is evicted, even if its last links fail while the nodes decide.
      */
-    boolean isSeparatedByTimeout(final int candidate) {
+    boolean isSeparated(final int candidate) {
         final int other = nodes.indexOf(candidate);
         final int myRank = nextRings.rankOf(me);
         final int otherRank = nextRings.rankOf(other);
-        final int loser = myRank < otherRank ? other : me;
-        final int timeouts = nextRings.countsLoss ? SILENCE_TIMEOUT | LOSS_TIMEOUT : SILENCE_TIMEOUT;
-        return myRank != otherRank && nextRings.cliques.get(Math.min(myRank, otherRank)).stream()
-            .anyMatch(winner -> reports(winner, loser, timeouts) || reports(loser, winner, timeouts));
+        if (myRank >= otherRank) {
+            return myRank > otherRank && hasTimedOutLink(me, nextRings.cliques.get(otherRank));
+        }
+        final BitSet clique = nextRings.cliques.get(myRank);
+        return clique.stream().anyMatch(mate -> reports(mate, other, DEPARTED))
+            || clique.stream().allMatch(mate -> hasTimedOut(mate, other))
+            || (hasMovedOn(candidate) || !reports(me, other, MEMBER)) && hasTimedOutLink(other, clique);
+    }
+
+    private boolean hasTimedOutLink(final int vertex, final BitSet clique) {
+        return clique.stream().anyMatch(other -> hasTimedOut(vertex, other) || hasTimedOut(other, vertex));
+    }
+
+    /** A node that is barely heard may be part of a clean majority that this node cannot see, so its loss counts. */
+    private boolean hasTimedOut(final int observer, final int subject) {
+        return reports(observer, subject, nextRings.countsLoss || advertisements[subject] == null
+            ? SILENCE_TIMEOUT | LOSS_TIMEOUT : SILENCE_TIMEOUT);
+    }
+
+    /** Returns true if the node has been below {@code USABLE} here for too long. */
+    boolean hasLossTimeout(final int nodeId) {
+        return reports(me, nodes.indexOf(nodeId), LOSS_TIMEOUT);
     }
 
     /** Returns true if loss counts, and the ring would have a {@code LOSSY} link to a node of the first clique. */

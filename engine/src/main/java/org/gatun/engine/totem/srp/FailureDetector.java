@@ -19,12 +19,13 @@ import org.gatun.engine.totem.ExitNotice;
  *  any other  a probe; at most 1/12 lost, of 16 or more       CLEAN
  *  any other  a probe; otherwise                              USABLE
  *  any        no probe for 8 intervals                        SILENT
- *  any        a leave message or a valid exit notice          SILENT and departed: both timeouts have expired
+ *  any        a leave message or a valid exit notice          SILENT and departed
  *  departed   a join, or a ring is installed                  SILENT
  * </pre>
- * The window holds the last 32 probes. A status alone never excludes a node. That also takes an expired timeout: the
- * peer has been {@code SILENT}, or below {@code USABLE}, for longer than any outage that must be tolerated, and token +
- * consensus has passed since the last token, as in C corosync.
+ * The window holds the last 32 probes. A status alone never excludes a node. That also takes an expired timeout: token +
+ * consensus has passed since the last token, as in C corosync, and the link has been {@code SILENT}, or below {@code
+ * USABLE}, for longer than any outage that must be tolerated. Either direction counts, so that both ends of a link time
+ * out together (the two-way check of RFC 2328, 10.1).
  *
  * <p>Only frames that the transport has authenticated, and exit notices, reach this class. ICMP errors and link states
  * of the transport do not. Confined to the ring thread.
@@ -48,7 +49,9 @@ final class FailureDetector {
         private int window;
         private int windowLength;
         private long heardNs;
-        private long heardSinceNs;
+        /** When probes last passed in both directions. */
+        private long twoWayNs;
+        /** When both directions were last usable. */
         private long usableNs;
         private int capabilities;
     }
@@ -84,6 +87,11 @@ final class FailureDetector {
         timeoutsStartNs = startNs;
     }
 
+    /** Treats token + consensus as elapsed. Each fault must still have lasted long enough by itself. */
+    void expireTimeouts(final long nowNs) {
+        timeoutsStartNs = nowNs - timeoutNs();
+    }
+
     /**
      * Keeps any timeout from expiring within the next two probe intervals. A longer delay would let a node that is cut
      * off keep its quorum after the others have excluded it.
@@ -112,7 +120,6 @@ final class FailureDetector {
         if (before == PeerStatus.SILENT || probe.incarnation() != peer.incarnation) {
             peer.window = 1;
             peer.windowLength = 1;
-            peer.heardSinceNs = nowNs;
         } else if (distance > 0) {
             peer.window = distance < WINDOW ? peer.window << distance | 1 : 1;
             peer.windowLength = (int)Math.min(WINDOW, (long)peer.windowLength + distance);
@@ -126,7 +133,10 @@ final class FailureDetector {
         peer.capabilities |= Capability.LINK_STATE.bit();
         peer.heardNs = nowNs;
         peer.status = rate(peer.windowLength, peer.windowLength - Integer.bitCount(peer.window));
-        if (peer.status.isAtLeast(PeerStatus.USABLE)) {
+        final PeerStatus outgoing = probe.status(ring.myId);
+        // The peer reports silence only some time after it began.
+        peer.twoWayNs = outgoing != PeerStatus.SILENT ? nowNs : nowNs - Math.max(nowNs - peer.twoWayNs, silenceNs());
+        if (peer.status.isAtLeast(PeerStatus.USABLE) && outgoing.isAtLeast(PeerStatus.USABLE)) {
             peer.usableNs = nowNs;
         }
         return peer.status != before;
@@ -140,6 +150,15 @@ final class FailureDetector {
             return probes < RATED_PROBES ? PeerStatus.PROBATION : PeerStatus.LOSSY;
         }
         return probes >= RATED_PROBES && lost * CLEAN_ONE_IN <= probes ? PeerStatus.CLEAN : PeerStatus.USABLE;
+    }
+
+    /** Restarts the timeouts of a node that has just become part of the gather. */
+    void onCandidate(final int nodeId, final long nowNs) {
+        final Peer peer = peer(nodeId, nowNs);
+        if (peer != null) {
+            peer.twoWayNs = nowNs;
+            peer.usableNs = nowNs;
+        }
     }
 
     /** Records the capabilities in a peer's join or merge detect. */
@@ -159,9 +178,13 @@ final class FailureDetector {
     /** Returns null if the table is full, which only forged node ids cause. */
     private Peer peer(final int nodeId, final long nowNs) {
         Peer peer = peers.get(nodeId);
+        if (peer == null && peers.size() == NodeSet.MAX) {
+            peers.keySet().removeIf(known -> !ring.network.isConfigured(known));
+        }
         if (peer == null && nodeId != ring.myId && peers.size() < NodeSet.MAX) {
             peer = new Peer();
             peer.heardNs = nowNs - timeoutNs();
+            peer.twoWayNs = peer.heardNs;
             peer.usableNs = peer.heardNs;
             peers.put(nodeId, peer);
         }
@@ -222,26 +245,20 @@ final class FailureDetector {
         return nowNs - peer.heardNs < silenceNs() ? peer.status : PeerStatus.SILENT;
     }
 
-    /** Returns for how long the peer has not been {@code SILENT}. */
-    long heardForNs(final int nodeId, final long nowNs) {
-        return status(nodeId, nowNs) == PeerStatus.SILENT ? 0 : nowNs - peers.get(nodeId).heardSinceNs;
-    }
-
     /** Returns the time until the peer has been silent for too long; zero or less if it has. */
     long untilSilenceTimeoutNs(final int nodeId, final long nowNs) {
         final Peer peer = peers.get(nodeId);
-        return untilTimeoutNs(nodeId, peer == null ? timeoutsStartNs : peer.heardNs, nowNs);
+        return untilTimeoutNs(peer == null ? timeoutsStartNs : peer.twoWayNs, nowNs);
     }
 
     /** Returns the time until the peer has been below {@code USABLE} for too long; zero or less if it has. */
     long untilLossTimeoutNs(final int nodeId, final long nowNs) {
         final Peer peer = peers.get(nodeId);
-        return untilTimeoutNs(nodeId, peer == null ? timeoutsStartNs : peer.usableNs, nowNs);
+        return untilTimeoutNs(peer == null ? timeoutsStartNs : peer.usableNs, nowNs);
     }
 
-    private long untilTimeoutNs(final int nodeId, final long lastGoodNs, final long nowNs) {
-        return departed.contains(nodeId) ? 0
-            : Math.max(timeoutNs() - (nowNs - timeoutsStartNs), faultTimeoutNs() - (nowNs - lastGoodNs));
+    private long untilTimeoutNs(final long lastGoodNs, final long nowNs) {
+        return Math.max(timeoutNs() - (nowNs - timeoutsStartNs), faultTimeoutNs() - (nowNs - lastGoodNs));
     }
 
     /**

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  *         0x08  the silence timeout has expired
  *         0x10  the loss timeout has expired
  *         0x20  that node is a member of the origin's ring
- *         0x40  the origin does not admit that node yet; see {@link FlapDamper}
+ *         0x40  that node has left or exited
  * </pre>
  *
  * @param links flags by node id; a node without an entry is {@code SILENT}
@@ -30,7 +30,7 @@ record LinkStateAdvertisement(int origin, int incarnation, int sequence, long ri
     static final int SILENCE_TIMEOUT = 0x08;
     static final int LOSS_TIMEOUT = 0x10;
     static final int MEMBER = 0x20;
-    static final int SUPPRESSED = 0x40;
+    static final int DEPARTED = 0x40;
 
     private static final int STATUS = 0x07;
     private static final PeerStatus[] STATUSES = PeerStatus.values();

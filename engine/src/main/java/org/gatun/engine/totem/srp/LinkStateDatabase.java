@@ -39,6 +39,7 @@ final class LinkStateDatabase {
     boolean update(final LinkStateAdvertisement received, final long nowNs) {
         Entry entry = entries.get(received.origin());
         if (entry == null) {
+            entries.keySet().removeIf(nodeId -> !ring.network.isConfigured(nodeId));
             if (entries.size() == NodeSet.MAX - 1) {
                 return false;
             }

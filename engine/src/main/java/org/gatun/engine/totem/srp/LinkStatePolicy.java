@@ -10,7 +10,7 @@ import org.gatun.engine.totem.Capability;
  * <p>A node of the gather is excluded while one of these holds:
  * <ol>
  * <li>It has left or exited.
- * <li>It belongs in another clique, because of a link whose timeout has expired.
+ * <li>It belongs in another clique, and a timeout has expired; see {@link ConnectivityGraph#isSeparated}.
  * <li>It is a member, has installed a later ring without this node, and is not about to merge again.
  * <li>It is not a member, does not belong in the next ring, and the gather has waited a consensus timeout for it.
  * </ol>
@@ -71,6 +71,7 @@ final class LinkStatePolicy {
     /** A ring was installed without the given members of the ring before, which had not departed. */
     void onInstall(final NodeSet evicted, final long nowNs) {
         prober.onInstall(evicted, nowNs);
+        candidates.clear();
         excluded.clear();
         graph = null;
         tickWithin(0, nowNs);
@@ -114,6 +115,11 @@ final class LinkStatePolicy {
             if (graph == null) {
                 notEvictedNs = nowNs;
             }
+            for (int i = 0; i < known.size(); i++) {
+                if (!candidates.contains(known.get(i)) && !ring.members().contains(known.get(i))) {
+                    detector.onCandidate(known.get(i), nowNs);
+                }
+            }
             candidates.setDifference(known, detector.departed());
             graph = new ConnectivityGraph(ring.parameters(), candidates, prober.probe(known, nowNs));
             evaluate(nowNs);
@@ -122,6 +128,7 @@ final class LinkStatePolicy {
                 nowNs);
         } else {
             graph = null;
+            excluded.clear();
             if (ring.members().size() == 1) {
                 if (ring.isIsolated(nowNs)) {
                     prober.sendBeacon();
@@ -142,9 +149,9 @@ final class LinkStatePolicy {
             final boolean movedOn = ring.members().contains(nodeId) && graph.hasMovedOn(nodeId);
             evicted |= movedOn;
             final boolean unwanted = ring.members().contains(nodeId)
-                ? movedOn && hadTimeToMerge && !graph.canMergeWith(nodeId)
+                ? movedOn && (hadTimeToMerge || graph.hasLossTimeout(nodeId)) && !graph.canMergeWith(nodeId)
                 : hasWaited && !(graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId));
-            if (unwanted || ring.state() != RingState.OPERATIONAL && graph.isSeparatedByTimeout(nodeId)) {
+            if (unwanted || ring.state() != RingState.OPERATIONAL && graph.isSeparated(nodeId)) {
                 excluded.add(nodeId);
             }
         }
@@ -193,17 +200,12 @@ final class LinkStatePolicy {
 
     /** Returns true if a frame from a node outside the ring or gather may start a merge. */
     boolean admits(final int nodeId, final long nowNs) {
-        final boolean fits = prober.isActive(nowNs)
-            ? graph != null && graph.canMergeWith(nodeId) : !prober.isFlapping(nodeId, nowNs);
-        if (fits || !detector.supports(nodeId, Capability.LINK_STATE)) {
+        if (!prober.isActive(nowNs) || !detector.supports(nodeId, Capability.LINK_STATE)
+            || graph != null && graph.canMergeWith(nodeId)) {
             return true;
         }
         // Once probing has ended, the node would be admitted unchecked.
-        if (ring.timers.isArmed(RingTimers.PROBE)) {
-            prober.activate(nowNs);
-        } else {
-            startProbing(nowNs);
-        }
+        prober.activate(nowNs);
         return false;
     }
 }

@@ -33,7 +33,7 @@ final class Membership {
      * A gather that link state has not ended after so many times token + consensus continues by C corosync's rules.
      * Nodes whose nodelists give different votes, for example, may never choose the same ring.
      */
-    private static final int LINK_STATE_TIMEOUTS = 3;
+    private static final int LINK_STATE_TIMEOUTS = 2;
 
     private final Ring ring;
     private final Reception reception;
@@ -90,6 +90,14 @@ final class Membership {
 
     private boolean usesLinkState() {
         return Capability.LINK_STATE.isIn(capabilities);
+    }
+
+    /** Continues without link state until the next ring is installed. This node's joins make the others follow. */
+    private void fallBackToRulesOfC(final long nowNs) {
+        capabilities = 0;
+        if (ring.state() == RingState.GATHER) {
+            ring.timers.arm(RingTimers.CONSENSUS, ring.parameters().consensus(), nowNs);
+        }
     }
 
     void enterGather(final GatherReason reason, final long nowNs) {
@@ -191,7 +199,8 @@ final class Membership {
             return;
         }
         // A member that is cut off still follows the rules of the installed ring.
-        final boolean sparesMembers = ring.supports(Capability.LINK_STATE) && !detector.hasTimeoutElapsed(nowNs);
+        final boolean sparesMembers =
+            ring.supports(Capability.LINK_STATE) && !failedToReceive && !detector.hasTimeoutElapsed(nowNs);
         for (int i = 0; i < procList.size(); i++) {
             final int id = procList.get(i);
             if (!consensus.contains(id) && !(sparesMembers && ring.members().contains(id))) {
@@ -239,7 +248,7 @@ final class Membership {
         ring.trace.failedToReceive();
         failedToReceive = true;
         // Probes are short and may pass where messages do not.
-        capabilities = 0;
+        fallBackToRulesOfC(nowNs);
         failedList.add(ring.myId);
         enterGather(GatherReason.FAILED_TO_RECEIVE, nowNs);
     }
@@ -265,7 +274,7 @@ final class Membership {
         }
         linkState.onTick(procList, nowNs);
         if (ring.state() == RingState.GATHER && nowNs - gatherStartNs >= LINK_STATE_TIMEOUTS * detector.timeoutNs()) {
-            capabilities = 0;
+            fallBackToRulesOfC(nowNs);
             enterGather(GatherReason.CONSENSUS_TIMEOUT, nowNs);
             return;
         }
@@ -438,10 +447,7 @@ final class Membership {
         final int from = join.systemFrom;
         noteLeaving();
         if (usesLinkState() && from != ring.myId && !Capability.LINK_STATE.isIn(join.capabilities)) {
-            capabilities = 0;
-            if (ring.state() == RingState.GATHER) {
-                ring.timers.arm(RingTimers.CONSENSUS, ring.parameters().consensus(), nowNs);
-            }
+            fallBackToRulesOfC(nowNs);
         }
         if (usesLinkState()) {
             processByLinkState(from, nowNs);
@@ -534,10 +540,7 @@ final class Membership {
         if (join.failed.contains(ring.myId)) {
             return failedList.add(from);
         }
-        if (ring.members().contains(from)) {
-            return failedList.merge(join.failed);
-        }
-        return join.failed.contains(from) && failedList.add(from);
+        return ring.members().contains(from) && failedList.merge(join.failed);
     }
 
     private void forgetOthers() {

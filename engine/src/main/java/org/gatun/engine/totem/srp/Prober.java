@@ -1,9 +1,9 @@
 package org.gatun.engine.totem.srp;
 
+import static org.gatun.engine.totem.srp.LinkStateAdvertisement.DEPARTED;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.LOSS_TIMEOUT;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.MEMBER;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SILENCE_TIMEOUT;
-import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SUPPRESSED;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -35,7 +35,6 @@ final class Prober {
     private final Ring ring;
     private final FailureDetector detector;
     private final LinkStateDatabase database;
-    private final FlapDamper damper = new FlapDamper();
     private final MemorySegment bytes;
     private final NodeSet described = new NodeSet();
     /** Origins whose advertisements have changed since the last tick. */
@@ -80,9 +79,6 @@ final class Prober {
         installedSeq = ring.seq();
         installedNs = nowNs;
         evicted.set(evictedMembers);
-        for (int i = 0; i < evicted.size(); i++) {
-            damper.onEviction(evicted.get(i), nowNs, consensusNs());
-        }
     }
 
     /**
@@ -114,11 +110,6 @@ final class Prober {
         return changed;
     }
 
-    /** Returns true if the node's readmission is damped. */
-    boolean isFlapping(final int nodeId, final long nowNs) {
-        return ring.hasMajority() && damper.isSuppressed(nodeId, 0, nowNs, consensusNs());
-    }
-
     /** Returns true if two hosts use the id of any of these nodes. */
     boolean hasDuplicate(final NodeSet nodes, final long nowNs) {
         return Arrays.stream(nodes.toArray()).anyMatch(nodeId -> database.isDuplicate(nodeId, nowNs));
@@ -136,6 +127,9 @@ final class Prober {
      */
     List<LinkStateAdvertisement> probe(final NodeSet known, final long nowNs) {
         final List<LinkStateAdvertisement> recent = database.recent(nowNs);
+        if (recent.stream().anyMatch(this::hasTimedOutAMember)) {
+            detector.expireTimeouts(nowNs);
+        }
         final LinkStateAdvertisement own = advertise(known, nowNs);
         final List<LinkStateAdvertisement> relayed = new ArrayList<>(recent);
         relayed.removeIf(other -> !isMissedByAny(other.origin(), recent));
@@ -152,6 +146,12 @@ final class Prober {
         return recent;
     }
 
+    /** As in C corosync, the wait ends for all members when it ends for the one with the earliest last token. */
+    private boolean hasTimedOutAMember(final LinkStateAdvertisement other) {
+        return other.ringSeq() == installedSeq && other.has(ring.myId, MEMBER) && other.links().keySet().stream()
+            .anyMatch(nodeId -> other.has(nodeId, MEMBER) && other.has(nodeId, SILENCE_TIMEOUT | LOSS_TIMEOUT));
+    }
+
     /** Returns the time until the next periodic probe; zero or less if it is due. */
     long untilNextProbeNs(final long nowNs) {
         return detector.intervalNs() - (nowNs - sentNs);
@@ -166,22 +166,22 @@ final class Prober {
         described.merge(ring.members());
         detector.addHeard(described, nowNs);
         described.remove(ring.myId);
-        final boolean damps = ring.hasMajority();
         final SortedMap<Integer, Integer> links = new TreeMap<>();
         for (int i = 0; i < described.size(); i++) {
             final int nodeId = described.get(i);
-            final boolean suppressed = damps && !known.contains(nodeId)
-                && damper.isSuppressed(nodeId, detector.heardForNs(nodeId, nowNs), nowNs, consensusNs());
-            links.put(nodeId, detector.status(nodeId, nowNs).ordinal() | timeouts(nodeId, nowNs)
-                | (ring.members().contains(nodeId) ? MEMBER : 0) | (suppressed ? SUPPRESSED : 0));
+            links.put(nodeId, detector.status(nodeId, nowNs).ordinal() | timeouts(nodeId, known, nowNs)
+                | (ring.members().contains(nodeId) ? MEMBER : 0));
         }
         return new LinkStateAdvertisement(ring.myId, incarnation, sent == null ? 0 : sent.sequence() + 1, installedSeq,
             links);
     }
 
-    /** No timeout runs while the token circulates. Those that ended the last ring are repeated for its other nodes. */
-    private int timeouts(final int nodeId, final long nowNs) {
-        if (ring.state() == RingState.OPERATIONAL && !evicted.contains(nodeId)) {
+    /** Timeouts run only for the nodes of a gather. Those that ended the last ring are repeated for a while. */
+    private int timeouts(final int nodeId, final NodeSet known, final long nowNs) {
+        if (detector.departed().contains(nodeId)) {
+            return DEPARTED;
+        }
+        if ((ring.state() == RingState.OPERATIONAL || !known.contains(nodeId)) && !evicted.contains(nodeId)) {
             return 0;
         }
         return (detector.untilSilenceTimeoutNs(nodeId, nowNs) <= 0 ? SILENCE_TIMEOUT : 0)

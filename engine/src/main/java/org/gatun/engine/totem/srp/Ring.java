@@ -114,15 +114,6 @@ final class Ring {
         return capability.isIn(capabilities);
     }
 
-    /** Returns true if {@link #members} have more than half of all nodes' votes. */
-    boolean hasMajority() {
-        long votes = 0;
-        for (int i = 0; i < members.size(); i++) {
-            votes += parameters.votesOf(members.get(i));
-        }
-        return parameters.isMajority(votes);
-    }
-
     /** Records that a frame of another node has arrived. */
     void onPeerHeard(final long nowNs) {
         peerHeardNs = nowNs;

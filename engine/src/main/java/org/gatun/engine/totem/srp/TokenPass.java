@@ -384,13 +384,12 @@ final class TokenPass {
     }
 
     private void heartbeat(final boolean forwarded, final long nowNs) {
-        final int failures = ring.parameters().heartbeatFailuresAllowed();
-        final long timeout = (long)failures * ring.parameters().tokenRetransmit() + ring.parameters().maxNetworkDelay();
-        if (failures == 0 || timeout >= ring.parameters().token()) {
+        final int timeout = ring.parameters().tokenLossMs();
+        if (timeout == ring.parameters().token()) {
             return;
         }
         if (forwarded) {
-            ring.timers.arm(RingTimers.HEARTBEAT, (int)timeout, nowNs);
+            ring.timers.arm(RingTimers.HEARTBEAT, timeout, nowNs);
         } else {
             ring.timers.cancel(RingTimers.HEARTBEAT);
         }

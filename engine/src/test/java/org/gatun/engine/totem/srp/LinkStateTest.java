@@ -3,7 +3,6 @@ package org.gatun.engine.totem.srp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -243,7 +242,8 @@ final class LinkStateTest {
             cluster.loss = cut("1-2 2-1");
             cluster.run(failsAfterMs);
             cluster.node(2).pause();
-            cluster.runUntil("a ring of two", timeoutMs(cluster) - failsAfterMs + SLACK_MS,
+            cluster.runUntil("a ring of two",
+                Math.max(timeoutMs(cluster) - failsAfterMs, cluster.node(1).parameters.consensus()) + SLACK_MS,
                 all -> all.node(1).operational(1, 3));
         }
     }
@@ -263,6 +263,39 @@ final class LinkStateTest {
             }
             cluster.run(MINUTE);
             assertViews(cluster, 1, "1 2 3");
+        }
+    }
+
+    private static void assertFencingOrder(final RingCluster cluster, final int victim, final int survivor,
+        final int skewMs) {
+        cluster.runUntil("two rings", 10 * MINUTE, all -> all.node(victim).operational(victim)
+            && all.node(survivor).ring.members().length == all.nodes.size() - 1);
+        final long overlapNs =
+            cluster.node(victim).views.getLast().timeNs() - cluster.node(survivor).views.getLast().timeNs();
+        assertTrue(overlapNs <= (skewMs + SLACK_MS) * RingCluster.MS, overlapNs + " ns");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2000, 5000, 7000, 7400, 7700, 8000})
+    void shouldDropQuorumInTimeWhenLinksFailOneAfterTheOther(final int secondAfterMs) {
+        try (RingCluster cluster = ring(3)) {
+            cluster.loss = cut("1-3 3-1");
+            cluster.run(secondAfterMs);
+            cluster.loss = cut("1-3 3-1 2-3 3-2");
+            assertFencingOrder(cluster, 3, 1, cluster.node(1).parameters.hold());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {60, 80, 90, 95, 98})
+    void shouldDropQuorumInTimeUnderHeavyLoss(final int percent) {
+        for (int seed = 0; seed < 10; seed++) {
+            try (RingCluster cluster = ring(3)) {
+                final Random random = new Random(seed * 7919L);
+                cluster.loss = hop -> (hop.from() == 3 || hop.to().id == 3) && random.nextInt(100) < percent;
+                // The last probe that got through counts as recent for a quarter of the consensus timeout.
+                assertFencingOrder(cluster, 3, 1, cluster.node(1).parameters.consensus() / 4);
+            }
         }
     }
 
@@ -290,30 +323,51 @@ final class LinkStateTest {
         }
     }
 
+    /** A node that is kept out although its links work may be the one that the ring needs for quorum. */
     @Test
-    void shouldReadmitAFlappingNodeLaterEachTime() {
+    void shouldReadmitANodeAtOnceHoweverOftenItWasEvicted() {
         try (RingCluster cluster = ring(3)) {
-            final int consensusMs = cluster.node(1).parameters.consensus();
-            final List<Long> waits = new ArrayList<>();
             for (int i = 0; i < 7; i++) {
                 cluster.loss = cut("1-3 3-1");
                 cluster.run(timeoutMs(cluster) + 1000);
+                assertTrue(cluster.node(3).operational(3));
                 cluster.loss = hop -> false;
-                waits.add(cluster.runUntil("readmission", MINUTE, all -> all.node(3).operational(1, 2, 3))
-                    / consensusMs);
+                awaitOneRing(cluster, 1500);
             }
-            assertEquals(List.of(0L, 0L, 1L, 2L, 4L, 8L, 8L), waits);
+        }
+    }
+
+    @Test
+    void shouldDropQuorumWithinAConsensusTimeoutAfterFailingToReceive() {
+        try (RingCluster cluster = ring(3, RingCluster.defaults().with("fail_recv_const", 60))) {
+            cluster.loss = hop -> hop.to().id == 3 && hop.type() != TotemHeader.ORF_TOKEN;
+            cluster.node(1).send(1);
+            cluster.runUntil("a ring of two", MINUTE, all -> all.node(1).operational(1, 2));
+            cluster.runUntil("a ring of one", cluster.node(1).parameters.consensus() + SLACK_MS,
+                all -> all.node(3).operational(3));
+            assertTrue(cluster.node(1).views.size() <= 2, cluster.node(1).views::toString);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2000, 4000, 6000})
+    void shouldDropQuorumInTimeWhenMuteFirstAndDeafLater(final int deafAfterMs) {
+        try (RingCluster cluster = ring(3)) {
+            cluster.loss = hop -> hop.from() == 3;
+            cluster.run(deafAfterMs);
+            cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
+            assertFencingOrder(cluster, 3, 1, cluster.node(1).parameters.hold());
         }
     }
 
     @Test
     void shouldFallBackToTheRulesOfCWhenNodesDisagreeAboutVotes() {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
-            cluster.node(2).parameters = RingCluster.defaults().withVotes(3, 2).build(2);
+            cluster.node(3).parameters = RingCluster.defaults().withVotes(3, 2).build(3);
             cluster.form(1, 2, 3);
             cluster.loss = cut("1-3 3-1");
             cluster.run(MINUTE);
-            assertTrue(cluster.node(2).gathers.contains(GatherReason.CONSENSUS_TIMEOUT));
+            assertTrue(cluster.nodes.stream().anyMatch(node -> node.gathers.contains(GatherReason.CONSENSUS_TIMEOUT)));
             cluster.loss = hop -> false;
             awaitOneRing(cluster, MINUTE);
         }

@@ -119,12 +119,13 @@ final class MembershipChangeTest {
         }
     }
 
+    /** A node without multicast sends such joins every 50 ms. Each would otherwise cause a new ring. */
     @Test
-    void shouldFailAStrangerThatWithdraws() {
+    void shouldIgnoreTheFailedListOfANonMember() {
         try (RingCluster cluster = new RingCluster(4, RingCluster.defaults())) {
             cluster.form(4);
             final RingCluster.Node node = cluster.node(4);
-            assertArrayEquals(new int[] {2}, answer(cluster, node, 2, set(1, 2, 3, 4), set(1, 2)).failed.toArray());
+            assertEquals(0, answer(cluster, node, 2, set(1, 2, 3, 4), set(1, 2)).failed.size());
         }
     }
 
