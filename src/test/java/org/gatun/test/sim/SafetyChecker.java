@@ -119,12 +119,13 @@ final class SafetyChecker {
      * retransmission apart. After any other fault, the excluded node may have agreed with joins that it still
      * received. C corosync then waits a token timeout for its commit token, or a consensus timeout for another's, and
      * needs one more consensus timeout to form a ring of its own. Gatun nodes keep the shorter bound after any single
-     * total fault.
+     * cut.
      */
     private int allowedSkewMs() {
         final int skewMs = cluster.holdMs() + cluster.retransmitMs() + SLACK_MS;
-        return isCleanSplit() || cluster.allGatun() && faults.size() == 1 && faults.getFirst().isTotal() ? skewMs
-            : skewMs + 2 * cluster.consensusMs();
+        final InjectedFault fault = faults.getFirst();
+        final boolean singleCut = faults.size() == 1 && fault.isTotal() && fault.kind() != FaultKind.PAUSE;
+        return isCleanSplit() || cluster.allGatun() && singleCut ? skewMs : skewMs + 2 * cluster.consensusMs();
     }
 
     private boolean isCleanSplit() {

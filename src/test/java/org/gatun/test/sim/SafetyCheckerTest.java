@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.gatun.test.sim.InjectedFault.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each rule of the checker accepts a hand-made history at its limit and rejects one just beyond it. */
 final class SafetyCheckerTest {
@@ -130,12 +132,12 @@ final class SafetyCheckerTest {
         isolated(LONG_MS).withCNode().evict3(EXCLUSION_MS, SKEW_MS + 1).violates(Invariant.FENCING_ORDER);
     }
 
-    @Test
-    void shouldAllowLongerQuorumOverlapAfterAsymmetricFault() {
-        final int skewMs = SKEW_MS + 2 * CONSENSUS_MS;
-        new Episode(FaultKind.CUT, LONG_MS, DEAF_3, 3).evict3(EXCLUSION_MS, skewMs).holds();
-        new Episode(FaultKind.CUT, LONG_MS, DEAF_3, 3).evict3(EXCLUSION_MS, skewMs + 1)
-            .violates(Invariant.FENCING_ORDER);
+    @ParameterizedTest
+    @EnumSource(names = {"CUT", "LOSS"})
+    void shouldAllowLongerQuorumOverlapOnlyAfterPartialFault(final FaultKind kind) {
+        final int skewMs = kind == FaultKind.CUT ? SKEW_MS : SKEW_MS + 2 * CONSENSUS_MS;
+        new Episode(kind, LONG_MS, DEAF_3, 3).evict3(EXCLUSION_MS, skewMs).holds();
+        new Episode(kind, LONG_MS, DEAF_3, 3).evict3(EXCLUSION_MS, skewMs + 1).violates(Invariant.FENCING_ORDER);
     }
 
     @Test
