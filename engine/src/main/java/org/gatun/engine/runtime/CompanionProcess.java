@@ -16,9 +16,9 @@ import org.gatun.natives.linux.Processes;
  * A bash process that sends an {@link ExitNotice} by UDP when this process has exited.
  *
  * <p>The companion reads its script, the notice and the destinations from a pipe, so none of them appears in the
- * process list. It sends only if two independent conditions hold: the pipe is at end of file, and this process no longer
- * has an address space. The kernel releases the address space of a process before it closes its descriptors. If the
- * pipe is closed for any other reason, the companion exits without sending.
+ * process list. It sends only if two independent conditions hold: the pipe is at end of file, and this process no
+ * longer has an address space. The kernel releases the address space of a process before it closes its descriptors. If
+ * the pipe is closed for any other reason, the companion exits without sending.
  *
  * <p>The script detaches from the shell that the JVM started. For a child that is still running, the JDK keeps a thread
  * in {@code waitpid}, which delays every exit of the JVM by 300 ms.

@@ -121,7 +121,8 @@ final class RingLog implements RingTrace {
     @Override
     public void memberExited(final int nodeId) {
         history.exited(nodeId);
-        LOG.info(LogMarkers.NOTICE, "A processor failed, forming new configuration: received the exit notice of node {}.",
+        LOG.info(LogMarkers.NOTICE,
+            "A processor failed, forming new configuration: received the exit notice of node {}.",
             Integer.toUnsignedString(nodeId));
     }
 

@@ -11,11 +11,11 @@ import java.util.HexFormat;
 /**
  * Proof that one incarnation of an engine has exited.
  *
- * <p>The notice is a secret that the engine draws at start. The engine publishes only its hash, the <em>commitment</em>,
- * in the commit token of each ring. A companion process reveals the notice after the engine has exited. The notice
- * therefore needs no encryption and survives a key change. It cannot be forged, and a recorded notice says nothing
- * about a later incarnation. This is a one-time signature as in Lamport, "Constructing Digital Signatures from a One
- * Way Function" (1979).
+ * <p>The notice is a secret that the engine draws at start. The engine publishes only its hash, the
+ * <em>commitment</em>, in the commit token of each ring. A companion process reveals the notice after the engine has
+ * exited. The notice therefore needs no encryption and survives a key change. It cannot be forged, and a recorded
+ * notice says nothing about a later incarnation. This is a one-time signature as in Lamport, "Constructing Digital
+ * Signatures from a One Way Function" (1979).
  *
  * <p>The datagram is printable ASCII, so that a shell can send it:
  * <pre>

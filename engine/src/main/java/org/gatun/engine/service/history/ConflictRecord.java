@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import org.gatun.engine.totem.IdConflict;
 
 /**
- * The latest observation of one kind of conflict over a node id. Its text is {@code conflict TWO_SENDERS 3 1700000000000},
- * and it shares a node's history with the {@link RingChange}s.
+ * The latest observation of one kind of conflict over a node id. Its text is {@code conflict TWO_SENDERS 3
+ * 1700000000000}, and it shares a node's history with the {@link RingChange}s.
  *
  * @param atMs the time by the observer's own clock
  */

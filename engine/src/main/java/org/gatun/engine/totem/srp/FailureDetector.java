@@ -22,8 +22,8 @@ import org.gatun.engine.totem.ExitNotice;
  *  any        a leave message or a valid exit notice          SILENT and departed
  *  departed   a join, or a ring is installed                  SILENT
  * </pre>
- * The window holds the last 32 probes. A status alone never excludes a node. That also takes an expired timeout: token +
- * consensus has passed since the last token, as in C corosync, and the link has been {@code SILENT}, or below {@code
+ * The window holds the last 32 probes. A status alone never excludes a node. That also takes an expired timeout: token
+ * + consensus has passed since the last token, as in C corosync, and the link has been {@code SILENT}, or below {@code
  * USABLE}, for longer than any outage that must be tolerated. Either direction counts, so that both ends of a link time
  * out together (the two-way check of RFC 2328, 10.1).
  *

@@ -15,8 +15,8 @@ public interface DatagramPort {
     int batchCapacity(int destinations);
 
     /**
-     * Sends a batch: first its broadcast datagrams to each destination, then the others to their targets. Datagrams that
-     * the host refuses are reported to {@link DatagramBatch#onFailure} and skipped.
+     * Sends a batch: first its broadcast datagrams to each destination, then the others to their targets. Datagrams
+     * that the host refuses are reported to {@link DatagramBatch#onFailure} and skipped.
      *
      * @return false if back-pressured. The batch then stays unchanged, and the next call continues where this one
      *     stopped, unless {@link #discardBatch} is called first

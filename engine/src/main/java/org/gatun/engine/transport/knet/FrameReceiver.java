@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens datagrams, checks all that is in them, and hands on what they hold: messages to a listener, the rest to the
- * {@link LinkMonitor}. Allocates nothing per datagram but for the first long messages of a node. The ring's thread only.
+ * {@link LinkMonitor}. Allocates nothing per datagram but for the first long messages of a node. The ring's thread
+ * only.
  */
 final class FrameReceiver {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");

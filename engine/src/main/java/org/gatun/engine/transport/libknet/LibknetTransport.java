@@ -315,7 +315,8 @@ public final class LibknetTransport implements RingTransport {
     private void take(final KnetRouting.Notice notice, final long nowNs) {
         switch (notice) {
             case KnetRouting.Notice.Host host ->
-                LOG.debug("Knet host change callback. nodeid: {} reachable: {}", host.nodeId(), host.reachable() ? 1 : 0);
+                LOG.debug("Knet host change callback. nodeid: {} reachable: {}", host.nodeId(),
+                    host.reachable() ? 1 : 0);
             case KnetRouting.Notice.Mtu mtu -> LOG.debug("Knet pMTU change: {}", mtu.bytes());
             case KnetRouting.Notice.SocketFailed failed -> {
                 final boolean full = failed.result() < 0 && failed.errno() == Errno.EAGAIN;

@@ -74,7 +74,8 @@ final class ExitNoticeTest {
                 notify(cluster, cluster.node(5).exitNotice, 1, 2, 4);
             }
             cluster.run(3 * timeoutMs(cluster));
-            final long overlapNs = cluster.node(3).views.getFirst().timeNs() - cluster.node(1).views.getFirst().timeNs();
+            final long overlapNs =
+                cluster.node(3).views.getFirst().timeNs() - cluster.node(1).views.getFirst().timeNs();
             assertTrue(overlapNs < 10 * RingCluster.MS, "overlap in ns: " + overlapNs);
         }
     }

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SafeDeliveryTest {
     private static RingCluster ring(final int nodes, final int firstSeq) {
         final RingCluster cluster =
-            new RingCluster(nodes, RingCluster.defaults().with("fail_recv_const", 1_000_000), firstSeq).withoutLinkState();
+            new RingCluster(nodes, RingCluster.defaults().with("fail_recv_const", 1_000_000), firstSeq)
+                .withoutLinkState();
         form(cluster);
         return cluster;
     }

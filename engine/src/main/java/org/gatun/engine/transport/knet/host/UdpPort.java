@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The UDP socket of one link number. It is reused when the link is reconfigured, because its native memory lives as long
- * as the arena. Confined to the ring thread.
+ * The UDP socket of one link number. It is reused when the link is reconfigured, because its native memory lives as
+ * long as the arena. Confined to the ring thread.
  */
 final class UdpPort implements DatagramPort {
     /** The socket buffer size that libknet requests, in bytes. */
