@@ -40,6 +40,8 @@ final class ConnectivityGraph {
     private final TotemParameters parameters;
     /** Ascending. The index of a node here is its vertex. */
     private final NodeSet nodes = new NodeSet();
+    private final NodeSet candidates = new NodeSet();
+    private final List<LinkStateAdvertisement> recent;
     private final int me;
     private final long[] votes;
     /** By vertex; null for a node without a recent advertisement. */
@@ -52,11 +54,13 @@ final class ConnectivityGraph {
 
     /**
      * @param candidates the nodes that take part in the current gather, including this one
-     * @param recent at most one advertisement for each origin, including this node's
+     * @param recent at most one advertisement for each origin, including this node's; not changed afterwards
      */
     ConnectivityGraph(final TotemParameters parameters, final NodeSet candidates,
         final List<LinkStateAdvertisement> recent) {
         this.parameters = parameters;
+        this.candidates.set(candidates);
+        this.recent = recent;
         nodes.add(parameters.nodeId());
         nodes.merge(candidates);
         recent.forEach(advertisement -> nodes.add(advertisement.origin()));
@@ -86,6 +90,13 @@ final class ConnectivityGraph {
         }
         nextRings = partition(gathering, false);
         mergeable = ownClique(true);
+    }
+
+    /** Returns true if a graph made of these arguments would decide as this one does. */
+    boolean isCurrent(final TotemParameters parametersNow, final NodeSet candidatesNow,
+        final List<LinkStateAdvertisement> recentNow) {
+        return parameters == parametersNow && candidates.isEqualTo(candidatesNow) && recent.size() == recentNow.size()
+            && IntStream.range(0, recent.size()).allMatch(i -> recent.get(i).hasSameContent(recentNow.get(i)));
     }
 
     /** Partitions all nodes and returns the clique of this one. */

@@ -95,8 +95,8 @@ record LinkStateAdvertisement(int origin, int incarnation, int sequence, long ri
         return (links.getOrDefault(nodeId, 0) & flags) != 0;
     }
 
-    /** Returns true if the other advertisement, which may be null, describes the same ring and links. */
+    /** Returns true if the other advertisement, which may be null, has the same origin, ring and links. */
     boolean hasSameContent(final LinkStateAdvertisement other) {
-        return other != null && ringSeq == other.ringSeq && links.equals(other.links);
+        return other != null && origin == other.origin && ringSeq == other.ringSeq && links.equals(other.links);
     }
 }

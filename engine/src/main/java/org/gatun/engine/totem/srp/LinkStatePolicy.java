@@ -1,6 +1,7 @@
 package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
+import java.util.List;
 import org.gatun.engine.totem.Capability;
 
 /**
@@ -121,7 +122,10 @@ final class LinkStatePolicy {
                 }
             }
             candidates.setDifference(known, detector.departed());
-            graph = new ConnectivityGraph(ring.parameters(), candidates, prober.probe(known, nowNs));
+            final List<LinkStateAdvertisement> recent = prober.probe(known, nowNs);
+            if (graph == null || !graph.isCurrent(ring.parameters(), candidates, recent)) {
+                graph = new ConnectivityGraph(ring.parameters(), candidates, recent);
+            }
             evaluate(nowNs);
             reportMissingLinks(nowNs);
             tickWithin(Math.max(minimumDelayNs(nowNs), Math.min(prober.untilNextProbeNs(nowNs), untilTimeoutNs(nowNs))),
