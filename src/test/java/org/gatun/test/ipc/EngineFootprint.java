@@ -21,13 +21,13 @@ import org.gatun.test.hosts.Commands;
  *
  * @param connections as the engine counts them, the one that asks included
  * @param descriptors open in the engine
- * @param threads of the engine, without those that compile, which come and go with the Java VM's work
+ * @param threads of the engine, without the JVM's compiler threads and process reaper, which exit when idle
  * @param mappings of connections' files
  * @param directories of connections in /dev/shm
  */
 record EngineFootprint(long connections, int descriptors, long threads, long mappings, int directories) {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final String COMPILER = "C[12] CompilerThre\n";
+    private static final String TRANSIENT = "(C[12] CompilerThre|process reaper ?)\n";
     private static final Pattern HISTOGRAM_SUM = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
 
     static EngineFootprint of(final Engine engine) {
@@ -42,7 +42,7 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
 
     private static long threads(final Path tasks) {
         return Stream.of(tasks.toFile().list()).map(task -> text(tasks.resolve(task).resolve("comm")))
-            .filter(name -> !name.isEmpty() && !name.matches(COMPILER)).count();
+            .filter(name -> !name.isEmpty() && !name.matches(TRANSIENT)).count();
     }
 
     private static Stream<String> lines(final Path file) {
