@@ -219,7 +219,8 @@ final class SafetyChecker {
         if (fault.culprits().isEmpty() || others.isEmpty()) {
             return;
         }
-        if (!onlySlowsRing(fault)) {
+        // A black hole passes the token, so long messages wait for path MTU discovery, as they do with C corosync.
+        if (!onlySlowsRing(fault) && fault.kind() != FaultKind.MTU_BLACK_HOLE) {
             checkStalls(fault, others);
         }
         final long settledMs = fault.startMs() + settlingMs();
