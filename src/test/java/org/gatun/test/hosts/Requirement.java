@@ -45,6 +45,9 @@ public enum Requirement {
     SPIN("the Spin model checker (package spin)", () -> isProgram("spin")),
     NFTABLES("nft (package nftables)", () -> isProgram("nft")),
     QEMU_USER("the x86-64 emulator for programs (package qemu-user)", () -> isProgram("qemu-x86_64")),
+    QEMU("QEMU and the tools that build its guests (packages qemu-system-x86, mmdebstrap, cpio, kmod, e2fsprogs)",
+        () -> isProgram("qemu-system-x86_64") && isProgram("mmdebstrap") && isProgram("cpio") && isProgram("depmod")
+            && isProgram("mke2fs")),
     STRACE("strace (package strace)", () -> isProgram("strace")),
     SYSTEMD("systemd, and control groups of version 2 for it", () -> Files.isExecutable(Path.of("/lib/systemd/systemd"))
         && Commands.run("unshare", "-m", "mount", "-t", "cgroup2", "cgroup2", "/mnt").isSuccess()),

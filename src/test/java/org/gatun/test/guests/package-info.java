@@ -1,0 +1,2 @@
+/** Tests in QEMU guests, for what needs a kernel of its own: pacemaker with watchdog fencing. */
+package org.gatun.test.guests;
