@@ -20,10 +20,7 @@ public final class SimSummary {
     void add(final SimResult result) {
         runs++;
         virtualNs += result.virtualNs();
-        // By C corosync's rules, rings can exclude each other several times before they merge.
-        if (result.plan().watching()) {
-            meetings.recordValue(result.meetingNs() / 1_000_000);
-        }
+        meetings.recordValue(result.meetingNs() / 1_000_000);
         report.add(result.report());
         faults.add(result.faults());
         coverage.add(result.coverage());
@@ -53,7 +50,7 @@ public final class SimSummary {
         return faults;
     }
 
-    /** Within how many milliseconds after the end of all faults a percentage of Gatun clusters was one ring. */
+    /** Within how many milliseconds after the end of all faults a share of the clusters, in percent, was one ring. */
     public long meetingMs(final double percentile) {
         return meetings.getValueAtPercentile(percentile);
     }

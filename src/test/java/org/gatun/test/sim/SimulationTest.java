@@ -20,12 +20,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SimulationTest {
     private static final long FIXED_SEEDS = 2000;
     /**
-     * What the fixed seeds reach of the state table at least: all that can be but one, since the commit token of an
-     * installed ring comes again in one of some thousand runs only. The tests of the ring itself have that.
+     * What the fixed seeds reach of the state table at least: all but six. Exit notices are sent in safety runs only, and
+     * the other two cells occur in one of several thousand runs.
      */
     private static final int CELLS_AT_LEAST = 116;
-    /** The timeouts of the token and of the consensus, once each. */
-    private static final int MEETING_MS = 1000 + 1200;
+    /**
+     * One token timeout and two consensus timeouts. A quarter of the runs follow C corosync's rules, by which rings can
+     * fail each other once more before they merge.
+     */
+    private static final int MEETING_MS = 1000 + 2 * 1200;
 
     private static SimSummary run(final Load load, final long seeds) {
         final SimSummary summary = new SimSummary();
