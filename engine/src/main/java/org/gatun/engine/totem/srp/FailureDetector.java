@@ -20,7 +20,7 @@ import org.gatun.engine.totem.ExitNotice;
  *  any other  a probe; otherwise                              USABLE
  *  any        no probe for 8 intervals                        SILENT
  *  any        a leave message or a valid exit notice          SILENT and departed
- *  departed   a join, or a ring is installed                  SILENT
+ *  departed   a join or probe, or a ring is installed         SILENT, then as above
  * </pre>
  * The window holds the last 32 probes. A status alone never excludes a node. That also takes an expired timeout: token
  * + consensus has passed since the last token, as in C corosync, and the link has been {@code SILENT}, or below {@code
@@ -115,6 +115,8 @@ final class FailureDetector {
         if (peer == null) {
             return false;
         }
+        // A node that has restarted into a ring without this one sends probes, but no join.
+        departed.remove(probe.origin());
         final PeerStatus before = status(peer, nowNs);
         final int distance = probe.sequence() - peer.sequence;
         if (before == PeerStatus.SILENT || probe.incarnation() != peer.incarnation) {

@@ -43,6 +43,26 @@ final class ExitNoticeTest {
     }
 
     @Test
+    void shouldRejoinAfterAPauseThoughANoticeOfARestartedMemberWasQueued() {
+        try (RingCluster cluster = ring(5)) {
+            final ExitNotice queued = cluster.node(2).exitNotice;
+            cluster.node(3).pause();
+            cluster.node(2).kill();
+            cluster.run(2 * timeoutMs(cluster));
+            cluster.node(2).start();
+            cluster.run(4 * timeoutMs(cluster));
+            cluster.node(3).inbox.clear();
+            cluster.node(1).ring.forceGather();
+            cluster.run(1000);
+            cluster.node(3).inbox.clear();
+            notify(cluster, queued, 3);
+            cluster.node(3).resume(true);
+            cluster.runUntil("one ring", 3000, all -> all.node(3).ring.state() == RingState.OPERATIONAL
+                && all.node(1).operational(1, 2, 3, 4, 5));
+        }
+    }
+
+    @Test
     void shouldIgnoreForgedNoticesAndThoseOfAnEarlierIncarnation() {
         try (RingCluster cluster = ring(3)) {
             final ExitNotice recorded = cluster.node(3).exitNotice;
