@@ -158,6 +158,11 @@ final class TokenStay implements TotemInput {
     }
 
     @Override
+    public void onDuplicate(final int nodeId, final long nowNs) {
+        ring.onDuplicate(nodeId, nowNs);
+    }
+
+    @Override
     public boolean isHealthyMember(final int nodeId) {
         return ring.isHealthyMember(nodeId);
     }

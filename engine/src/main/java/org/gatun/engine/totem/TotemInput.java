@@ -25,6 +25,13 @@ public interface TotemInput {
     default void onIdConflict(final IdConflict kind, final int nodeId) {
     }
 
+    /**
+     * Reports that two processes keep sending under one node id. The caller repeats this for as long as it lasts, and
+     * the next ring is formed without that node.
+     */
+    default void onDuplicate(final int nodeId, final long nowNs) {
+    }
+
     /** Returns true if the ring is operational, includes the node, and is not stalled on a missing message. */
     default boolean isHealthyMember(final int nodeId) {
         return false;

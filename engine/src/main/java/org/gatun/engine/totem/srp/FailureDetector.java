@@ -20,6 +20,7 @@ import org.gatun.engine.totem.ExitNotice;
  *  any other  a probe; otherwise                              USABLE
  *  any        no probe for 8 intervals                        SILENT
  *  any        a leave message or a valid exit notice          SILENT and departed
+ *  any        a probe, while two processes use the id         unchanged, and so SILENT soon
  *  departed   a join or probe, or a ring is installed         SILENT, then as above
  * </pre>
  * The window holds the last 32 probes. A status alone never excludes a node. That also takes an expired timeout: token
@@ -53,6 +54,9 @@ final class FailureDetector {
         private long twoWayNs;
         /** When both directions were last usable. */
         private long usableNs;
+        /** When two processes were last seen to use the node id. */
+        private long duplicateNs;
+        private boolean duplicate;
         private int capabilities;
     }
 
@@ -112,7 +116,7 @@ final class FailureDetector {
      */
     boolean onProbe(final LinkStateAdvertisement probe, final long nowNs) {
         final Peer peer = peer(probe.origin(), nowNs);
-        if (peer == null) {
+        if (peer == null || isDuplicate(probe.origin(), nowNs)) {
             return false;
         }
         // A node that has restarted into a ring without this one sends probes, but no join.
@@ -161,6 +165,21 @@ final class FailureDetector {
             peer.twoWayNs = nowNs;
             peer.usableNs = nowNs;
         }
+    }
+
+    /** Records that two processes use the node id. Its probes are ignored until token + consensus has passed. */
+    void onDuplicate(final int nodeId, final long nowNs) {
+        final Peer peer = peer(nodeId, nowNs);
+        if (peer != null) {
+            peer.duplicate = true;
+            peer.duplicateNs = nowNs;
+        }
+    }
+
+    /** Returns true while two processes use the node id. */
+    boolean isDuplicate(final int nodeId, final long nowNs) {
+        final Peer peer = peers.get(nodeId);
+        return peer != null && peer.duplicate && nowNs - peer.duplicateNs < timeoutNs();
     }
 
     /** Records the capabilities in a peer's join or merge detect. */

@@ -69,15 +69,11 @@ final class LinkStateDatabase {
         } else if (entry.incarnationChanges < DUPLICATE_CHANGES && ++entry.incarnationChanges == DUPLICATE_CHANGES) {
             ring.trace.duplicateNode(received.origin());
         }
+        if (entry.incarnationChanges == DUPLICATE_CHANGES) {
+            ring.detector.onDuplicate(received.origin(), nowNs);
+        }
         entry.previous = entry.latest;
         entry.changedNs = nowNs;
-    }
-
-    /** Returns true while two running hosts advertise under this node id. */
-    boolean isDuplicate(final int nodeId, final long nowNs) {
-        final Entry entry = entries.get(nodeId);
-        return entry != null && entry.incarnationChanges == DUPLICATE_CHANGES
-            && nowNs - entry.changedNs < ring.detector.timeoutNs();
     }
 
     /** Returns the recent advertisements in a new list. */

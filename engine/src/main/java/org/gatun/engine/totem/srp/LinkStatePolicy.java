@@ -1,6 +1,7 @@
 package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.totem.Capability;
 
@@ -199,11 +200,15 @@ final class LinkStatePolicy {
      * The representative then waits for the fault to end, or for its timeout.
      */
     boolean vetoes(final NodeSet members, final long nowNs) {
-        return graph != null && (graph.hasLossyLink(members) || prober.hasDuplicate(members, nowNs));
+        return graph != null && (graph.hasLossyLink(members)
+            || Arrays.stream(members.toArray()).anyMatch(nodeId -> detector.isDuplicate(nodeId, nowNs)));
     }
 
     /** Returns true if a frame from a node outside the ring or gather may start a merge. */
     boolean admits(final int nodeId, final long nowNs) {
+        if (detector.isDuplicate(nodeId, nowNs)) {
+            return false;
+        }
         if (!prober.isActive(nowNs) || !detector.supports(nodeId, Capability.LINK_STATE)
             || graph != null && graph.canMergeWith(nodeId)) {
             return true;

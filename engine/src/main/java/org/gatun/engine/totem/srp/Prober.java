@@ -7,7 +7,6 @@ import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SILENCE_TIMEOUT;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -100,7 +99,7 @@ final class Prober {
                 changedOrigins.add(received.origin());
             }
             if (at == ADVERTISEMENTS) {
-                changed |= !database.isDuplicate(received.origin(), nowNs) && detector.onProbe(received, nowNs);
+                changed |= detector.onProbe(received, nowNs);
                 final long wantedNs = Integer.toUnsignedLong(Wire.getInt(s, o + Envelope.BODY, big)) * NANOS_PER_MS;
                 activeUntilNs = nowNs + Math.max(activeUntilNs - nowNs,
                     Math.min(wantedNs, ACTIVE_TIMEOUTS * consensusNs()));
@@ -108,11 +107,6 @@ final class Prober {
             at += received.length();
         } while (at < length);
         return changed;
-    }
-
-    /** Returns true if two hosts use the id of any of these nodes. */
-    boolean hasDuplicate(final NodeSet nodes, final long nowNs) {
-        return Arrays.stream(nodes.toArray()).anyMatch(nodeId -> database.isDuplicate(nodeId, nowNs));
     }
 
     private boolean isPeer(final int nodeId) {
@@ -141,7 +135,7 @@ final class Prober {
         }
         changedOrigins.clear();
         recent.removeIf(other -> !isPeer(other.origin()) || detector.departed().contains(other.origin())
-            || database.isDuplicate(other.origin(), nowNs));
+            || detector.isDuplicate(other.origin(), nowNs));
         recent.add(own);
         return recent;
     }

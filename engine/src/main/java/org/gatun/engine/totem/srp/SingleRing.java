@@ -158,6 +158,11 @@ public final class SingleRing implements TokenHolder {
     }
 
     @Override
+    public void onDuplicate(final int nodeId, final long nowNs) {
+        ring.detector.onDuplicate(nodeId, nowNs);
+    }
+
+    @Override
     public boolean isHealthyMember(final int nodeId) {
         return ring.state() == RingState.OPERATIONAL && ring.members().contains(nodeId) && tokenPass.isAruAdvancing();
     }

@@ -1,8 +1,9 @@
 package org.gatun.engine.transport.knet;
 
-import java.util.function.IntConsumer;
 import org.gatun.engine.config.AddressText;
 import org.gatun.engine.config.RepeatLimit;
+import org.gatun.engine.totem.IdConflict;
+import org.gatun.engine.totem.TotemInput;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,19 +34,19 @@ final class DuplicateDetector {
         private int count;
         private long lastNs;
 
-        /** Adds an observation and returns whether to log the series now. */
+        /** Adds an observation and returns true if it extends a series that is long enough to report. */
         boolean add(final long nowNs) {
             if (count > 0 && nowNs - lastNs < NANOS_PER_S) {
                 return false;
             }
             count = nowNs - lastNs > EXPIRY_NS ? 1 : Math.min(count + 1, THRESHOLD);
             lastNs = nowNs;
-            return count == THRESHOLD && logLimit.permits(nowNs);
+            return count == THRESHOLD;
         }
     }
 
     /** Returns true if the ping is from another process than the previous ping of the link. */
-    boolean onPing(final PeerLink link, final byte[] ping, final IntConsumer onDuplicate, final long nowNs) {
+    boolean onPing(final PeerLink link, final byte[] ping, final TotemInput input, final long nowNs) {
         final long sender = KnetFrame.instance(ping);
         final long seconds = sender == KnetFrame.NO_INSTANCE
             ? Integer.reverseBytes((int)(KnetFrame.getLong(ping, KnetFrame.TIME) >>> Integer.SIZE))
@@ -53,9 +54,12 @@ final class DuplicateDetector {
         final boolean otherInstance = pinged && sender != instance;
         final boolean clockRegressed = pinged && sender == instance && clockSeconds - seconds >= CLOCK_REGRESSION_S;
         if ((clockRegressed || otherInstance && sender == previousInstance) && alternations.add(nowNs)) {
-            LOG.warn("Possible duplicate of node {}: pings from {} on link {} alternate between two senders",
-                link.peer.nodeId, AddressText.of(link.destination), link.number());
-            onDuplicate.accept(link.peer.nodeId);
+            input.onDuplicate(link.peer.nodeId, nowNs);
+            if (alternations.logLimit.permits(nowNs)) {
+                LOG.warn("Possible duplicate of node {}: pings from {} on link {} alternate between two senders",
+                    link.peer.nodeId, AddressText.of(link.destination), link.number());
+                input.onIdConflict(IdConflict.TWO_SENDERS, link.peer.nodeId);
+            }
         }
         if (otherInstance) {
             previousInstance = instance;
@@ -68,7 +72,7 @@ final class DuplicateDetector {
 
     /** Records a pong for a ping that another process has sent under this node's id. */
     void onForeignPong(final PeerLink link, final long nowNs) {
-        if (foreignPongs.add(nowNs)) {
+        if (foreignPongs.add(nowNs) && foreignPongs.logLimit.permits(nowNs)) {
             LOG.warn("Possible duplicate of this node: node {} on link {} replies to pings that another process sent",
                 link.peer.nodeId, link.number());
         }

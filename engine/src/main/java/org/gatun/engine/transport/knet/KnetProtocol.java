@@ -8,7 +8,6 @@ import org.gatun.engine.config.LinkSettings;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.ExitNotice;
-import org.gatun.engine.totem.IdConflict;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
@@ -79,8 +78,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
         compression = new Compression(ports.stopwatch());
         final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
         final ControlSender control = new ControlSender(ports, nodeId, sealing, frame);
-        monitor = new LinkMonitor(table, control, new MtuProber(table, sealing, control),
-            peer -> input.onIdConflict(IdConflict.TWO_SENDERS, peer));
+        monitor = new LinkMonitor(table, control, new MtuProber(table, sealing, control), () -> input);
         sender = new FrameSender(ports.memory(), nodeId, table, sealing, monitor, control, compression, frame);
         receiver = new FrameReceiver(ports.memory(), table, sealing, monitor, compression, this::onMessage);
     }

@@ -2,8 +2,9 @@ package org.gatun.engine.transport.knet;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.gatun.engine.config.KnetSettings;
+import org.gatun.engine.totem.TotemInput;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,18 +19,17 @@ final class LinkMonitor {
     private final LinkTable table;
     private final ControlSender control;
     private final MtuProber prober;
-    /** Receives the id of a peer that two processes seem to use. */
-    private final IntConsumer onDuplicate;
+    private final Supplier<TotemInput> input;
     /** The time of the last call that had one. */
     private long nowNs;
     private long nextNs;
 
     LinkMonitor(final LinkTable table, final ControlSender control, final MtuProber prober,
-        final IntConsumer onDuplicate) {
+        final Supplier<TotemInput> input) {
         this.table = table;
         this.control = control;
         this.prober = prober;
-        this.onDuplicate = onDuplicate;
+        this.input = input;
     }
 
     /** Must be called after the links or their settings have changed. */
@@ -136,7 +136,7 @@ final class LinkMonitor {
 
     void onPing(final PeerLink link, final byte[] ping) {
         final int sequence = KnetFrame.getShort(ping, KnetFrame.PING_SEQUENCE);
-        if (link.duplicates.onPing(link, ping, onDuplicate, nowNs)) {
+        if (link.duplicates.onPing(link, ping, input.get(), nowNs)) {
             // Each process numbers its messages itself: neither drop them as repeats nor mix their fragments.
             link.peer.window.restart();
         }

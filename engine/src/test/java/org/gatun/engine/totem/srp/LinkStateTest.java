@@ -389,6 +389,25 @@ final class LinkStateTest {
         }
     }
 
+    /** Over knet, only the pings of the host that ARP does not select arrive. */
+    @Test
+    void shouldKeepOutANodeWhileTheTransportReportsItAsADuplicate() {
+        try (RingCluster cluster = ring(3)) {
+            cluster.node(1).ring.forceGather();
+            for (int second = 0; second < 120; second++) {
+                cluster.node(1).ring.onDuplicate(3, cluster.nowNs());
+                cluster.node(2).ring.onDuplicate(3, cluster.nowNs());
+                cluster.run(1000);
+                if (second == 20) {
+                    cluster.node(1).gathers.clear();
+                }
+            }
+            assertEquals(List.of(), cluster.node(1).gathers);
+            assertEquals(ids("1 2"), cluster.node(1).views.getLast().members());
+            awaitOneRing(cluster, 2 * timeoutMs(cluster));
+        }
+    }
+
     @Test
     void shouldNotTakeRestartsForADuplicate() {
         try (RingCluster cluster = ring(3)) {

@@ -44,6 +44,7 @@ class KnetProtocolTest {
     private final class Node implements TotemInput {
         final FakeNetwork network = new FakeNetwork();
         final List<byte[]> frames = new ArrayList<>();
+        final List<Long> duplicateReportsNs = new ArrayList<>();
         final Endpoint address;
         final KnetProtocol knet;
 
@@ -66,6 +67,12 @@ class KnetProtocolTest {
         @Override
         public void onFrame(final MemorySegment segment, final long offset, final int length, final long now) {
             frames.add(segment.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
+        }
+
+        @Override
+        public void onDuplicate(final int nodeId, final long now) {
+            assertEquals(2, nodeId);
+            duplicateReportsNs.add(now);
         }
 
         @Override
@@ -213,6 +220,24 @@ class KnetProtocolTest {
                 "WARN Possible duplicate of this node: node 1 on link 0 replies to pings that another process sent"),
                 duplicates(log).stream().sorted().toList());
         }
+    }
+
+    @Test
+    void shouldReportADuplicateToTheRingForAsLongAsItRuns() {
+        final Node one = new Node(1, "");
+        new Node(2, "");
+        final Node clone = new Node(2, "");
+        receives = (node, datagram) -> node != clone;
+        for (int period = 0; period < 10; period++) {
+            run(period == 0 ? 4000 : 2000);
+            assertFalse(one.duplicateReportsNs.isEmpty(), "period " + period);
+            one.duplicateReportsNs.clear();
+        }
+        nodes.remove(clone);
+        run(1000);
+        one.duplicateReportsNs.clear();
+        run(10_000);
+        assertEquals(List.of(), one.duplicateReportsNs);
     }
 
     @Test
