@@ -26,6 +26,14 @@ public interface SyncService {
      */
     boolean syncProcess();
 
+    /**
+     * Whether {@link #syncProcess} can make no progress until something happens outside the ring. The token may then
+     * be held, and the service must request a token callback when the wait ends.
+     */
+    default boolean isSyncSuspended() {
+        return false;
+    }
+
     /** Every member has sent all its data, and all of it has been delivered. */
     void syncActivate();
 

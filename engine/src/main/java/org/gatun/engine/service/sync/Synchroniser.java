@@ -198,7 +198,7 @@ public final class Synchroniser {
         processed = processed || rounds.get(current).syncProcess();
         if (processed && sendBarrier()) {
             state = State.BARRIER;
-        } else {
+        } else if (!rounds.get(current).isSyncSuspended()) {
             groups.requestTokenCallback();
         }
     }

@@ -16,6 +16,7 @@ final class Qdevice {
     private final VoteCount count;
     private final VoteMessages messages;
     private final VoteAnswers answers;
+    private final ServiceContext context;
     private final Timers.Timer timer;
     private String name = "";
     private String requestedName = "";
@@ -30,6 +31,7 @@ final class Qdevice {
         this.count = count;
         this.messages = messages;
         this.answers = answers;
+        this.context = context;
         this.timer = context.timers().create(this::lost);
     }
 
@@ -58,6 +60,14 @@ final class Qdevice {
     /** Whether the synchronisation has to wait for the device. */
     boolean isAwaited() {
         return awaited;
+    }
+
+    private void endWait() {
+        if (awaited) {
+            awaited = false;
+            // The token callback resumes the synchronisation.
+            context.onNextToken(() -> { });
+        }
     }
 
     void register(final ClientSession session, final String wanted) {
@@ -119,7 +129,7 @@ final class Qdevice {
             return;
         }
         timer.cancel();
-        awaited = false;
+        endWait();
         count.us.set(VoteNode.FLAG_QDEVICE_REGISTERED | VoteNode.FLAG_QDEVICE_ALIVE | VoteNode.FLAG_QDEVICE_CAST_VOTE
             | VoteNode.FLAG_QDEVICE_MASTER_WINS, false);
         messages.sendNodeInfo(count.us);
@@ -147,7 +157,7 @@ final class Qdevice {
                 messages.sendNodeInfo(count.us);
             }
             timer.start(timeoutMs * MS);
-            awaited = false;
+            endWait();
         }
         answers.status(session, result);
     }
@@ -174,7 +184,7 @@ final class Qdevice {
     }
 
     private void lost() {
-        awaited = false;
+        endWait();
         if (count.us.is(VoteNode.FLAG_QDEVICE_ALIVE)) {
             LOGGER.error("lost contact with quorum device {}", name);
             count.us.set(VoteNode.FLAG_QDEVICE_ALIVE | VoteNode.FLAG_QDEVICE_CAST_VOTE, false);

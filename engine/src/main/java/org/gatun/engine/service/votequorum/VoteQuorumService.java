@@ -304,6 +304,11 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
     }
 
     @Override
+    public boolean isSyncSuspended() {
+        return registerSent && qdevice.isAwaited();
+    }
+
+    @Override
     public void syncActivate() {
         count.recalculate(false, false);
         synchronising = false;

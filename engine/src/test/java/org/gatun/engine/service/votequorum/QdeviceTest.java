@@ -186,9 +186,8 @@ final class QdeviceTest {
         poll(1, "disk", true, ringId);
         final RingId before = ringId;
         ringId = ring.wire().install(1);
-        for (int round = 0; round < 20; round++) {
-            ring.wire().round();
-        }
+        ring.wire().run();
+        assertFalse(ring.wire().round(), "the token may be held while the device is awaited");
         final int done = ring.node(1).ring().synchronisations();
         assertEquals(CsError.MESSAGE_ERROR, pollInSync(before));
         assertEquals(done, ring.node(1).ring().synchronisations());
@@ -198,7 +197,7 @@ final class QdeviceTest {
         ring.expect("yes 3 3 2 2", 1);
     }
 
-    /** A poll while the synchronisation waits for it: the ring comes to no rest. */
+    /** A poll while the synchronisation waits for it. */
     private CsError pollInSync(final RingId of) {
         final MemorySegment message = named(VoteQuorumMessages.QDEVICE_POLL, VoteQuorumMessages.POLL_LENGTH, "disk");
         Marshal.putInt(message, VoteQuorumMessages.POLL_CAST_VOTE, 1);
@@ -213,9 +212,8 @@ final class QdeviceTest {
         register(1, "disk");
         poll(1, "disk", true, ringId);
         ringId = ring.wire().install(1);
-        for (int round = 0; round < 20; round++) {
-            ring.wire().round();
-        }
+        ring.wire().run();
+        assertFalse(ring.wire().round(), "the token may be held while the device is awaited");
         final int done = ring.node(1).ring().synchronisations();
         ring.pass(3000);
         assertEquals(done + 1, ring.node(1).ring().synchronisations());
