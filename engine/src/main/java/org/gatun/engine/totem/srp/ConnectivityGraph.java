@@ -19,9 +19,10 @@ import org.gatun.engine.config.TotemParameters;
  * <p>A link has the worse status of its two directions. The nodes are partitioned into cliques, the one with the most
  * votes first. A node that reaches every node is in every maximal clique, and so always in the first.
  *
- * <p>Packet loss counts against a node only if a majority of the votes have {@code CLEAN} links to each other. That
- * majority is then part of the first clique, and a link must be {@code USABLE}. Otherwise any link that is not {@code
- * SILENT} will do, so that loss which affects all nodes alike excludes none of them. Not thread-safe.
+ * <p>Packet loss counts against a node only if two or more nodes with a majority of the votes have {@code CLEAN} links
+ * to each other. That majority is then part of the first clique, and a link must be {@code USABLE}. Otherwise any link
+ * that is not {@code SILENT} will do, so that loss which affects all nodes alike excludes none of them. Not
+ * thread-safe.
  */
 final class ConnectivityGraph {
     private static final int MISSING_LINKS_SHOWN = 16;
@@ -129,7 +130,7 @@ final class ConnectivityGraph {
         if (core == null) {
             core = search(PeerStatus.CLEAN, keepsRings).best(vertices);
         }
-        final boolean countsLoss = isMajority(core);
+        final boolean countsLoss = core.cardinality() > 1 && isMajority(core);
         final CliqueSearch search = search(countsLoss ? PeerStatus.USABLE : PeerStatus.PROBATION, keepsRings);
         final List<BitSet> cliques = new ArrayList<>();
         final BitSet rest = (BitSet)vertices.clone();
@@ -217,10 +218,8 @@ final class ConnectivityGraph {
         return clique.stream().anyMatch(other -> hasTimedOut(vertex, other) || hasTimedOut(other, vertex));
     }
 
-    /** A node that is barely heard may be part of a clean majority that this node cannot see, so its loss counts. */
     private boolean hasTimedOut(final int observer, final int subject) {
-        return reports(observer, subject, nextRings.countsLoss || advertisements[subject] == null
-            ? SILENCE_TIMEOUT | LOSS_TIMEOUT : SILENCE_TIMEOUT);
+        return reports(observer, subject, nextRings.countsLoss ? SILENCE_TIMEOUT | LOSS_TIMEOUT : SILENCE_TIMEOUT);
     }
 
     /** Returns true if the node has been below {@code USABLE} here for too long. */

@@ -12,7 +12,8 @@ import org.gatun.engine.totem.ExitNotice;
  *
  * <pre>
  *  from       event                                           to
- *  SILENT     a probe                                         PROBATION, with an empty window
+ *  SILENT     a probe, after 4 lost ones or a timeout         PROBATION, with an empty window
+ *  SILENT     a probe that was only late                      as below
  *  any other  a probe; fewer than 3 in the window             PROBATION
  *  any other  a probe; at least 1/4 lost, of fewer than 16    PROBATION
  *  any other  a probe; at least 1/4 lost, of 16 or more       LOSSY
@@ -50,7 +51,7 @@ final class FailureDetector {
         private int window;
         private int windowLength;
         private long heardNs;
-        /** When probes last passed in both directions. */
+        /** When probes last passed in both directions, well enough that the peer could not exclude this node. */
         private long twoWayNs;
         /** When both directions were last usable. */
         private long usableNs;
@@ -66,6 +67,8 @@ final class FailureDetector {
     /** Of the installed ring's members, in their order. */
     private byte[] commitments = {};
     private long timeoutsStartNs;
+    /** True once a pause has deferred the running timeouts. */
+    private boolean deferred;
 
     FailureDetector(final Ring ring) {
         this.ring = ring;
@@ -89,6 +92,7 @@ final class FailureDetector {
     /** Restarts all timeouts from the given time. */
     void startTimeouts(final long startNs) {
         timeoutsStartNs = startNs;
+        deferred = false;
     }
 
     /** Treats token + consensus as elapsed. Each fault must still have lasted long enough by itself. */
@@ -97,11 +101,26 @@ final class FailureDetector {
     }
 
     /**
-     * Keeps any timeout from expiring within the next two probe intervals. A longer delay would let a node that is cut
-     * off keep its quorum after the others have excluded it.
+     * Accounts for a pause of this process, during which it could neither receive nor answer probes.
+     *
+     * <p>The pause does not count against a link that worked when it began. Other links get two probe intervals, once,
+     * to read what has arrived. More would let a node that is cut off keep its quorum after it has been excluded.
      */
-    void deferTimeouts(final long nowNs) {
-        timeoutsStartNs = nowNs - Math.min(nowNs - timeoutsStartNs, timeoutNs() - 2 * intervalNs());
+    void onPause(final long startNs, final long nowNs) {
+        for (final Peer peer : peers.values()) {
+            peer.twoWayNs = skipPause(peer, peer.twoWayNs, startNs, nowNs);
+            peer.usableNs = skipPause(peer, peer.usableNs, startNs, nowNs);
+        }
+        if (!deferred && nowNs - timeoutsStartNs > timeoutNs() - 2 * intervalNs()) {
+            deferred = true;
+            timeoutsStartNs = nowNs - timeoutNs() + 2 * intervalNs();
+        }
+    }
+
+    private long skipPause(final Peer peer, final long lastGoodNs, final long startNs, final long nowNs) {
+        final long ageNs = startNs - lastGoodNs;
+        // A time after the last probe has already skipped an earlier pause.
+        return ageNs < silenceNs() && peer.heardNs - lastGoodNs >= 0 ? nowNs - Math.max(0, ageNs) : lastGoodNs;
     }
 
     /** Returns true if token + consensus has passed since the timeouts started. */
@@ -123,7 +142,9 @@ final class FailureDetector {
         departed.remove(probe.origin());
         final PeerStatus before = status(peer, nowNs);
         final int distance = probe.sequence() - peer.sequence;
-        if (before == PeerStatus.SILENT || probe.incarnation() != peer.incarnation) {
+        final boolean wasOutage =
+            before == PeerStatus.SILENT && (distance > SILENT_INTERVALS / 2 || nowNs - peer.heardNs >= timeoutNs());
+        if (wasOutage || probe.incarnation() != peer.incarnation) {
             peer.window = 1;
             peer.windowLength = 1;
         } else if (distance > 0) {
@@ -140,12 +161,29 @@ final class FailureDetector {
         peer.heardNs = nowNs;
         peer.status = rate(peer.windowLength, peer.windowLength - Integer.bitCount(peer.window));
         final PeerStatus outgoing = probe.status(ring.myId);
-        // The peer reports silence only some time after it began.
-        peer.twoWayNs = outgoing != PeerStatus.SILENT ? nowNs : nowNs - Math.max(nowNs - peer.twoWayNs, silenceNs());
         if (peer.status.isAtLeast(PeerStatus.USABLE) && outgoing.isAtLeast(PeerStatus.USABLE)) {
             peer.usableNs = nowNs;
+            peer.twoWayNs = nowNs;
+        } else if (outgoing == PeerStatus.SILENT) {
+            // The peer reports silence only some time after it began.
+            peer.twoWayNs = nowNs - Math.max(nowNs - peer.twoWayNs, silenceNs());
+        } else if (!hasMajorityWithoutThisNode(probe)) {
+            peer.twoWayNs = nowNs;
         }
         return peer.status != before;
+    }
+
+    /**
+     * Returns true if the sender and other nodes that it may receive well hold a majority. They can exclude this node
+     * for loss, so a stray probe from them must not keep it in its ring.
+     */
+    private boolean hasMajorityWithoutThisNode(final LinkStateAdvertisement probe) {
+        final long[] votes = probe.links().keySet().stream()
+            .filter(nodeId -> nodeId != ring.myId && probe.status(nodeId) != PeerStatus.SILENT
+                && probe.status(nodeId) != PeerStatus.LOSSY)
+            .mapToLong(ring.parameters()::votesOf).toArray();
+        return votes.length > 0
+            && ring.parameters().isMajority(Arrays.stream(votes).sum() + ring.parameters().votesOf(probe.origin()));
     }
 
     private static PeerStatus rate(final int probes, final int lost) {

@@ -106,7 +106,7 @@ final class LinkStatePolicy {
     void onTick(final NodeSet known, final long nowNs) {
         if (nowNs - nextTickNs > detector.silenceNs()) {
             // This process was paused, and has yet to read what the others sent meanwhile.
-            detector.deferTimeouts(nowNs);
+            detector.onPause(lastTickNs, nowNs);
             notEvictedNs = nowNs;
         }
         lastTickNs = nowNs;

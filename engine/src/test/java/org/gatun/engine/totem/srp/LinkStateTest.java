@@ -311,6 +311,71 @@ final class LinkStateTest {
         }
     }
 
+    @Test
+    void shouldDropQuorumInTimeWhileCutOffAndStarvedOfCpu() {
+        try (RingCluster cluster = ring(3)) {
+            cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
+            cluster.run(cluster.node(1).parameters.token() + 200);
+            stall(cluster, 3, 1300, 80, cluster.node(1).parameters.consensus() + 2 * 1380);
+            assertViews(cluster, 3, "3");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1 2", "4, 1 2 3", "5, 1 2 3 4"})
+    void shouldKeepAStallingNodeWhenAnotherFails(final int nodes, final String survivors) {
+        try (RingCluster cluster = ring(nodes)) {
+            cluster.loss = hop -> hop.from() == nodes || hop.to().id == nodes;
+            stall(cluster, 2, 1300, 60, MINUTE);
+            cluster.run(MINUTE);
+            assertTrue(cluster.node(1).operational(ids(survivors).stream().mapToInt(id -> id).toArray()));
+            cluster.node(1).views.forEach(view -> assertEquals(ids(survivors), view.members()));
+        }
+    }
+
+    /** Pauses a node again and again, as swapping or a CPU quota does. */
+    private static void stall(final RingCluster cluster, final int nodeId, final int pauseMs, final int runMs,
+        final int totalMs) {
+        for (int ms = 0; ms < totalMs; ms += pauseMs + runMs) {
+            cluster.node(nodeId).pause();
+            cluster.run(pauseMs);
+            cluster.node(nodeId).resume(true);
+            cluster.run(runMs);
+        }
+    }
+
+    @Test
+    void shouldKeepTheSurvivorsTogetherWhenBothPauseDuringTheGather() {
+        try (RingCluster cluster = ring(3)) {
+            cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
+            cluster.run(cluster.node(1).parameters.token() + 1500);
+            cluster.node(1).pause();
+            cluster.node(2).pause();
+            cluster.run(timeoutMs(cluster));
+            cluster.node(1).resume(true);
+            cluster.run(2000);
+            cluster.node(2).resume(true);
+            cluster.run(MINUTE);
+            assertViews(cluster, 1, "1 2");
+            assertViews(cluster, 2, "1 2");
+        }
+    }
+
+    /** No two nodes have a good link, so nothing shows which one is at fault. */
+    @ParameterizedTest
+    @CsvSource({"2, 1, 60", "2, 2, 30", "3, 3, 40", "3, 1, 60"})
+    void shouldNotSplitForUniformLossWhateverTheVotes(final int nodes, final int votes, final int percent) {
+        try (RingCluster cluster = ring(nodes, new TotemParameters.Builder(nodes).withVotes(1, votes))) {
+            final Random random = new Random(percent);
+            cluster.loss = hop -> random.nextInt(100) < percent;
+            for (int i = 0; i < 10; i++) {
+                cluster.node(1).ring.forceGather();
+                cluster.run(MINUTE / 3);
+            }
+            cluster.nodes.forEach(node -> node.views.forEach(view -> assertEquals(nodes, view.members().size())));
+        }
+    }
+
     /** With {@code two_node}, a view of its own would make the returning node fence the healthy one. */
     @Test
     void shouldReturnFromAPauseWithoutAViewOfItsOwn() {
