@@ -31,12 +31,13 @@ final class SafetyChecker {
      * What the checker needs to know of the configuration.
      *
      * @param votes by node id, from node 1
+     * @param device whether a quorum device has one more vote
      * @param allGatun whether all nodes announce Gatun's capabilities
      * @param fastFailover whether all nodes use the default failure detection, too
      * @param linkUpMs the longest time that knet takes to use a link again; 0 for other transports
      */
-    record Cluster(List<Integer> votes, boolean twoNode, boolean allGatun, boolean fastFailover, int tokenMs,
-        int retransmitMs, int holdMs, int consensusMs, int linkUpMs) {
+    record Cluster(List<Integer> votes, boolean twoNode, boolean device, boolean allGatun, boolean fastFailover,
+        int tokenMs, int retransmitMs, int holdMs, int consensusMs, int linkUpMs) {
 
         /** The time after which C corosync excludes a silent node. */
         int exclusionMs() {
@@ -197,7 +198,7 @@ final class SafetyChecker {
         }
     }
 
-    /** By the end of a long total fault, a ring with the most votes that is possible has formed, if it is a quorum. */
+    /** By the end of a long total fault, the best possible ring has formed and is quorate, if it has the votes. */
     private void checkMostVotes(final InjectedFault fault) {
         final List<List<Integer>> best = bestCliques((a, b) -> !fault.separates(a, b));
         if (!fault.isTotal() || fault.endMs() - fault.startMs() < settlingMs() || !isQuorum(best.getFirst())) {
@@ -206,10 +207,10 @@ final class SafetyChecker {
         exercised.add(Invariant.MOST_VOTES);
         final int most = votes(best.getFirst());
         final boolean formed = alive.stream().map(node -> history.quorumAt(node, fault.endMs() - 1))
-            .anyMatch(quorum -> votes(quorum.members()) >= most && quorum.members().stream()
+            .anyMatch(quorum -> quorum.quorate() && votes(quorum.members()) >= most && quorum.members().stream()
                 .allMatch(node -> history.quorumAt(node, fault.endMs() - 1).members().equals(quorum.members())));
         if (!formed) {
-            violate(Invariant.MOST_VOTES, "none of " + best + " is a ring" + at(fault.endMs()));
+            violate(Invariant.MOST_VOTES, "none of " + best + " is a quorate ring" + at(fault.endMs()));
         }
     }
 
@@ -312,7 +313,7 @@ final class SafetyChecker {
     }
 
     private boolean isQuorum(final List<Integer> members) {
-        return cluster.twoNode() || 2 * votes(members) > votes(nodes);
+        return cluster.twoNode() || 2 * votes(members) + (cluster.device() ? 1 : 0) > votes(nodes);
     }
 
     private int votes(final List<Integer> members) {

@@ -99,7 +99,7 @@ final class SafetyCheckerTest {
         }
 
         void violates(final Invariant... expected) {
-            final SafetyChecker.Cluster cluster = new SafetyChecker.Cluster(votes, false, allGatun, fastFailover,
+            final SafetyChecker.Cluster cluster = new SafetyChecker.Cluster(votes, false, false, allGatun, fastFailover,
                 TOKEN_MS, RETRANSMIT_MS, HOLD_MS, CONSENSUS_MS, LINK_UP_MS);
             assertEquals(Set.of(expected), new SafetyChecker(cluster, history).violations().keySet());
         }

@@ -28,7 +28,8 @@ import org.gatun.test.sim.FaultyNetwork.Datagram;
 
 /**
  * A host of a {@link SafetyRun}: clock, disk, sockets, the engine while it runs, and two clients. One tracks the
- * quorum, the other sends one message at a time and measures how long its delivery takes. Not thread-safe.
+ * quorum, the other sends one message at a time and measures how long its delivery takes. With a quorum device, a
+ * {@link SafetyDevice} is a third. Not thread-safe.
  */
 final class SafetyHost implements SimWorld.Host {
     private static final long MS = 1_000_000L;
@@ -57,9 +58,11 @@ final class SafetyHost implements SimWorld.Host {
     private ExitNotice exitNotice;
     private int incarnation;
     private boolean paused;
+    private long heartbeatDeadlineNs;
     private long nextNs;
     private boolean tracksQuorum;
     private SafetyHistory.Quorum quorum;
+    private SafetyDevice device;
     private SimClient client;
     /** When the client began, or will begin, to wait for its next message. */
     private long submitNs;
@@ -79,6 +82,16 @@ final class SafetyHost implements SimWorld.Host {
 
     SafetyHistory.Quorum quorum() {
         return quorum;
+    }
+
+    /** {@code null} without a quorum device, and until the engine accepts clients. */
+    SafetyDevice device() {
+        return device;
+    }
+
+    /** Whether the host has been paused for a token timeout, after which the arbiter drops its connection. */
+    boolean missesHeartbeat() {
+        return paused && run.nowNs() >= heartbeatDeadlineNs;
     }
 
     ConfigFile readConfiguration() throws ConfigurationException {
@@ -156,7 +169,11 @@ final class SafetyHost implements SimWorld.Host {
         if (engine != null) {
             arena.close();
         }
+        if (device != null) {
+            run.arbiter().onChange();
+        }
         engine = null;
+        device = null;
         client = null;
         tracksQuorum = false;
         submitted = false;
@@ -165,6 +182,11 @@ final class SafetyHost implements SimWorld.Host {
 
     void pause(final boolean isPaused) {
         paused = isPaused;
+        if (device != null) {
+            final long delayNs = paused ? engine.ring.parameters().token() * MS : 0;
+            heartbeatDeadlineNs = run.nowNs() + delayNs;
+            run.later(delayNs, run.arbiter()::onChange);
+        }
         wake();
     }
 
@@ -192,7 +214,7 @@ final class SafetyHost implements SimWorld.Host {
         wake();
     }
 
-    private void wake() {
+    void wake() {
         nextNs = run.nowNs();
     }
 
@@ -231,11 +253,20 @@ final class SafetyHost implements SimWorld.Host {
         if (submitNs > nowNs) {
             nextNs = Math.min(nextNs, submitNs);
         }
+        if (device != null) {
+            nextNs = Math.min(nextNs, device.nextPollNs());
+        }
     }
 
     private void serveClients(final long nowNs) {
         if (!tracksQuorum) {
             tracksQuorum = new QuorumClient(QUORUM_PID, engine.services.gateway(), this::onQuorum).track();
+        }
+        if (device == null && tracksQuorum && run.plan().device()) {
+            device = new SafetyDevice(this, run.arbiter(), engine.services.gateway());
+        }
+        if (device != null) {
+            device.doWork(nowNs);
         }
         if (client == null && tracksQuorum && engine.takesRequests(CpgService.ID)) {
             final SimClient fresh = new SimClient(run.trace(), id, QUORUM_PID + incarnation, "a",
@@ -298,10 +329,13 @@ final class SafetyHost implements SimWorld.Host {
     private void onQuorum(final QuorumClient.Notice notice) {
         final List<Integer> members = sorted(notice.members());
         report(new SafetyHistory.Quorum(run.nowMs(), id, notice.ring().sequence(), members, notice.quorate()));
-        // With two_node or a tie breaker, two partitions may be quorate by design.
+        // With two_node, a tie breaker or a device, quorate rings without a common member are possible by design.
         final SafetyPlan plan = run.plan();
-        if (!notice.quorate() || !plan.twoNode() && !plan.autoTieBreaker() || 2 * members.size() > plan.nodes()) {
+        final boolean breaksTies = plan.twoNode() || plan.autoTieBreaker() || plan.device();
+        if (!notice.quorate() || !breaksTies || 2 * members.size() > plan.nodes()) {
             engine.recorder.quorum(notice.ring(), notice.quorate());
+        } else if (plan.device() && (device == null || !device.castsVoteFor(notice.ring()))) {
+            throw new AssertionError("node " + id + " is quorate in " + members + " without the device's vote");
         }
         if (client != null) {
             client.trace().quorumRing(notice.ring().representative(), notice.ring().sequence());

@@ -12,12 +12,13 @@ import java.util.Random;
  *
  * @param engines by node id, from node 1
  * @param votes by node id, from node 1
+ * @param device whether there is a quorum device with one vote; see {@link SafetyArbiter}
  * @param links knet links; 0 means {@code udpu}
  * @param tokenMs {@code totem.token}; 0 means the default
  * @param busy whether clients send so often that the token is seldom held
  */
 record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean twoNode, boolean autoTieBreaker,
-    int links, String linkMode, boolean encrypted, int tokenMs, boolean busy) {
+    boolean device, int links, String linkMode, boolean encrypted, int tokenMs, boolean busy) {
 
     private static final List<Integer> LINK_COUNTS = List.of(0, 0, 0, 1, 1, 1, 2, 2, 3);
     private static final List<String> LINK_MODES = List.of("passive", "passive", "active", "rr");
@@ -49,14 +50,18 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
         final List<Integer> votes = random.ints(nodes, 1, weighted ? 4 : 2).boxed().toList();
         final boolean tieBreaker = !twoNode && !weighted && nodes % 2 == 0 && random.nextBoolean();
         final int links = pick(random, LINK_COUNTS);
-        return new SafetyPlan(seed, List.copyOf(engines), votes, twoNode, tieBreaker, links,
-            links > 1 ? pick(random, LINK_MODES) : "passive", random.nextInt(4) > 0 && links > 0,
-            random.nextInt(5) == 0 ? 1000 : 0, random.nextInt(3) == 0);
+        final String linkMode = links > 1 ? pick(random, LINK_MODES) : "passive";
+        final boolean encrypted = random.nextInt(4) > 0 && links > 0;
+        final int tokenMs = random.nextInt(5) == 0 ? 1000 : 0;
+        final boolean busy = random.nextInt(3) == 0;
+        final boolean device = !weighted && nodes % 2 == 0 && random.nextInt(3) == 0;
+        return new SafetyPlan(seed, List.copyOf(engines), votes, twoNode && !device, tieBreaker && !device, device,
+            links, linkMode, encrypted, tokenMs, busy);
     }
 
     /** The same cluster with one kind of engine on all nodes. It suffers the same faults. */
     SafetyPlan with(final Engine engine) {
-        return new SafetyPlan(seed, Collections.nCopies(nodes(), engine), votes, twoNode, autoTieBreaker, links,
+        return new SafetyPlan(seed, Collections.nCopies(nodes(), engine), votes, twoNode, autoTieBreaker, device, links,
             linkMode, encrypted, tokenMs, busy);
     }
 
@@ -118,6 +123,9 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
         }
         if (autoTieBreaker) {
             lines.add("auto_tie_breaker: 1");
+        }
+        if (device) {
+            lines.add("device {\nmodel: net\nvotes: 1\n}");
         }
         lines.addAll(List.of("}", "gatun {"));
         if (encrypted && random(3, node).nextInt(12) == 0) {

@@ -48,6 +48,7 @@ final class SafetyRun {
     private final SafetyChecker.Cluster cluster;
     private final List<SafetyHost> hosts = new ArrayList<>();
     private final SimWorld world = new SimWorld(hosts, MS);
+    private final SafetyArbiter arbiter = new SafetyArbiter(this, hosts);
     private final Trace trace = new Trace();
     private final Random random;
     private final FaultyNetwork network;
@@ -91,7 +92,7 @@ final class SafetyRun {
         }
         final TotemParameters parameters = totem.parameters();
         final LinkSettings link = totem.links().getFirst();
-        return new SafetyChecker.Cluster(plan.votes(), plan.twoNode(),
+        return new SafetyChecker.Cluster(plan.votes(), plan.twoNode(), plan.device(),
             !plan.engines().contains(SafetyPlan.Engine.C_STAND_IN),
             plan.engines().stream().allMatch(SafetyPlan.Engine.GATUN::equals), parameters.token(),
             parameters.tokenRetransmit(), parameters.hold(), parameters.consensus(),
@@ -235,6 +236,10 @@ final class SafetyRun {
 
     Trace trace() {
         return trace;
+    }
+
+    SafetyArbiter arbiter() {
+        return arbiter;
     }
 
     FaultyNetwork network() {

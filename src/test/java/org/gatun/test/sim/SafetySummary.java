@@ -73,9 +73,11 @@ final class SafetySummary {
         for (final FaultKind kind : FaultKind.values()) {
             text.append(row.formatted(kind, scheduled(kind), affected[kind.ordinal()]));
         }
-        return text.append(row.formatted("total", Arrays.stream(scheduled).sum(), Arrays.stream(affected).sum()))
-            .append("extended virtual synchrony: ")
+        final long faults = Arrays.stream(scheduled).sum();
+        final long datagrams = Arrays.stream(affected).sum();
+        return text.append("extended virtual synchrony: ")
             .append(report.violated().isEmpty() ? "held" : "violated " + report.violated())
+            .append("%n%d scheduled faults, %d datagrams affected by them".formatted(faults, datagrams))
             .append("%n%d safety runs, %d failed%s, %.0f simulated seconds in %.1f s%n".formatted(runs, failed.size(),
                 failed.isEmpty() ? "" : " " + failed, virtualNs / 1e9, (System.nanoTime() - startNs) / 1e9))
             .toString();

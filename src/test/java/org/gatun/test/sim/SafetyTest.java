@@ -21,7 +21,7 @@ final class SafetyTest {
 
     private static SafetyRun.Result forge(final boolean encrypted) {
         final SafetyPlan plan = new SafetyPlan(1, Collections.nCopies(3, SafetyPlan.Engine.GATUN), List.of(1, 1, 1),
-            false, false, 1, "passive", encrypted, 0, false);
+            false, false, false, 1, "passive", encrypted, 0, false);
         return SafetyRun.run(plan, startMs -> List.of(new InjectedFault(FaultKind.FORGERY, startMs, startMs + 1000,
             List.of(), List.of(), InjectedFault.ALL_LINKS, 0)));
     }
@@ -53,7 +53,7 @@ final class SafetyTest {
     @Test
     void shouldRepeatRunOfSeed() {
         final SafetyPlan plan = new SafetyPlan(2, Collections.nCopies(3, SafetyPlan.Engine.GATUN), List.of(1, 1, 1),
-            false, false, 2, "passive", true, 0, false);
+            false, false, false, 2, "passive", true, 0, false);
         final SafetyRun.Result first = SafetyRun.run(plan);
         final SafetyRun.Result second = SafetyRun.run(plan);
         assertEquals(first.faults(), second.faults());
