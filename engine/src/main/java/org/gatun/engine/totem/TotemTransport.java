@@ -6,8 +6,9 @@ import java.lang.foreign.MemorySegment;
  * Where the ring's frames go. What it does not promise: delivery, order, or that a frame arrives only once.
  *
  * <p>All calls come from the thread that owns the ring; none may block. A frame's bytes stay unchanged until the next
- * {@link #flush()}, so an implementation may keep (segment, offset) and send a batch then. The ring itself processes
- * its own copies: an implementation sends nothing to its own node.
+ * {@link #flush()}, so an implementation may keep (segment, offset) and send a batch then. What it cannot send in that
+ * flush it must copy or drop, because the caller reuses the bytes. The ring itself processes its own copies: an
+ * implementation sends nothing to its own node.
  */
 public interface TotemTransport {
     /** Sends a frame to every configured node but this one. Length 13 to 65,536 bytes. */
@@ -27,7 +28,7 @@ public interface TotemTransport {
         return false;
     }
 
-    /** Forgets what still waits: it is out of date, and lies where other frames will. */
+    /** Discards what still waits, because it is out of date. */
     default void giveUpWaiting() {
         // Nothing to do where nothing waits.
     }

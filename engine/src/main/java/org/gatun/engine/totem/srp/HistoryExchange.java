@@ -38,9 +38,11 @@ public final class HistoryExchange {
         this.reply = ring.options.arena().allocate(Envelope.BODY + MAX_LENGTH);
     }
 
-    /** Requests the history of all other members. */
+    /** Requests the history of all other members. Does nothing under back pressure. */
     public void request() {
-        send(request, Envelope.HISTORY_REQUEST, Envelope.BODY);
+        if (!ring.transport.isWaiting()) {
+            send(request, Envelope.HISTORY_REQUEST, Envelope.BODY);
+        }
     }
 
     void onFrame(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
@@ -52,7 +54,6 @@ public final class HistoryExchange {
             final MemorySegment body = s.asSlice(o + Envelope.BODY, length - Envelope.BODY);
             listener.onHistory(sender, body.toArray(ValueLayout.JAVA_BYTE));
         } else if ((!replied || nowNs - lastReplyNs >= MIN_REPLY_INTERVAL_NS) && !ring.transport.isWaiting()) {
-            // Under back pressure the last reply may still be queued in the buffer.
             replied = true;
             lastReplyNs = nowNs;
             final byte[] history = listener.localHistory();

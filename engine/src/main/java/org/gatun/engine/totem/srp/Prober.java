@@ -129,7 +129,7 @@ final class Prober {
         relayed.removeIf(other -> !isMissedByAny(other.origin(), recent));
         final boolean changed = !own.hasSameContent(sent)
             || relayed.stream().anyMatch(other -> changedOrigins.contains(other.origin()));
-        // While the transport is back-pressured, it may still refer to the bytes of the last probe.
+        // Under back pressure a probe would only lengthen the queue.
         if ((changed || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isWaiting()) {
             send(own, relayed, nowNs);
         }

@@ -6,7 +6,8 @@ import java.lang.foreign.ValueLayout;
 
 /**
  * Cuts messages into frames, seals each once, and sends it to all who are to have it. All that waits until {@link
- * #flush}: sealing takes time that others may need first. Allocates nothing once made. The ring's thread only.
+ * #flush}: sealing takes time that others may need first. What back pressure keeps from being sealed is copied, so
+ * no caller's bytes are read after a flush. Allocates only while that backlog grows. Confined to the ring thread.
  */
 final class FrameSender {
     /** Where sealed frames wait: room for the longest message, several times. */
@@ -36,6 +37,10 @@ final class FrameSender {
     private int waitingCount;
     /** The first of those that waits to be sealed. */
     private int next;
+    /** Messages below this index no longer refer to a caller's bytes. */
+    private int copied;
+    private MemorySegment backlog = MemorySegment.ofArray(new byte[0]);
+    private int backlogUsed;
     private boolean backPressured;
     private int used;
     private int number;
@@ -77,9 +82,14 @@ final class FrameSender {
         return toItself;
     }
 
-    /** Whether a message to a single node waits to be sealed. */
-    boolean hasToken() {
-        return waitingCount > 0 && receivers[waitingCount - 1] != null;
+    /** Returns true if the next {@link #flush} reads from the segment. */
+    boolean refersTo(final MemorySegment bytes) {
+        for (int i = copied; i < waitingCount; i++) {
+            if (waiting[i] == bytes) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void seal(final KnetPeer to, final byte channel, final MemorySegment message, final long messageOffset,
@@ -173,19 +183,38 @@ final class FrameSender {
      * ring, which asks for what it lacks.
      */
     void flush() {
-        if (isBackPressured()) {
-            return;
-        }
         while (next < waitingCount) {
-            if (!makeRoom(receivers[next], lengths[next])) {
+            if (isBackPressured() || !makeRoom(receivers[next], lengths[next])) {
+                copyToBacklog();
                 return;
             }
             seal(receivers[next], channels[next], waiting[next], offsets[next], lengths[next]);
             next++;
         }
+        clearQueue();
+        flushSealed();
+    }
+
+    private void copyToBacklog() {
+        for (int i = Math.max(next, copied); i < waitingCount; i++) {
+            if (backlog.byteSize() - backlogUsed < lengths[i]) {
+                // Earlier messages stay in the old segment.
+                backlog = MemorySegment.ofArray(new byte[Math.max(2 * (int)backlog.byteSize(), KnetFrame.MESSAGE_MAX)]);
+                backlogUsed = 0;
+            }
+            MemorySegment.copy(waiting[i], offsets[i], backlog, backlogUsed, lengths[i]);
+            waiting[i] = backlog;
+            offsets[i] = backlogUsed;
+            backlogUsed += lengths[i];
+        }
+        copied = waitingCount;
+    }
+
+    private void clearQueue() {
         next = 0;
         waitingCount = 0;
-        flushSealed();
+        copied = 0;
+        backlogUsed = 0;
     }
 
     /** There may be room again. */
@@ -210,8 +239,7 @@ final class FrameSender {
                 socket.discardPendingSends();
             }
         }
-        next = 0;
-        waitingCount = 0;
+        clearQueue();
     }
 
     /** Whether sealed frames still wait for room. */

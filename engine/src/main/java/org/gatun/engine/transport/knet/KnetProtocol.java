@@ -199,7 +199,6 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
      */
     public void sendOnChannel(final int channel, final int to, final MemorySegment bytes, final int length) {
         final KnetPeer peer = table.peer(to);
-        // After this flush the message is first in the queue, so the next flush consumes its bytes.
         sender.flush();
         if (!sender.isBackPressured() && (to == 0 || peer != null)) {
             sender.send(peer, channel, bytes, 0, length);
@@ -252,12 +251,8 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     public void sendToken(final int to, final MemorySegment segment, final long offset, final int length) {
         final KnetPeer peer = table.peer(to);
         if (peer != null) {
-            if (sender.hasToken()) {
-                // It lies where this one goes.
+            if (sender.refersTo(token)) {
                 sender.flush();
-            }
-            if (sender.hasToken()) {
-                sender.discardPendingSends();
             }
             MemorySegment.copy(segment, offset, token, 0, length);
             FrameTarget.set(token, 0, to);

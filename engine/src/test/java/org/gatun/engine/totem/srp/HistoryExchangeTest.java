@@ -53,6 +53,15 @@ class HistoryExchangeTest {
         assertEquals(2, received.size());
     }
 
+    /** A client decides how often this node requests, so requests could fill the transport's queue. */
+    @Test
+    void shouldNotRequestUnderBackPressure() {
+        cluster.node(1).waits = true;
+        exchange.request();
+        cluster.run(200);
+        assertEquals(List.of(), received);
+    }
+
     @Test
     void shouldIgnoreOversizedRepliesAndThoseOfNonMembers() {
         injectReply(2, HistoryExchange.MAX_LENGTH + 1);

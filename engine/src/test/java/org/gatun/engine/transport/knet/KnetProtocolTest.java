@@ -174,6 +174,50 @@ class KnetProtocolTest {
         assertArrayEquals(frame, two.frames.getFirst());
     }
 
+    /** Each letter is a multicast (M) or a token (T). A relay frame is a token to the transport. */
+    @ParameterizedTest
+    @ValueSource(strings = {"MMM", "MTT", "MTMT", "TTMMT"})
+    void shouldSendEveryFrameUnchangedWhenItsBufferIsReusedUnderBackPressure(final String kinds) {
+        final Node one = new Node(1, "");
+        final Node two = new Node(2, "");
+        final MemorySegment buffer = MemorySegment.ofArray(new byte[KnetProtocol.MESSAGE_MAX]);
+        final List<String> expected = new ArrayList<>();
+        run(10);
+        for (final int baseLength : new int[] {100, 60_000, 100}) {
+            one.network.backPressured = true;
+            for (int i = 0; i < kinds.length(); i++) {
+                buffer.asSlice(FrameTarget.END).fill((byte)expected.size());
+                expected.add(baseLength + i + " bytes of " + expected.size());
+                if (kinds.charAt(i) == 'M') {
+                    one.knet.multicast(buffer, 0, baseLength + i);
+                } else {
+                    one.knet.sendToken(2, buffer, 0, baseLength + i);
+                }
+                one.knet.flush();
+            }
+            one.network.backPressured = false;
+            run(2);
+            assertEquals(expected,
+                two.frames.stream().map(frame -> frame.length + " bytes of " + frame[frame.length - 1]).toList());
+        }
+    }
+
+    @Test
+    void shouldKeepTwoTokensOfOneFlushApart() {
+        final Node one = new Node(1, "");
+        final Node two = new Node(2, "");
+        run(10);
+        for (int i = 0; i < 2; i++) {
+            final byte[] token = new byte[100];
+            token[99] = (byte)(i + 1);
+            one.knet.sendToken(2, MemorySegment.ofArray(token), 0, token.length);
+            one.knet.multicast(MemorySegment.ofArray(new byte[100]), 0, 100);
+        }
+        one.knet.flush();
+        run(1);
+        assertEquals(List.of(1, 0, 2, 0), two.frames.stream().map(frame -> (int)frame[99]).toList());
+    }
+
     @Test
     void shouldRediscoverTheMtuWhenTheHostRefusesADatagram() {
         final Node one = new Node(1, "");
