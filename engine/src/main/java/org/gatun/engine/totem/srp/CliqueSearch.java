@@ -8,7 +8,7 @@ import java.util.Comparator;
  * same clique. Of equal cliques it prefers the one with the lowest vertex. Not thread-safe.
  */
 final class CliqueSearch {
-    /** Bounds the work on the ring thread. Beyond it the result is a clique, but perhaps not the best one. */
+    /** Bounds the work on the ring thread. Beyond it the result is a maximal clique, but perhaps not the best one. */
     private static final int STEPS_MAX = 1000;
 
     private final BitSet[] adjacent;
@@ -29,7 +29,29 @@ final class CliqueSearch {
     BitSet best(final BitSet vertices) {
         best = null;
         search(vertices, 0);
+        if (steps > STEPS_MAX) {
+            // The search may have spent all its steps on cliques that contain one badly connected vertex.
+            final BitSet greedy = greedy(vertices);
+            return weight.compare(greedy, best) > 0 ? greedy : best;
+        }
         return best;
+    }
+
+    /** Builds a maximal clique from the vertices with the most neighbours first. */
+    private BitSet greedy(final BitSet vertices) {
+        final int[] degree = new int[adjacent.length];
+        vertices.stream().forEach(vertex -> {
+            final BitSet neighbours = (BitSet)vertices.clone();
+            neighbours.and(adjacent[vertex]);
+            degree[vertex] = neighbours.cardinality();
+        });
+        final BitSet clique = (BitSet)vertices.clone();
+        for (final int vertex : vertices.stream().boxed().sorted(Comparator.comparingInt(v -> -degree[v])).toList()) {
+            if (clique.get(vertex)) {
+                clique.and(adjacent[vertex]);
+            }
+        }
+        return clique;
     }
 
     /** Returns the best clique among the vertices that contains the given clique. */
