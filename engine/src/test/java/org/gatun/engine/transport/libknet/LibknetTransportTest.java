@@ -7,10 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.lang.management.ManagementFactory;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -19,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.gatun.engine.Allocations;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.KnetLink;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class LibknetTransportTest {
     private static final int PORT = 24_405;
-    private static final long COMPILED_NS = 30_000_000_000L;
     private static final int WARM_UP = 20_000;
     private static final long QUIET_NS = 200_000_000L;
     private static final TotemInput IGNORING = new TotemInput() {
@@ -284,23 +282,13 @@ class LibknetTransportTest {
 
     @Test
     void shouldAllocateNothingWhenSendingAndReceiving() {
-        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
         final KnetNode one = node(1, 2, "");
         final KnetNode two = node(2, 2, "");
         awaitReachable();
         two.recording = false;
         final MemorySegment frame = one.segment(frame(1, 0, 1410));
         warmUp(one, two, frame);
-        // The compiler works beside us, and may have what other tests left to do first: there must be one clean run
-        // once it has been here.
-        final long endNs = System.nanoTime() + COMPILED_NS;
-        long allocated;
-        do {
-            final long before = threads.getCurrentThreadAllocatedBytes();
-            exchange(one, two, frame, 500);
-            allocated = threads.getCurrentThreadAllocatedBytes() - before;
-        } while (allocated != 0 && System.nanoTime() - endNs < 0);
-        assertEquals(0, allocated);
+        Allocations.assertNoneOnceCompiled(() -> exchange(one, two, frame, 500));
     }
 
     /**

@@ -2,14 +2,13 @@ package org.gatun.engine.transport.knet.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.sun.management.ThreadMXBean;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.management.ManagementFactory;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
+import org.gatun.engine.Allocations;
 import org.gatun.engine.config.GatunSettings;
-import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.transport.CountingInput;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.libknet.KnetNode;
@@ -18,24 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-class KnetTransportTest implements TotemInput {
+class KnetTransportTest {
     private static final int PORT = 24_916;
     private static final int ROUNDS = 2_000;
-    private static final long COMPILED_NS = 30_000_000_000L;
 
     @TempDir
     Path directory;
 
-    private long frames;
-
-    @Override
-    public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
-        frames++;
-    }
-
-    @Override
-    public void onInterfaceChange(final boolean up, final long nowNs) {
-    }
+    private final CountingInput input = new CountingInput();
 
     /** Otherwise the daemon would run the interface's default while the simulator runs the protocol's method. */
     @Test
@@ -57,7 +46,6 @@ class KnetTransportTest implements TotemInput {
     @Tag("slow")
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldAllocateNothingPerEncryptedMessage() {
-        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
         try (Arena arena = Arena.ofConfined(); KnetTransport one = start(1); KnetTransport two = start(2)) {
             for (int i = 0; !one.knetLinks().isReachable(2) || !two.knetLinks().isReachable(1); i++) {
                 final KnetTransport node = i % 2 == 0 ? one : two;
@@ -65,33 +53,28 @@ class KnetTransportTest implements TotemInput {
                 node.receive(0, 0);
             }
             final MemorySegment frame = arena.allocate(3000);
-            final long endNs = System.nanoTime() + COMPILED_NS;
-            long allocated;
-            do {
-                final long before = threads.getCurrentThreadAllocatedBytes();
+            Allocations.assertNoneOnceCompiled(() -> {
                 for (int i = 0; i < ROUNDS; i++) {
                     send(one, two, 2, frame);
                     send(two, one, 1, frame);
                 }
-                allocated = threads.getCurrentThreadAllocatedBytes() - before;
-            } while (allocated != 0 && System.nanoTime() - endNs < 0);
-            assertEquals(0, allocated);
+            });
         }
     }
 
     private KnetTransport start(final int id) {
         final KnetTransport transport = new KnetTransport(
             KnetNode.settings(directory, id, 2, PORT, "knet_mtu: 1500\n" + KnetNode.SEALED), GatunSettings.Crypto.AUTO);
-        transport.start(this, 0);
+        transport.start(input, 0);
         return transport;
     }
 
     private void send(final KnetTransport from, final KnetTransport to, final int toId, final MemorySegment frame) {
-        final long wanted = frames + 2;
+        final long wanted = input.frames() + 2;
         from.multicast(frame, 0, (int)frame.byteSize());
         from.sendToken(toId, frame, 0, 73);
         from.flush();
-        while (frames < wanted) {
+        while (input.frames() < wanted) {
             to.receive(0, 0);
         }
         to.doWork(0);
