@@ -71,7 +71,7 @@ final class ArchitectureTest {
         "java.util", "java.util.function", "java.util.stream", "java.nio", "java.nio.charset")
         .or(describe("the ring's parameters", type -> type.isEquivalentTo(TotemParameters.class)))
         .or(describe("hash functions", type -> type.isEquivalentTo(MessageDigest.class)
-            || type.isEquivalentTo(NoSuchAlgorithmException.class)))
+            || type.isEquivalentTo(NoSuchAlgorithmException.class) || type.isEquivalentTo(DigestException.class)))
         .or(describe("ids of rings", type -> type.isEquivalentTo(RingId.class)))
         .or(describe("arrays of primitives", type -> type.isArray() && type.getBaseComponentType().isPrimitive()))
         .or(describe("primitives", JavaClass::isPrimitive));

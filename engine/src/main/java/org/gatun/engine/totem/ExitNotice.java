@@ -3,9 +3,9 @@ package org.gatun.engine.totem;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
@@ -55,7 +55,7 @@ public final class ExitNotice {
 
     /** Returns the commitment to this notice. */
     public byte[] commitment() {
-        return commitmentOf(MemorySegment.ofArray(text.getBytes(StandardCharsets.US_ASCII)), 0);
+        return new Hasher().commitmentOf(MemorySegment.ofArray(text.getBytes(StandardCharsets.US_ASCII)), 0);
     }
 
     /** Returns true if a datagram has the form of a notice. This does not authenticate it. */
@@ -64,13 +64,32 @@ public final class ExitNotice {
             && MemorySegment.mismatch(segment, offset, offset + PREFIX.length(), PREFIX_BYTES, 0, PREFIX.length()) < 0;
     }
 
-    /** Returns the commitment that a datagram which {@link #matches} opens. */
-    public static byte[] commitmentOf(final MemorySegment segment, final long offset) {
-        try {
-            final byte[] datagram = segment.asSlice(offset, LENGTH).toArray(ValueLayout.JAVA_BYTE);
-            return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(datagram), COMMITMENT_LENGTH);
-        } catch (final NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime provides SHA-256", e);
+    /** Hashes received notices. Any host can send them, so it does not allocate. Not thread-safe. */
+    public static final class Hasher {
+        private final byte[] buffer = new byte[LENGTH];
+        private final byte[] commitment = new byte[COMMITMENT_LENGTH];
+        private final MessageDigest digest;
+
+        /** May load the security providers, so call it before the ring starts. */
+        public Hasher() {
+            try {
+                digest = MessageDigest.getInstance("SHA-256");
+            } catch (final NoSuchAlgorithmException e) {
+                throw new IllegalStateException("every Java runtime provides SHA-256", e);
+            }
+        }
+
+        /** Returns the commitment that a datagram which {@link #matches} opens. The next call overwrites the array. */
+        public byte[] commitmentOf(final MemorySegment segment, final long offset) {
+            MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset, buffer, 0, LENGTH);
+            digest.update(buffer);
+            try {
+                digest.digest(buffer, 0, LENGTH);
+            } catch (final DigestException e) {
+                throw new IllegalStateException("a notice is longer than its hash", e);
+            }
+            System.arraycopy(buffer, 0, commitment, 0, COMMITMENT_LENGTH);
+            return commitment;
         }
     }
 }

@@ -37,6 +37,7 @@ public final class SingleRing implements TokenHolder {
     private final Sending sending;
     private final Membership membership;
     private final TokenPass tokenPass;
+    private final ExitNotice.Hasher noticeHasher = new ExitNotice.Hasher();
     private HistoryExchange history;
     private boolean begun;
     private boolean started;
@@ -78,7 +79,7 @@ public final class SingleRing implements TokenHolder {
             return;
         }
         if (ExitNotice.matches(s, o, length)) {
-            membership.onExitNotice(ExitNotice.commitmentOf(s, o), nowNs);
+            membership.onExitNotice(noticeHasher.commitmentOf(s, o), nowNs);
             return;
         }
         if (!TotemHeader.isValid(s, o, length)) {

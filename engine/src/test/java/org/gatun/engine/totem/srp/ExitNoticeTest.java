@@ -5,8 +5,10 @@ import static org.gatun.engine.totem.srp.LinkStateTest.timeoutMs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.gatun.engine.Allocations;
 import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
@@ -30,6 +32,19 @@ final class ExitNoticeTest {
             cluster.runUntil("a ring of two", 5, all -> all.node(2).operational(2, 3) && all.node(3).operational(2, 3));
             cluster.node(1).start();
             cluster.runUntil("a ring of three", 5, all -> all.node(1).operational(1, 2, 3));
+        }
+    }
+
+    @Test
+    void shouldAllocateNothingForAForgedNotice() {
+        try (RingCluster cluster = ring(3)) {
+            final MemorySegment forged = MemorySegment.ofArray(
+                new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII));
+            Allocations.assertNoneOnceCompiled(() -> {
+                for (int i = 0; i < 1000; i++) {
+                    cluster.node(1).ring.onFrame(forged, 0, (int)forged.byteSize(), cluster.nowNs());
+                }
+            });
         }
     }
 
