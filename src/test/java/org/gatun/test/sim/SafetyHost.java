@@ -15,6 +15,7 @@ import org.gatun.engine.config.ConfigurationException;
 import org.gatun.engine.config.GatunSettings;
 import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.runtime.Capabilities;
 import org.gatun.engine.service.cpg.CpgService;
 import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
@@ -123,10 +124,7 @@ final class SafetyHost implements SimWorld.Host {
 
     private RingOptions options(final GatunSettings gatun, final SimTransport transport) {
         final Set<Capability> capabilities = run.plan().engines().get(id - 1) == SafetyPlan.Engine.C_STAND_IN
-            ? EnumSet.noneOf(Capability.class) : EnumSet.allOf(Capability.class);
-        if (gatun.failureDetection() == GatunSettings.FailureDetection.TIMEOUT) {
-            capabilities.remove(Capability.EXIT_NOTICE);
-        }
+            ? EnumSet.noneOf(Capability.class) : Capabilities.offered(gatun, transport.network());
         final byte[] secret = new byte[ExitNotice.SECRET_LENGTH];
         random.nextBytes(secret);
         exitNotice = capabilities.contains(Capability.EXIT_NOTICE) ? new ExitNotice(secret) : null;

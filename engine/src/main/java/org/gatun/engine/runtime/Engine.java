@@ -3,7 +3,6 @@ package org.gatun.engine.runtime;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -33,7 +32,6 @@ import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.Sealing;
 import org.gatun.engine.transport.TransportFailedException;
-import org.gatun.engine.transport.libknet.LibknetTransport;
 import org.gatun.ipc.InProcessEndpoint;
 import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.IpcException;
@@ -109,7 +107,7 @@ final class Engine implements EngineControl {
             ? releases.add(new DedicatedRing(arena, doorbell, unpacker), DedicatedRing::close) : null;
         final RingHistory history = new RingHistory();
         final RingLog ringLog = new RingLog(this::ringParameters, history, this::onRingInstalled);
-        final Set<Capability> capabilities = capabilities(gatun, transport);
+        final Set<Capability> capabilities = Capabilities.offered(gatun, transport);
         exitNotifier = process.exitsWithEngine() && capabilities.contains(Capability.EXIT_NOTICE)
             ? new ExitNotifier(configuration.totem()) : null;
         groups = new GroupLayer(arena, parameters.nodeId(), parameters.netMtu(), dedicated == null
@@ -192,16 +190,6 @@ final class Engine implements EngineControl {
             // A C node would log the notice as an invalid packet.
             exitNotifier.setRecipients(ring.supports(Capability.EXIT_NOTICE) ? ring.members() : new int[0]);
         }
-    }
-
-    private static Set<Capability> capabilities(final GatunSettings gatun, final RingTransport transport) {
-        final Set<Capability> capabilities = EnumSet.allOf(Capability.class);
-        // libknet drops every datagram that is not a knet packet.
-        if (gatun.failureDetection() == GatunSettings.FailureDetection.TIMEOUT
-            || transport instanceof LibknetTransport) {
-            capabilities.remove(Capability.EXIT_NOTICE);
-        }
-        return capabilities;
     }
 
     /**
