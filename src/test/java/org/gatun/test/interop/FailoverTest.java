@@ -31,6 +31,7 @@ class FailoverTest {
     private static final ClusterSettings SETTINGS = ClusterSettings.DEFAULT.withTokenMs(TOKEN_MS);
     private static final ClusterSettings ENCRYPTED =
         SETTINGS.withTransport(Transport.KNET_IPV4).with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+    /** The length of an injected fault. No event ends it, so the tests sleep for it. */
     private static final Duration OUTAGE = Duration.ofSeconds(2);
 
     @ParameterizedTest

@@ -89,12 +89,7 @@ class ExitNotifierTest {
     void shouldReportAKilledCompanion() throws Exception {
         try (CompanionProcess companion = CompanionProcess.start("/bin/bash", NOTICE)) {
             awaitCompanion(Processes.getpid()).destroyForcibly();
-            assertThrows(IOException.class, () -> {
-                while (true) {
-                    companion.checkAlive();
-                    Thread.sleep(10);
-                }
-            });
+            await(() -> !isAlive(companion));
         }
     }
 
@@ -142,6 +137,15 @@ class ExitNotifierTest {
 
     private static boolean isCompanion(final ProcessHandle process, final long enginePid) {
         return process.info().commandLine().orElse("").endsWith(" " + enginePid + " gatun-exit-notice");
+    }
+
+    private static boolean isAlive(final CompanionProcess companion) {
+        try {
+            companion.checkAlive();
+            return true;
+        } catch (final IOException e) {
+            return false;
+        }
     }
 
     private static void await(final BooleanSupplier condition) throws InterruptedException {
