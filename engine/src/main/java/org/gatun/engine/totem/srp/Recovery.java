@@ -21,6 +21,12 @@ final class Recovery {
     private int retransFlgCount;
     private int rotationCounter;
     private boolean setRetransFlg;
+    /**
+     * Whether the next token must carry the retransmission flag even if there is nothing to resend. C corosync resets
+     * its count of visits without the flag only when it sees the flag or installs a ring. After an interrupted recovery
+     * it would install this ring before it has the old messages, and could never receive them.
+     */
+    private boolean flagRequired;
 
     Recovery(final Ring ring, final Reception reception, final Sending sending) {
         this.ring = ring;
@@ -34,6 +40,7 @@ final class Recovery {
         sending.beginRecovery();
         ring.network.membershipSize(token.members.size());
         capabilities = token.capabilities;
+        final boolean mixed = capabilities == 0;
         transMembers.clear();
         for (int i = 0; i < ring.members().size(); i++) {
             final int at = token.members.indexOf(ring.members().get(i));
@@ -56,20 +63,27 @@ final class Recovery {
             }
         }
         if (!allReceived) {
-            ring.trace.recoveryOriginates(sending.originate(low, oldRing.highSeq(), transMembers.size()));
+            ring.trace.recoveryOriginates(sending.originate(low, oldRing.highSeq(), transMembers.size(), mixed));
         }
         installSeq = ring.firstSeq;
         retransFlgCount = 0;
         rotationCounter = 0;
         setRetransFlg = false;
+        flagRequired = mixed;
         ring.tokenTimers.arm(nowNs);
         ring.enter(RingState.RECOVERY, null);
     }
 
     /** The rep's first token of the ring says whether the rep has messages to send again. */
     boolean announceRetransmission() {
-        setRetransFlg = sending.hasToSendAgain();
+        setRetransFlg = takeFlagRequest();
         return setRetransFlg;
+    }
+
+    private boolean takeFlagRequest() {
+        final boolean requested = flagRequired || sending.hasToSendAgain();
+        flagRequired = false;
+        return requested;
     }
 
     /**
@@ -78,7 +92,7 @@ final class Recovery {
      * @param holds whether this node would hold the token now, as nothing was sent for long
      */
     boolean onTokenVisit(final OrfToken token, final boolean holds) {
-        if (sending.hasToSendAgain()) {
+        if (takeFlagRequest()) {
             if (token.retransFlg == 0) {
                 token.retransFlg = 1;
                 setRetransFlg = true;

@@ -29,6 +29,7 @@ final class RecoveryFrames {
     private final FrameQueue lent = new FrameQueue(LENT_CAPACITY);
     private int next;
     private int left;
+    private boolean skipsResent;
 
     RecoveryFrames(final Ring ring) {
         this.ring = ring;
@@ -44,8 +45,14 @@ final class RecoveryFrames {
         left = 0;
     }
 
-    /** Is to send again what is here of the old ring from {@code low} + 1 to {@code high}; the number of messages. */
-    int originate(final int low, final int high) {
+    /**
+     * Is to send again what is here of the old ring from {@code low} + 1 to {@code high}; the number of messages.
+     *
+     * @param skipResent whether to skip messages that another member has resent. C corosync does not. If a mixed ring
+     *     did, it would overload a slow link again, and evict the node behind it, sooner than a C ring
+     */
+    int originate(final int low, final int high, final boolean skipResent) {
+        skipsResent = skipResent;
         next = low + 1;
         for (int seq = next; seq - 1 != high; seq++) {
             left += old.contains(seq) ? 1 : 0;
@@ -60,7 +67,7 @@ final class RecoveryFrames {
 
     /** Passes over what another member has sent again: that reaches all, or the recovery fails. */
     void passSentAgain() {
-        while (left > 0 && (!old.contains(next) || sentAgain[next & MASK])) {
+        while (left > 0 && (!old.contains(next) || skipsResent && sentAgain[next & MASK])) {
             left -= old.contains(next) ? 1 : 0;
             next++;
         }

@@ -290,12 +290,14 @@ final class Sending {
      * corosync with more than half the window each never end.)
      *
      * @param senders number of these members
+     * @param mixed   whether the ring has a C member; see {@link RecoveryFrames#originate}
      */
-    int originate(final int low, final int high, final int senders) {
+    int originate(final int low, final int high, final int senders, final boolean mixed) {
         final int range = high - low;
         sparing = (long)range * senders > SortQueue.SIZE - ring.parameters().windowSize()
             - ring.parameters().maxMessages();
-        return Integer.compareUnsigned(range, SortQueue.SIZE) >= 0 ? 0 : recoveryFrames.originate(low, high);
+        return Integer.compareUnsigned(range, SortQueue.SIZE) >= 0 ? 0
+            : recoveryFrames.originate(low, high, sparing || !mixed);
     }
 
     /** Whether old messages are still to be sent again by this node. */

@@ -64,6 +64,50 @@ final class RecoveryTest {
         }
     }
 
+    /**
+     * Nodes 2 and 3 have three messages that node 1 lacks when node 4 fails. Returns the index in {@link
+     * RingCluster#wire} at which the recovery begins.
+     */
+    private static int recoverWithoutNode4(final RingCluster cluster) {
+        cluster.form(1, 2, 3, 4);
+        cluster.run(2000);
+        cluster.nodes.forEach(RingCluster.Node::takeEvents);
+        cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 1;
+        cluster.node(2).send(1, 2, 3);
+        cluster.runUntil("delivery", 1000, all -> all.node(3).events.size() == 3);
+        cluster.node(4).kill();
+        cluster.runUntil("commit", 10_000, all -> all.node(1).ring.state() == RingState.COMMIT);
+        cluster.loss = hop -> false;
+        final int from = cluster.wire.size();
+        cluster.runUntil("a ring of three", 1000,
+            all -> all.nodes.subList(0, 3).stream().allMatch(node -> node.operational(1, 2, 3)));
+        assertEquals(List.of("2:1", "2:2", "2:3"), cluster.node(1).takeEvents().subList(0, 3));
+        return from;
+    }
+
+    /** A C node that sees no flag in its first two visits may install the ring with the count of an older recovery. */
+    @Test
+    void shouldSetTheRetransmissionFlagForOneRotationInAMixedRing() {
+        try (RingCluster cluster = new RingCluster(4, RingCluster.defaults().with("fail_recv_const", 1_000_000))) {
+            cluster.node(3).capabilities.clear();
+            final int from = recoverWithoutNode4(cluster);
+            assertEquals(List.of(1, 1, 1, 0, 0, 0), cluster.sent(from, TotemHeader.ORF_TOKEN).stream().limit(6)
+                .map(sent -> sent.orfToken().retransFlg).toList());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 3", "true, 6"})
+    void shouldSkipWhatAnotherMemberHasResentOnlyAmongGatunNodes(final boolean mixed, final int frames) {
+        try (RingCluster cluster = new RingCluster(4, RingCluster.defaults().with("fail_recv_const", 1_000_000))) {
+            if (mixed) {
+                cluster.node(1).capabilities.clear();
+            }
+            final int from = recoverWithoutNode4(cluster);
+            assertEquals(frames, cluster.sent(from, TotemHeader.MCAST).size());
+        }
+    }
+
     @Test
     void shouldSkipTheGapOfANodeThatIsGone() {
         try (RingCluster cluster = ring(0)) {
