@@ -15,6 +15,8 @@ final class KnetPeer {
     int inUse;
     /** It has answered a ping that says that this node began anew. */
     boolean knowsThisNode;
+    /** Whether its last ping came from libknet. */
+    boolean usesLibknet;
     /** What the log was last told of the links that are up: see {@link LinkMonitor}. */
     int loggedLinks = -1;
     private int lastTimed;

@@ -11,7 +11,8 @@ import org.gatun.engine.config.LinkSettings;
  * decreases by one per second to 1.
  *
  * <p>Unlike libknet, a pong counts only if it answers a later ping than the previous pong did, so replays are ignored;
- * and a peer that has just started is pinged back to back, not once per interval.
+ * and a peer that has just started is pinged back to back, not once per interval, unless the link is
+ * {@linkplain #setPaced paced}.
  */
 final class LinkHealth {
     /** Only a link that {@link #isUp} carries data. */
@@ -58,6 +59,7 @@ final class LinkHealth {
     private long silenceNs;
     private boolean pingImmediately;
     private boolean extraPingUsed;
+    private boolean paced;
 
     LinkHealth(final LinkSettings settings, final long nowNs) {
         nextPingNs = nowNs;
@@ -109,15 +111,20 @@ final class LinkHealth {
         downs = 0;
     }
 
+    /** Sets whether to ping no faster than libknet, which rounds the interval up to its tick and adds no pings. */
+    void setPaced(final boolean paced) {
+        this.paced = paced;
+    }
+
     boolean isPingDue(final long nowNs) {
-        return pingImmediately || nextPingNs - nowNs <= 0;
+        return pingImmediately && !paced || nextPingNs - nowNs <= 0;
     }
 
     /** A ping is sent; the time that tells it from all others. */
     long ping(final long nowNs) {
         pingImmediately = false;
         if (nextPingNs - nowNs <= 0) {
-            nextPingNs = nowNs + intervalNs;
+            nextPingNs = nowNs + (paced ? Math.ceilDiv(intervalNs, LIBKNET_TICK_NS) * LIBKNET_TICK_NS : intervalNs);
             extraPingUsed = false;
         }
         pingedNs = Math.max(nowNs, pingedNs + 1);

@@ -55,14 +55,31 @@ final class LinkMonitor {
         }
         nextNs = nowNs + IDLE_NS;
         final List<PeerLink> links = table.links();
+        final boolean mixed = reachesLibknetPeer();
         for (int i = 0; i < links.size(); i++) {
-            service(links.get(i));
+            final PeerLink link = links.get(i);
+            link.health.setPaced(mixed && !link.peer.isReachable());
+            service(link);
         }
         final List<KnetPeer> peers = table.peers();
         for (int i = 0; i < peers.size(); i++) {
             logActiveLinks(peers.get(i));
         }
         return true;
+    }
+
+    /**
+     * Returns whether a reachable peer uses libknet. Other peers must then not become reachable sooner here than there:
+     * their joins would start a gather that stalls the ring until libknet accepts their frames.
+     */
+    private boolean reachesLibknetPeer() {
+        final List<KnetPeer> peers = table.peers();
+        for (int i = 0; i < peers.size(); i++) {
+            if (peers.get(i).usesLibknet && peers.get(i).isReachable()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     long nextDeadlineNs() {
@@ -140,6 +157,7 @@ final class LinkMonitor {
             // Each process numbers its messages itself: neither drop them as repeats nor mix their fragments.
             link.peer.window.restart();
         }
+        link.peer.usesLibknet = KnetFrame.instance(ping) == KnetFrame.NO_INSTANCE;
         link.peer.onPing(sequence, ping[KnetFrame.TIMED]);
         if (sequence == 0 && ping[KnetFrame.TIMED] != 0) {
             link.health.onPeerStart();

@@ -13,13 +13,16 @@ import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LinkMonitorTest {
     private static final long MS = 1_000_000;
     private static final int JUMBO = 8972;
     private static final int PORT = 24_906;
 
-    private final KnetPorts ports = new FakeNetwork().ports(1);
+    private final FakeNetwork network = new FakeNetwork();
+    private final KnetPorts ports = network.ports(1);
     private final LinkTable table = new LinkTable(ports.network(), ports.memory(), 1);
     private ControlSender control;
     private LinkMonitor monitor;
@@ -84,6 +87,35 @@ class LinkMonitorTest {
             table.choose();
         }
         assertEquals(1, link.peer.inUse);
+    }
+
+    /** libknet on node 2 needs two ping intervals, rounded up to its tick of 200 ms, before it hears node 3. */
+    @ParameterizedTest
+    @CsvSource({"false, 0, 10", "true, 800, 1200"})
+    void shouldReachANewPeerNoSoonerThanALibknetPeerDoes(final boolean libknet, final long minMs, final long maxMs,
+        @TempDir final Path directory) {
+        final byte[] ping = new byte[KnetFrame.PING_LENGTH];
+        KnetFrame.putLong(ping, KnetFrame.INSTANCE, libknet ? KnetFrame.NO_INSTANCE : KnetFrame.INSTANCE_MARK);
+        monitor.onPing(link, ping);
+        final TotemSettings settings = KnetNode.settings(directory, 1, 3, PORT, "token_coefficient: 0");
+        table.apply(settings, nowNs);
+        monitor.configure(settings.knet(), nowNs);
+        final PeerLink added = table.links().getLast();
+        final long startNs = nowNs;
+        while (!added.health.isUp()) {
+            nowNs += MS;
+            monitor.doWork(nowNs);
+            while (!network.sent.isEmpty()) {
+                final FakeNetwork.Datagram sent = network.sent.remove();
+                final PeerLink to = sent.to().equals(added.endpoint) ? added : link;
+                if (KnetFrame.type(sent.bytes()) == KnetFrame.PING) {
+                    monitor.onReceive(to, nowNs);
+                    monitor.onPong(to, sent.bytes());
+                }
+            }
+        }
+        final long elapsedMs = (nowNs - startNs) / MS;
+        assertTrue(elapsedMs >= minMs && elapsedMs <= maxMs, elapsedMs + " ms");
     }
 
     /** Meanwhile it may have sent as many as there are numbers. */
