@@ -34,6 +34,14 @@ public interface TotemNetwork {
         // Nothing to do where they leave as before.
     }
 
+    /**
+     * Sends the following multicasts over every link that is up, or again as the link policy says. Probes use this, so
+     * that they rate the node and not one of its links.
+     */
+    default void useAllLinks(final boolean all) {
+        // A transport with one link has no choice.
+    }
+
     /** Returns the longest time, in milliseconds, for which frames are still dropped after an outage has ended. */
     default int linkRecoveryMs() {
         return 0;

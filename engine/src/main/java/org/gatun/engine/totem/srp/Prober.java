@@ -195,7 +195,9 @@ final class Prober {
                 length = other.encode(bytes, length);
             }
         }
+        ring.network.useAllLinks(true);
         multicast(length);
+        ring.network.useAllLinks(false);
     }
 
     private static boolean isMissedByAny(final int origin, final List<LinkStateAdvertisement> receivers) {

@@ -261,6 +261,12 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     }
 
     @Override
+    public void useAllLinks(final boolean all) {
+        sender.flush();
+        table.useAllLinks(all);
+    }
+
+    @Override
     public void sendsAgain() {
         for (int link = 0; link < KnetFrame.LINKS; link++) {
             final LinkSocket socket = table.socket(link);

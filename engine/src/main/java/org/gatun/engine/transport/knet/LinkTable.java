@@ -28,6 +28,7 @@ final class LinkTable {
     private final Queue<Reassembly> spare = new ArrayDeque<>();
     private volatile List<PeerLink> links = List.of();
     private LinkPolicy policy = LinkPolicy.PASSIVE;
+    private boolean allLinks;
     private long unsent;
     private boolean hasReachablePeer;
     private int datagram = PathMtuDiscovery.DATAGRAM_MIN;
@@ -143,13 +144,19 @@ final class LinkTable {
         }
     }
 
+    /** Overrides the policy with {@link LinkPolicy#ACTIVE}, or ends that. */
+    void useAllLinks(final boolean all) {
+        allLinks = all;
+        choose();
+    }
+
     /** Chooses the links in use anew: one of them came up, went down, or takes other datagrams. */
     void choose() {
         datagram = PathMtuDiscovery.DATAGRAM_MAX;
         hasReachablePeer = false;
         for (int i = 0; i < peers.size(); i++) {
             final KnetPeer peer = peers.get(i);
-            peer.choose(policy);
+            peer.choose(allLinks ? LinkPolicy.ACTIVE : policy);
             // Of all that may be in use: a message may go by another than the last, and none takes a longer way than a
             // short one.
             for (final PeerLink link : peer.links) {

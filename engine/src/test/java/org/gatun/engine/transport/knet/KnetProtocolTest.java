@@ -103,12 +103,16 @@ class KnetProtocolTest {
         }
     }
 
+    private static byte hostOf(final Endpoint endpoint) {
+        return endpoint.address().getAddress().getAddress()[3];
+    }
+
     private void deliver(final Datagram datagram) {
         trafficHash = 31 * trafficHash + Arrays.hashCode(datagram.bytes());
         // Each datagram takes a nanosecond, so that no two pings have the same timestamp.
         nowNs++;
         for (final Node to : nodes) {
-            if (to.address.hasSameIp(datagram.to()) && receives.test(to, datagram)) {
+            if (hostOf(to.address) == hostOf(datagram.to()) && receives.test(to, datagram)) {
                 to.knet.onDatagram(MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length,
                     datagram.from(), nowNs);
             }
@@ -228,6 +232,22 @@ class KnetProtocolTest {
         run(10);
         assertEquals(1, one.knet.datagramsUnsent());
         assertEquals(1000 - KnetFrame.PING_LENGTH, one.knet.knetLinks().figure(new KnetLink(2, 0), "mtu"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"passive", "rr"})
+    void shouldSendOverEveryLinkOnlyWhileAskedTo(final String mode) {
+        final String totem = "link_mode: " + mode + "\ninterface {\nlinknumber: 1\nmcastport: 5405\n}";
+        final Node one = new Node(1, totem);
+        final Node two = new Node(2, totem);
+        run(2000);
+        for (final boolean all : new boolean[] {true, false}) {
+            one.knet.useAllLinks(all);
+            one.multicast(100, 1);
+            assertEquals(all ? 2 : 1, one.network.sent.stream().map(Datagram::link).distinct().count());
+            run(1);
+        }
+        assertEquals(2, two.frames.size());
     }
 
     /** The network switches from the original to the clone, whose sequence numbers the original has already used. */

@@ -60,14 +60,16 @@ public final class KnetNode implements AutoCloseable, TotemInput {
         wire.start(this, System.nanoTime());
     }
 
-    /** A ring of the nodes 1 to {@code nodes} as node {@code id} reads it. */
+    /** A ring of the nodes 1 to {@code nodes} as node {@code id} reads it; link 1 exists if it is configured. */
     public static TotemSettings settings(final Path directory, final int id, final int nodes, final int port,
         final String totem) {
         final StringBuilder text = new StringBuilder("totem {\nversion: 2\ntoken: 1000\ntransport: knet\n")
             .append("interface {\nlinknumber: 0\nmcastport: ").append(port).append("\n}\n").append(totem)
             .append("\n}\nnodelist {\n");
         for (int node = 1; node <= nodes; node++) {
-            text.append("node {\nnodeid: ").append(node).append("\nring0_addr: 127.0.0.").append(node).append("\n}\n");
+            text.append("node {\nnodeid: ").append(node).append("\nring0_addr: 127.0.0.").append(node)
+                .append(totem.contains("linknumber: 1") ? "\nname: n" + node + "\nring1_addr: 127.0.1." + node : "")
+                .append("\n}\n");
         }
         try {
             final Path file = Files.writeString(directory.resolve("corosync" + id + ".conf"), text.append("}\n"));

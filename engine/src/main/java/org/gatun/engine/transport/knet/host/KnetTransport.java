@@ -160,6 +160,11 @@ public final class KnetTransport implements RingTransport {
     }
 
     @Override
+    public void useAllLinks(final boolean all) {
+        protocol.useAllLinks(all);
+    }
+
+    @Override
     public void sendsAgain() {
         protocol.sendsAgain();
     }
