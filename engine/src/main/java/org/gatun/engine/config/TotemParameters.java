@@ -13,6 +13,7 @@ import java.util.Map;
  * @param sendJoin upper bound of the random pause before a join, 0 = none
  * @param heartbeatFailuresAllowed 0 = no heartbeat
  * @param votes the configured quorum votes by node id
+ * @param tieBreaker which partition votequorum prefers when votes are equal
  */
 public record TotemParameters(
     int nodeId,
@@ -35,12 +36,14 @@ public record TotemParameters(
     int maxMessages,
     int missCountConst,
     boolean cancelTokenHoldOnRetransmit,
-    Map<Integer, Integer> votes) {
+    Map<Integer, Integer> votes,
+    TieBreaker tieBreaker) {
     /** The ring has numbers for 16,384 messages at a time: with more of them in a rotation it would stand still. */
     private static final int MESSAGES_MAX = 4096;
 
     /** What checked values come to for a node. */
-    TotemParameters(final int nodeId, final int netMtu, final TotemTunables values, final Map<Integer, Integer> votes) {
+    TotemParameters(final int nodeId, final int netMtu, final TotemTunables values, final Map<Integer, Integer> votes,
+        final TieBreaker tieBreaker) {
         this(
             nodeId,
             netMtu,
@@ -62,7 +65,8 @@ public record TotemParameters(
             Math.min(values.limited(TotemNumber.MAX_MESSAGES), MESSAGES_MAX),
             values.limited(TotemNumber.MISS_COUNT_CONST),
             values.cancelsTokenHoldOnRetransmit(),
-            Map.copyOf(votes));
+            Map.copyOf(votes),
+            tieBreaker);
     }
 
     /** Returns the time after which a circulating token counts as lost: {@code token}, or a shorter heartbeat. */
@@ -85,6 +89,7 @@ public record TotemParameters(
     public static final class Builder {
         private final ConfigMap keys = new ConfigMap();
         private final Map<Integer, Integer> votes = new HashMap<>();
+        private TieBreaker tieBreaker = TieBreaker.NONE;
         private int netMtu = TransportKind.UDPU.defaultMtu() - TotemReader.TWO_MCAST_HEADERS;
 
         /** @param nodes of the list, with the ids 1 and up and one vote each; the token timeout depends on it */
@@ -97,6 +102,12 @@ public record TotemParameters(
         /** Sets the {@code quorum_votes} of a node. */
         public Builder withVotes(final int nodeId, final int count) {
             votes.put(nodeId, count);
+            return this;
+        }
+
+        /** Enables {@code auto_tie_breaker} with this {@code auto_tie_breaker_node}. */
+        public Builder withTieBreaker(final String nodes) {
+            tieBreaker = TieBreaker.parse(nodes);
             return this;
         }
 
@@ -120,7 +131,7 @@ public record TotemParameters(
 
         /** What one of the nodes gets. */
         public TotemParameters build(final int nodeId) {
-            return new TotemParameters(nodeId, netMtu, TotemTunables.of(keys, votes.size()), votes);
+            return new TotemParameters(nodeId, netMtu, TotemTunables.of(keys, votes.size()), votes, tieBreaker);
         }
     }
 }

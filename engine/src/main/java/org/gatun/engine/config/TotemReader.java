@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
@@ -108,9 +109,16 @@ public final class TotemReader {
         return new TotemSettings(transport, ipVersion, keys.getString("totem.cluster_name"),
             keys.getU64("totem.config_version", 0), tunables,
             new TotemParameters(local.nodeId(), netMtu(transport) - TWO_MCAST_HEADERS, tunables,
-                nodes.stream().collect(Collectors.toMap(NodeEntry::nodeId, NodeEntry::quorumVotes, Math::max))),
+                nodes.stream().collect(Collectors.toMap(NodeEntry::nodeId, NodeEntry::quorumVotes, Math::max)),
+                tieBreaker(keys)),
             nodes, local,
             List.copyOf(links), transport == TransportKind.KNET ? tunables.knet(linkMode, crypto, nozzle()) : null);
+    }
+
+    /** Votequorum reports an invalid value, and then breaks no ties. */
+    private static TieBreaker tieBreaker(final ConfigMap keys) {
+        return keys.getU8("quorum.auto_tie_breaker", 0) == 0 ? TieBreaker.NONE : Objects.requireNonNullElse(
+            TieBreaker.parse(keys.getString("quorum.auto_tie_breaker_node")), TieBreaker.NONE);
     }
 
     /** What only libknet has. */

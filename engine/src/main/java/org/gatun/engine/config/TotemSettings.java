@@ -52,7 +52,8 @@ public record TotemSettings(
     /** These settings with other timers and limits, whose {@link TotemTunables#refusal()} is {@code null}. */
     public TotemSettings with(final TotemTunables others) {
         return new TotemSettings(transport, ipVersion, clusterName, configVersion, others,
-            new TotemParameters(localNode.nodeId(), parameters.netMtu(), others, parameters.votes()),
+            new TotemParameters(localNode.nodeId(), parameters.netMtu(), others, parameters.votes(),
+                parameters.tieBreaker()),
             nodes, localNode, links,
             knet == null ? null : others.tune(knet));
     }

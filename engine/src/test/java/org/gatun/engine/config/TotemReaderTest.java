@@ -77,7 +77,7 @@ class TotemReaderTest {
     @Test
     void shouldHaveDefaultsOfTheProtocol() throws ConfigurationException {
         assertEquals(new TotemParameters(1, 1410, 3000, 75, 714, 561, 4, 50, 0, 3600, 200, 1000, 2500,
-            30, 0, 50, 50, 17, 5, false, Map.of(1, 1)), read("transport: udpu", LOCAL).parameters());
+            30, 0, 50, 50, 17, 5, false, Map.of(1, 1), TieBreaker.NONE), read("transport: udpu", LOCAL).parameters());
         assertEquals(65446, read("", LOCAL).parameters().netMtu());
     }
 
@@ -169,7 +169,7 @@ class TotemReaderTest {
         final ConfigMap map = new ConfigMap();
         map.put("totem.token", Value.ofU32(5000));
         assertNull(TotemTunables.of(map, 3).refusal());
-        assertEquals(5650, new TotemParameters(1, 1410, TotemTunables.of(map, 3), Map.of()).token());
+        assertEquals(5650, new TotemParameters(1, 1410, TotemTunables.of(map, 3), Map.of(), TieBreaker.NONE).token());
         map.put("totem.token", Value.ofU32(1));
         assertEquals("totem.token: must be at least 30 ms, but is 1 ms", TotemTunables.of(map, 2).refusal());
     }

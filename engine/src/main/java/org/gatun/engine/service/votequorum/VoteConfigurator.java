@@ -1,6 +1,7 @@
 package org.gatun.engine.service.votequorum;
 
 import org.gatun.engine.config.ConfigMap;
+import org.gatun.engine.config.TieBreaker;
 import org.gatun.engine.config.Value;
 import org.gatun.engine.service.ServiceStartException;
 import org.slf4j.Logger;

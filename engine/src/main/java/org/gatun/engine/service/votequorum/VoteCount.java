@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.LogMarkers;
+import org.gatun.engine.config.TieBreaker;
 import org.gatun.engine.config.Value;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

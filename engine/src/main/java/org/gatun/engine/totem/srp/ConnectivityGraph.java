@@ -162,7 +162,8 @@ final class ConnectivityGraph {
                 adjacent[a].set(b, status[a][b].isAtLeast(least));
             }
         }
-        final Comparator<BitSet> weight = Comparator.comparingLong(this::votesOf).thenComparingInt(BitSet::cardinality);
+        final Comparator<BitSet> weight = Comparator.comparingLong(this::votesOf)
+            .thenComparingLong(this::tieBreakerPrecedence).thenComparingInt(BitSet::cardinality);
         if (!keepsRings) {
             return new CliqueSearch(adjacent, weight);
         }
@@ -178,6 +179,11 @@ final class ConnectivityGraph {
             sum += votes[a];
         }
         return sum;
+    }
+
+    /** The clique that gives up first must be the one that loses quorum. */
+    private long tieBreakerPrecedence(final BitSet vertices) {
+        return vertices.stream().mapToLong(a -> parameters.tieBreaker().precedenceOf(nodes.get(a))).max().orElse(0);
     }
 
     private boolean isMajority(final BitSet vertices) {

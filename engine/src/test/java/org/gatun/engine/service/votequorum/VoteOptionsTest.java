@@ -6,7 +6,6 @@ import static org.gatun.engine.service.votequorum.VoteRing.u32;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.gatun.engine.config.TieBreaker;
 import org.gatun.engine.config.Value;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.ipc.message.CsError;

@@ -104,6 +104,25 @@ final class LinkStateTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"lowest, 1, 4", "highest, 4, 1", "4 2, 4, 1"})
+    void shouldMakeTheHalfThatLosesTheTieGiveUpFirst(final String tieBreaker, final int winner, final int loser) {
+        for (int lastLinkFailsMs = 6500; lastLinkFailsMs < 10_000; lastLinkFailsMs += 400) {
+            try (RingCluster cluster = ring(4, new TotemParameters.Builder(4).withTieBreaker(tieBreaker))) {
+                final Predicate<RingCluster.Hop> across = hop -> hop.from() <= 2 != hop.to().id <= 2;
+                cluster.loss = across.and(cut("2-3 3-2").negate());
+                cluster.run(lastLinkFailsMs);
+                cluster.loss = across;
+                cluster.run(MINUTE);
+                assertViews(cluster, 1, "1 2");
+                assertViews(cluster, 4, "3 4");
+                final long overlapNs =
+                    cluster.node(loser).views.getFirst().timeNs() - cluster.node(winner).views.getFirst().timeNs();
+                assertTrue(overlapNs <= SLACK_MS * RingCluster.MS, lastLinkFailsMs + ": " + overlapNs + " ns");
+            }
+        }
+    }
+
     @Test
     void shouldKeepARingWhoseTokenAvoidsTheDeadLink() {
         try (RingCluster cluster = ring(4)) {
