@@ -216,8 +216,15 @@ final class ConnectivityGraph {
         }
         final BitSet clique = nextRings.cliques.get(myRank);
         return clique.stream().anyMatch(mate -> reports(mate, other, DEPARTED))
-            || clique.stream().allMatch(mate -> hasTimedOut(mate, other))
+            || hasTimedOutAtAll(other, clique)
             || (hasMovedOn(candidate) || !reports(me, other, MEMBER)) && hasTimedOutLink(other, clique);
+    }
+
+    /** A node that has joined the gather from another ring has no view with the subject, and need not wait for it. */
+    private boolean hasTimedOutAtAll(final int subject, final BitSet clique) {
+        return clique.stream().anyMatch(mate -> hasTimedOut(mate, subject))
+            && clique.stream().allMatch(mate -> hasTimedOut(mate, subject)
+                || !reports(mate, subject, MEMBER) && status[mate][subject] == PeerStatus.SILENT);
     }
 
     private boolean hasTimedOutLink(final int vertex, final BitSet clique) {

@@ -330,6 +330,21 @@ final class LinkStateTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2000, 6000, 9000})
+    void shouldNotProlongTheQuorumOfAMinorityForARestartInIt(final int restartMs) {
+        try (RingCluster cluster = ring(5)) {
+            cluster.loss = hop -> hop.from() <= 3 != hop.to().id <= 3;
+            cluster.run(restartMs);
+            cluster.node(5).kill();
+            cluster.node(5).start();
+            cluster.run(MINUTE);
+            final long overlapNs =
+                cluster.node(4).views.getFirst().timeNs() - cluster.node(1).views.getFirst().timeNs();
+            assertTrue(overlapNs <= (cluster.node(1).parameters.hold() + SLACK_MS) * RingCluster.MS, overlapNs + " ns");
+        }
+    }
+
     @Test
     void shouldDropQuorumInTimeWhileCutOffAndStarvedOfCpu() {
         try (RingCluster cluster = ring(3)) {
