@@ -66,9 +66,9 @@ class WhyTest {
             cluster.awaitRing(List.of(2), STEP);
             cluster.network().heal();
             cluster.awaitRing(ALL, Cluster.FORMATION);
-            assertTold(": node 2 started.", ": nodes 1 3 lost touch with node 2. Node 1 got no ", "Members now 1 3",
+            assertTold(": node 2 started.", ": nodes 1 3 formed a ring without node 2. Node 1 got no ", "Members now 1 3",
                 ": node 2 came back. Members now 1 2 3");
-            assertTold(": node 2 started.", ": node 2 lost touch with nodes 1 3. Node 2 got no ", "Members now 2,",
+            assertTold(": node 2 started.", ": node 2 formed a ring without nodes 1 3. Node 2 got no ", "Members now 2,",
                 ": node 2 came back. Members now 1 2 3");
             cluster.engine(2).pause();
             cluster.awaitRing(List.of(1, 3), STEP);

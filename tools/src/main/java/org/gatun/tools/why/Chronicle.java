@@ -99,7 +99,7 @@ public final class Chronicle {
         restarted.retainAll(left.keySet());
         left.keySet().removeAll(restarted);
         final List<String> news = new ArrayList<>();
-        tell(news, restarted, "left and rejoined at once", "left and rejoined at once");
+        tell(news, restarted, "rejoined from another ring", "rejoined from another ring");
         tellDepartures(news, change, left);
         tellArrivals(news, reports, change, restarted);
         final StringBuilder text = new StringBuilder(news.isEmpty() ? "the same nodes formed the ring anew"
@@ -137,7 +137,7 @@ public final class Chronicle {
         if (!apart.isEmpty()) {
             final Set<Integer> here = nodes(change.members());
             here.removeAll(change.joined());
-            news.add(Nodes.named(here) + " lost touch with " + Nodes.named(apart));
+            news.add(Nodes.named(here) + " formed a ring without " + Nodes.named(apart));
         }
     }
 

@@ -76,8 +76,8 @@ final class ChronicleTest {
             "ring 1.10; before 1.c; at 7300000; members 1 2 3; joined 3");
         record(3, "ring 3.c; before 1.8; at 3600000; took 1200; members 3; missing 1 2; token 1000",
             "ring 1.10; before 3.c; at 3700000; members 1 2 3; joined 1 2");
-        assertStory("1.c: nodes 1 2 lost touch with node 3. Node 1 got no token for 1.0 s, and then no agreement from node 3. Members now 1 2, after 2.2 s.",
-            "3.c: node 3 lost touch with nodes 1 2. Node 3 got no token for 1.0 s, and then no agreement from nodes 1 2. Members now 3, after 2.2 s.",
+        assertStory("1.c: nodes 1 2 formed a ring without node 3. Node 1 got no token for 1.0 s, and then no agreement from node 3. Members now 1 2, after 2.2 s.",
+            "3.c: node 3 formed a ring without nodes 1 2. Node 3 got no token for 1.0 s, and then no agreement from nodes 1 2. Members now 3, after 2.2 s.",
             "1.10: node 3 came back. Members now 1 2 3, after 0 ms.");
     }
 
@@ -88,7 +88,7 @@ final class ChronicleTest {
             "ring 1.14; before 1.10; took 300; members 1 2; token 1000",
             "ring 1.18; before 1.14; members 1 2 4; joined 4");
         assertStory("1.c: node 3 left in order. Members now 1 2, after 20 ms.",
-            "1.10: node 2 left and rejoined at once. Members now 1 2, after 20 ms.",
+            "1.10: node 2 rejoined from another ring. Members now 1 2, after 20 ms.",
             "1.14: the same nodes formed the ring anew. Node 1 got no token for 1.0 s. Members now 1 2, after 1.3 s.",
             "1.18: node 4 joined. Members now 1 2 4, after 0 ms.");
     }
