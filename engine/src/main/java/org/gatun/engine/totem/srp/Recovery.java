@@ -22,11 +22,12 @@ final class Recovery {
     private int rotationCounter;
     private boolean setRetransFlg;
     /**
-     * Whether the next token must carry the retransmission flag even if there is nothing to resend. C corosync resets
-     * its count of visits without the flag only when it sees the flag or installs a ring. After an interrupted recovery
-     * it would install this ring before it has the old messages, and could never receive them.
+     * The number of visits at which this node sets the retransmission flag, once, even with nothing to resend. C
+     * corosync resets its count of visits without the flag only when it passes the flag on or installs a ring. After an
+     * interrupted recovery it would install this ring before it has the old messages, and could never receive them. It
+     * takes two visits because a C representative does not count the flag of its own initial token.
      */
-    private boolean flagRequired;
+    private int flagVisits;
 
     Recovery(final Ring ring, final Reception reception, final Sending sending) {
         this.ring = ring;
@@ -69,21 +70,16 @@ final class Recovery {
         retransFlgCount = 0;
         rotationCounter = 0;
         setRetransFlg = false;
-        flagRequired = mixed;
+        flagVisits = mixed ? 2 : 0;
         ring.tokenTimers.arm(nowNs);
         ring.enter(RingState.RECOVERY, null);
     }
 
     /** The rep's first token of the ring says whether the rep has messages to send again. */
     boolean announceRetransmission() {
-        setRetransFlg = takeFlagRequest();
+        setRetransFlg = flagVisits > 0 || sending.hasToSendAgain();
+        flagVisits = 0;
         return setRetransFlg;
-    }
-
-    private boolean takeFlagRequest() {
-        final boolean requested = flagRequired || sending.hasToSendAgain();
-        flagRequired = false;
-        return requested;
     }
 
     /**
@@ -92,8 +88,10 @@ final class Recovery {
      * @param holds whether this node would hold the token now, as nothing was sent for long
      */
     boolean onTokenVisit(final OrfToken token, final boolean holds) {
-        if (takeFlagRequest()) {
+        if (flagVisits > 0 || sending.hasToSendAgain()) {
+            flagVisits = Math.max(0, flagVisits - 1);
             if (token.retransFlg == 0) {
+                flagVisits = 0;
                 token.retransFlg = 1;
                 setRetransFlg = true;
             }

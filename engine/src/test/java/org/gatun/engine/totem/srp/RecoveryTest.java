@@ -85,14 +85,17 @@ final class RecoveryTest {
         return from;
     }
 
-    /** A C node that sees no flag in its first two visits may install the ring with the count of an older recovery. */
+    /**
+     * A C node that sees no flag in its first two visits may install the ring with the count of an older recovery. Node
+     * 1 clears the flag of its initial token, as a C representative does, and must then get one from another node.
+     */
     @Test
-    void shouldSetTheRetransmissionFlagForOneRotationInAMixedRing() {
+    void shouldPassTheRetransmissionFlagThroughEveryMemberOfAMixedRing() {
         try (RingCluster cluster = new RingCluster(4, RingCluster.defaults().with("fail_recv_const", 1_000_000))) {
             cluster.node(3).capabilities.clear();
             final int from = recoverWithoutNode4(cluster);
-            assertEquals(List.of(1, 1, 1, 0, 0, 0), cluster.sent(from, TotemHeader.ORF_TOKEN).stream().limit(6)
-                .map(sent -> sent.orfToken().retransFlg).toList());
+            assertEquals(List.of(1, 1, 1, 0, 1, 1, 1, 0, 0), cluster.sent(from, TotemHeader.ORF_TOKEN).stream()
+                .limit(9).map(sent -> sent.orfToken().retransFlg).toList());
         }
     }
 
