@@ -98,13 +98,18 @@ final class LinkStatePolicy {
         }
     }
 
+    /** Returns true if the tick that is due now is so late that this process must have been paused. */
+    boolean wasPaused(final long nowNs) {
+        return nowNs - nextTickNs > detector.silenceNs();
+    }
+
     /**
      * Probes and reevaluates.
      *
      * @param known the nodes of the current ring or gather
      */
     void onTick(final NodeSet known, final long nowNs) {
-        if (nowNs - nextTickNs > detector.silenceNs()) {
+        if (wasPaused(nowNs)) {
             // This process was paused, and has yet to read what the others sent meanwhile.
             detector.onPause(lastTickNs, nowNs);
             notEvictedNs = nowNs;

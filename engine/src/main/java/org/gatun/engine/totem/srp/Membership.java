@@ -59,7 +59,7 @@ final class Membership {
     private final NodeSet excluded = new NodeSet();
     /** The capabilities that all nodes of the installed ring and of the current gather support. */
     private int capabilities;
-    /** When this node entered gather from another state. */
+    /** When this node entered gather from another state, or resumed after a pause. */
     private long gatherStartNs;
     /** The last sequence that was not believed, 0 = none. */
     private long doubtedRingSeq;
@@ -271,6 +271,10 @@ final class Membership {
     void onProbeTimer(final long nowNs) {
         if (!usesLinkState()) {
             return;
+        }
+        if (linkState.wasPaused(nowNs)) {
+            // Link state has had no chance to end the gather meanwhile.
+            gatherStartNs = nowNs;
         }
         linkState.onTick(procList, nowNs);
         if (ring.state() == RingState.GATHER && nowNs - gatherStartNs >= LINK_STATE_TIMEOUTS * detector.timeoutNs()) {

@@ -285,6 +285,21 @@ final class LinkStateTest {
         }
     }
 
+    /** By C corosync's rules, node 2 would not follow the votes. */
+    @Test
+    void shouldNotFallBackToTheRulesOfCForAPauseDuringTheGather() {
+        try (RingCluster cluster = ring(3, new TotemParameters.Builder(3).withVotes(3, 2))) {
+            cluster.loss = hop -> true;
+            cluster.run(cluster.node(1).parameters.token() + 500);
+            cluster.nodes.forEach(RingCluster.Node::pause);
+            cluster.run(MINUTE);
+            cluster.loss = cut("1-3 3-1");
+            cluster.nodes.forEach(node -> node.resume(true));
+            cluster.run(MINUTE);
+            assertViews(cluster, 2, "2 3");
+        }
+    }
+
     private static void assertFencingOrder(final RingCluster cluster, final int victim, final int survivor,
         final int skewMs) {
         cluster.runUntil("two rings", 10 * MINUTE, all -> all.node(victim).operational(victim)
