@@ -182,7 +182,7 @@ final class SafetyChecker {
         final boolean exact = faults.size() == 1 && faults.getFirst().isTotal();
         final List<Integer> bystanders = alive.stream().filter(node -> exact
             ? best.stream().allMatch(clique -> clique.contains(node))
-            : alive.stream().allMatch(other -> faults.stream().noneMatch(f -> f.separates(node, other)))).toList();
+            : nodes.stream().allMatch(other -> reachesWhileUp(node, other))).toList();
         if (bystanders.isEmpty()) {
             return;
         }
@@ -198,10 +198,20 @@ final class SafetyChecker {
         }
     }
 
+    /** A node that is stopped counts again from its restart. */
+    private boolean reachesWhileUp(final int node, final int other) {
+        final long restartMs = faults.stream().filter(fault -> fault.stops(other)).mapToLong(InjectedFault::endMs)
+            .max().orElse(Long.MIN_VALUE);
+        return faults.stream().noneMatch(fault -> fault.separates(node, other) && fault.endMs() > restartMs);
+    }
+
     /** By the end of a long total fault, the best possible ring has formed and is quorate, if it has the votes. */
     private void checkMostVotes(final InjectedFault fault) {
         final List<List<Integer>> best = bestCliques((a, b) -> !fault.separates(a, b));
-        if (!fault.isTotal() || fault.endMs() - fault.startMs() < settlingMs() || !isQuorum(best.getFirst())) {
+        // A paused node forms no ring, whatever its votes.
+        best.removeIf(clique -> fault.kind() == FaultKind.PAUSE && clique.containsAll(fault.culprits()));
+        if (!fault.isTotal() || fault.endMs() - fault.startMs() < settlingMs() || best.isEmpty()
+            || !isQuorum(best.getFirst())) {
             return;
         }
         exercised.add(Invariant.MOST_VOTES);

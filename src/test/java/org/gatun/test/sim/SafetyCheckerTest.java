@@ -109,6 +109,20 @@ final class SafetyCheckerTest {
         }
     }
 
+    @Test
+    void shouldCountARestartedNodeAmongThoseThatABystanderReaches() {
+        final List<Path> link13 = List.of(new Path(1, 3), new Path(3, 1));
+        new Episode(FaultKind.KILL, 1000, ISOLATED_3, 3).fault(FaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
+            .ring(9000, false, 1).ring(9000, true, 2, 3).holds();
+        new Episode(FaultKind.KILL, LONG_MS, ISOLATED_3, 3).fault(FaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
+            .ring(9000, false, 1).violates(Invariant.NO_BYSTANDERS);
+    }
+
+    @Test
+    void shouldExpectNoRingOfAPausedNode() {
+        new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3).votes(1, 1, 3).ring(EXCLUSION_MS, false, 1, 2).holds();
+    }
+
     private static Episode isolated(final int endMs) {
         return new Episode(FaultKind.CUT, endMs, ISOLATED_3, 3);
     }
