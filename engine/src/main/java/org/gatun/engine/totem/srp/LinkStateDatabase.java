@@ -45,7 +45,9 @@ final class LinkStateDatabase {
             }
             entry = new Entry();
             entries.put(received.origin(), entry);
-        } else if (supersedes(entry.latest, received) || supersedes(entry.previous, received)) {
+        } else if (nowNs - entry.receivedNs < ring.detector.timeoutNs()
+            && (supersedes(entry.latest, received) || supersedes(entry.previous, received))) {
+            // The limit lets a node that was restored from a snapshot advertise again.
             return false;
         } else if (entry.latest.incarnation() != received.incarnation()) {
             onIncarnationChange(entry, received, nowNs);

@@ -3,6 +3,7 @@ package org.gatun.engine.totem.srp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -519,6 +520,29 @@ final class LinkStateTest {
             assertEquals(List.of(), cluster.node(1).gathers);
             assertEquals(ids("1 2"), cluster.node(1).views.getLast().members());
             awaitOneRing(cluster, 2 * timeoutMs(cluster));
+        }
+    }
+
+    /** A virtual machine that is restored from a snapshot repeats sequence numbers. */
+    @Test
+    void shouldForgetAnAdvertisementWithAHigherSequenceNumber() {
+        try (RingCluster cluster = ring(4)) {
+            cluster.loss = hop -> true;
+            cluster.run(cluster.node(1).parameters.token() + 1000);
+            cluster.loss = hop -> false;
+            cluster.run(MINUTE / 2);
+            final byte[] probe = cluster.wire.stream().filter(sent -> sent.from() == 3).map(RingCluster.Sent::bytes)
+                .filter(bytes -> bytes[3] == TotemHeader.HOLD_CANCEL
+                    && Envelope.frameType(MemorySegment.ofArray(bytes), 0, bytes.length, false) == Envelope.PROBE)
+                .toList().getLast().clone();
+            final int sequenceOffset = Envelope.BODY + 3 * Integer.BYTES;
+            probe[sequenceOffset + 2]++;
+            List.of(1, 2, 4).forEach(id -> cluster.node(id).inject(probe));
+            cluster.run(2 * MINUTE);
+            cluster.node(1).views.clear();
+            cluster.loss = cut("1-2 2-1");
+            cluster.run(MINUTE);
+            assertViews(cluster, 1, "1 3 4");
         }
     }
 
