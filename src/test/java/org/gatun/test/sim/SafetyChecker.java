@@ -53,6 +53,7 @@ final class SafetyChecker {
     private final List<Integer> alive;
     private final Set<Invariant> exercised = EnumSet.noneOf(Invariant.class);
     private final Map<Invariant, String> violations = new EnumMap<>(Invariant.class);
+    private long longestStallByLossMs;
 
     /** Checks an episode. */
     SafetyChecker(final Cluster cluster, final SafetyHistory history) {
@@ -77,6 +78,11 @@ final class SafetyChecker {
     /** The invariants whose premise held in the episode. */
     Set<Invariant> exercised() {
         return exercised;
+    }
+
+    /** Returns the longest stall beyond the bound while a lossy node was a member, or 0 if there was none. */
+    long longestStallByLossMs() {
+        return longestStallByLossMs;
     }
 
     /** The first violation of each violated invariant. */
@@ -256,11 +262,26 @@ final class SafetyChecker {
             // A link that is repaired during the stall is not usable at once.
             final int boundMs = cluster.exclusionMs() + cluster.holdMs() + SLACK_MS
                 + (stall.endMs() > fault.endMs() ? cluster.linkUpMs() : 0);
-            if (others.contains(stall.node()) && stall.endMs() - stall.startMs() > boundMs) {
-                violate(Invariant.BOUNDED_STALL, "node " + stall.node() + " waits " + (stall.endMs() - stall.startMs())
-                    + " ms for a delivery" + at(stall.startMs()) + ", allowed are " + boundMs);
+            final long lengthMs = stall.endMs() - stall.startMs();
+            if (!others.contains(stall.node()) || lengthMs <= boundMs) {
+                continue;
+            }
+            if (isSlowedByLoss(fault, stall)) {
+                longestStallByLossMs = Math.max(longestStallByLossMs, lengthMs);
+            } else {
+                violate(Invariant.BOUNDED_STALL, "node " + stall.node() + " waits " + lengthMs + " ms for a delivery"
+                    + at(stall.startMs()) + ", allowed are " + boundMs);
             }
         }
+    }
+
+    /**
+     * Partial loss is a series of short outages. None of them may evict the lossy node, and their sum has no bound. The
+     * bound applies again once that node has been excluded.
+     */
+    private boolean isSlowedByLoss(final InjectedFault fault, final Stall stall) {
+        return (fault.kind() == FaultKind.LOSS || fault.kind() == FaultKind.BURSTS)
+            && history.quorumAt(stall.node(), stall.startMs()).members().containsAll(fault.culprits());
     }
 
     /**

@@ -202,10 +202,20 @@ final class SafetyCheckerTest {
 
     @Test
     void shouldBoundStallOfOtherNodes() {
-        lossy(LONG_MS).stall(1, STALL_MS).stall(3, LONG_MS).holds();
-        lossy(LONG_MS).stall(1, STALL_MS + 1).violates(Invariant.BOUNDED_STALL);
-        lossy(TOKEN_MS).stall(1, STALL_MS + LINK_UP_MS).holds();
-        lossy(TOKEN_MS).stall(1, STALL_MS + LINK_UP_MS + 1).violates(Invariant.BOUNDED_STALL);
+        delayed(LONG_MS).stall(1, STALL_MS).stall(3, LONG_MS).holds();
+        delayed(LONG_MS).stall(1, STALL_MS + 1).violates(Invariant.BOUNDED_STALL);
+        delayed(TOKEN_MS).stall(1, STALL_MS + LINK_UP_MS).holds();
+        delayed(TOKEN_MS).stall(1, STALL_MS + LINK_UP_MS + 1).violates(Invariant.BOUNDED_STALL);
+    }
+
+    private Episode delayed(final int durationMs) {
+        return new Episode(FaultKind.DELAY, durationMs, DEAF_3, 3).level(10);
+    }
+
+    @Test
+    void shouldExcuseStallByLossOnlyWhileTheLossyNodeIsAMember() {
+        lossy(LONG_MS).stall(1, STALL_MS + 1).holds();
+        lossy(LONG_MS).ring(0, false, 3).ring(0, true, 1, 2).stall(1, STALL_MS + 1).violates(Invariant.BOUNDED_STALL);
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import org.gatun.test.evs.Report;
 
 /** Performs safety runs, prints each failure with the command that reproduces it, and adds them up. Thread-safe. */
@@ -17,6 +18,7 @@ final class SafetySummary {
     private final long[] scheduled = new long[FaultKind.values().length];
     private final long[] affected = new long[FaultKind.values().length];
     private final long startNs = System.nanoTime();
+    private final LongSummaryStatistics stallsByLoss = new LongSummaryStatistics();
     private long runs;
     private long virtualNs;
 
@@ -39,6 +41,9 @@ final class SafetySummary {
         for (final SafetyChecker episode : result.episodes()) {
             episode.exercised().forEach(invariant -> exercised[invariant.ordinal()]++);
             episode.violations().keySet().forEach(invariant -> violated[invariant.ordinal()]++);
+            if (episode.longestStallByLossMs() > 0) {
+                stallsByLoss.accept(episode.longestStallByLossMs());
+            }
         }
         if (result.failure() != null) {
             failed.add(result.plan().seed());
@@ -77,6 +82,8 @@ final class SafetySummary {
         final long datagrams = Arrays.stream(affected).sum();
         return text.append("extended virtual synchrony: ")
             .append(report.violated().isEmpty() ? "held" : "violated " + report.violated())
+            .append("%n%d episodes exceeded the stall bound with a lossy member (a documented limit), the longest %d ms"
+                .formatted(stallsByLoss.getCount(), Math.max(0, stallsByLoss.getMax())))
             .append("%n%d scheduled faults, %d datagrams affected by them".formatted(faults, datagrams))
             .append("%n%d safety runs, %d failed%s, %.0f simulated seconds in %.1f s%n".formatted(runs, failed.size(),
                 failed.isEmpty() ? "" : " " + failed, virtualNs / 1e9, (System.nanoTime() - startNs) / 1e9))
