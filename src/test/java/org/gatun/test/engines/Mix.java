@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public record Mix(String letters) {
     /** The kinds of Gatun, with what their configuration says. */
     private static final Map<Character, String> GATUNS =
-        Map.of('D', "threading: dedicated", 'L', "knet_engine: libknet");
+        Map.of('D', "threading: dedicated", 'L', "knet_implementation: libknet");
 
     /** Checks the letters. */
     public Mix {

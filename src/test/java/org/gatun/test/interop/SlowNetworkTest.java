@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 class SlowNetworkTest {
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
-    private static final String REFUSED = "stats.engine.tx_refused";
+    private static final String REFUSED = "stats.engine.tx_dropped";
     private static final String SENT_AGAIN = "stats.srp.mcast_retx";
     private static final String LINK = "stats.knet.node2.link0.";
     private static final Duration SEARCH = Duration.ofSeconds(60);

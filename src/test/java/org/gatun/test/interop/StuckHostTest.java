@@ -42,7 +42,7 @@ class StuckHostTest {
             stuck.run("corosync-cmapctl", "-s", "runtime.blackbox.dump_state", "str", "now").orThrow();
             stuck.run("corosync-cmapctl", "-s", "runtime.blackbox.dump_flight_data", "str", "now").orThrow();
             assertEquals(ring, cluster.awaitRing(List.of(1, 2), STEP), cluster::diagnosis);
-            assertTrue(new Tools(stuck).counter("stats.engine.longest_turn_us") > 0);
+            assertTrue(new Tools(stuck).counter("stats.engine.max_cycle_time_us") > 0);
             stuck.stop();
             assertEquals(0, stuck.exitStatus());
         }

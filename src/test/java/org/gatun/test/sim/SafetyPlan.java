@@ -129,7 +129,7 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
         }
         lines.addAll(List.of("}", "gatun {"));
         if (encrypted && random(3, node).nextInt(12) == 0) {
-            lines.add("crypto_library: java");
+            lines.add("crypto_provider: java");
         }
         if (engines.get(node - 1) == Engine.GATUN_TIMEOUT) {
             lines.add("failure_detection: timeout");

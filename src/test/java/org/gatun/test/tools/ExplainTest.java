@@ -52,7 +52,7 @@ class ExplainTest {
             engine.run("corosync-cfgtool", "-R").orThrow();
             cluster.engine(2).stop();
             final String change = ".*\"text\":\"A new membership .*\"id\":\"membership-changed\""
-                + ",\"facts\":\\{\"ring\":\"1\\.\\p{XDigit}+\",\"left\":\\[2]},\"help\":\".+\"}";
+                + ",\"fields\":\\{\"ring\":\"1\\.\\p{XDigit}+\",\"left\":\\[2]},\"help\":\".+\"}";
             Await.until("a line about the node that has left", Duration.ofSeconds(20),
                 () -> engine.host().run("cat", json.toString()).output().lines().anyMatch(line -> line.matches(change))
                 ? Optional.empty() : Optional.of("none"), cluster::diagnosis);

@@ -16,10 +16,10 @@ import java.util.Locale;
  *     backoff}, {@code yield} or {@code spin}
  * @param recorder {@code flight_recorder}: whether the Java VM records its own events, for the black box: {@code off}
  *     (default) or {@code on}, which costs some tenths of a second of a processor at the start, and 16 MiB
- * @param knet {@code knet_engine}: who speaks knet, {@code auto} (default), {@code java} or {@code libknet}
- * @param crypto {@code crypto_library}: who encrypts and hashes for {@link Knet#JAVA}, {@code auto} (default), {@code
+ * @param knet {@code knet_implementation}: who speaks knet, {@code auto} (default), {@code java} or {@code libknet}
+ * @param crypto {@code crypto_provider}: who encrypts and hashes for {@link Knet#JAVA}, {@code auto} (default), {@code
  *     openssl}, {@code java} or {@code bouncycastle}
- * @param tokenStay {@code token_stay}: whether the token waits for clients, for some rotations at most: {@code on}
+ * @param tokenStay {@code token_linger}: whether the token waits for clients, for some rotations at most: {@code on}
  *     (default) or {@code off}
  * @param failureDetection {@code failure_detection}: {@code fast} (default) or {@code timeout}
  */
@@ -30,8 +30,8 @@ public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading thread
 
     private static final String PREFIX = "gatun.";
     private static final List<String> NAMES =
-        List.of("ipc_name_suffix", "pid_file", "threading", "idle_strategy", "flight_recorder", "knet_engine",
-        "crypto_library", "token_stay", "failure_detection", "json_log");
+        List.of("ipc_name_suffix", "pid_file", "threading", "idle_strategy", "flight_recorder", "knet_implementation",
+        "crypto_provider", "token_linger", "failure_detection", "json_log");
 
     /** All keys. */
     static List<String> keys() {
@@ -117,9 +117,9 @@ public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading thread
             choice(file, "threading", Threading.values(), Threading.SHARED),
             choice(file, "idle_strategy", Idle.values(), Idle.BLOCK),
             choice(file, "flight_recorder", Switch.values(), Switch.OFF),
-            choice(file, "knet_engine", Knet.values(), Knet.AUTO),
-            choice(file, "crypto_library", Crypto.values(), Crypto.AUTO),
-            choice(file, "token_stay", Switch.values(), Switch.ON),
+            choice(file, "knet_implementation", Knet.values(), Knet.AUTO),
+            choice(file, "crypto_provider", Crypto.values(), Crypto.AUTO),
+            choice(file, "token_linger", Switch.values(), Switch.ON),
             choice(file, "failure_detection", FailureDetection.values(), FailureDetection.FAST));
     }
 

@@ -123,7 +123,7 @@ public final class TotemReader {
 
     /** What only libknet has. */
     private void checkJavaKnet(final List<LinkSettings> links) throws ConfigurationException {
-        final String advice = " works with gatun.knet_engine: libknet only";
+        final String advice = " works with gatun.knet_implementation: libknet only";
         for (final LinkSettings link : links) {
             if (link.knetSctp()) {
                 throw file.refuse("totem.interface." + link.link() + ".knet_transport", "sctp" + advice);

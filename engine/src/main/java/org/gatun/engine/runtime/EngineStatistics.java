@@ -34,16 +34,16 @@ final class EngineStatistics {
         map.add("stats.srp.firewall_enabled_or_nic_failure", () -> Value.ofU8(formation.fault() == null ? 0 : 1));
         statistics.u32("stats.pg.msg_reserved", () -> groups.msgReserved);
         statistics.u32("stats.pg.msg_queue_avail", () -> groups.msgQueueAvail);
-        statistics.u64("stats.engine.rx_refused", transport::datagramsRefused);
-        statistics.u64("stats.engine.tx_refused", transport::datagramsUnsent);
-        map.add("stats.engine.turns", () -> Value.ofString(turns.counts().toString()));
+        statistics.u64("stats.engine.rx_dropped", transport::datagramsRefused);
+        statistics.u64("stats.engine.tx_dropped", transport::datagramsUnsent);
+        map.add("stats.engine.cycle_time", () -> Value.ofString(turns.counts().toString()));
         map.add("stats.engine.token_rotations", () -> Value.ofString(ring.tokenRotations.toString()));
         map.add("stats.engine.deliveries", () -> Value.ofString(deliveries.toString()));
-        statistics.u64("stats.engine.longest_turn_us", turns::longestUs);
-        statistics.u64("stats.engine.turns_above_10ms", turns::longOnes);
-        statistics.u64("stats.engine.token_stays", tokenStay::stays);
-        statistics.u64("stats.engine.token_stays_in_vain", tokenStay::staysInVain);
-        statistics.u64("stats.engine.token_stayed_us", tokenStay::stayedUs);
+        statistics.u64("stats.engine.max_cycle_time_us", turns::longestUs);
+        statistics.u64("stats.engine.slow_cycles", turns::longOnes);
+        statistics.u64("stats.engine.token_lingers", tokenStay::stays);
+        statistics.u64("stats.engine.token_linger_misses", tokenStay::staysInVain);
+        statistics.u64("stats.engine.token_linger_us", tokenStay::stayedUs);
         map.onClear("totem", () -> {
             deliveries.clear();
             ringThread.execute(() -> {

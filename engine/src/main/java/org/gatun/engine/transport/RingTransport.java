@@ -63,12 +63,12 @@ public interface RingTransport extends TotemTransport, TotemNetwork, AutoCloseab
     }
 
     /**
-     * {@code stats.engine.rx_refused}: datagrams dropped before the ring saw them, too long or of nobody who may send
+     * {@code stats.engine.rx_dropped}: datagrams dropped before the ring saw them, too long or of nobody who may send
      * any.
      */
     long datagramsRefused();
 
-    /** {@code stats.engine.tx_refused}: datagrams that the kernel, or libknet's queue, did not take. */
+    /** {@code stats.engine.tx_dropped}: datagrams that the kernel, or libknet's queue, did not take. */
     long datagramsUnsent();
 
     /** Sends what waits, and gives everything back. */

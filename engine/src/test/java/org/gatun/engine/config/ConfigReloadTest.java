@@ -76,10 +76,10 @@ class ConfigReloadTest {
 
     @Test
     void shouldTakeAnotherJsonLogAndKeepOtherKeysOfItsSection() throws IOException, ConfigurationException {
-        write("transport: udpu/token: 2000/join: 60", nodes(3) + "gatun {\njson_log: log.json\ntoken_stay: off\n}\n");
+        write("transport: udpu/token: 2000/join: 60", nodes(3) + "gatun {\njson_log: log.json\ntoken_linger: off\n}\n");
         final ConfigReload reload = prepare();
         assertEquals("log.json", reload.inForce().logging().jsonLog());
-        assertEquals(List.of("gatun.token_stay"), reload.ignoredKeys());
+        assertEquals(List.of("gatun.token_linger"), reload.ignoredKeys());
         reload.commit(live);
         assertEquals("log.json", live.getString("gatun.json_log"));
         inForce = reload.inForce();

@@ -119,7 +119,7 @@ class SettingsTest {
                 GatunSettings.Switch.ON, GatunSettings.Knet.AUTO,
                 GatunSettings.Crypto.BOUNCYCASTLE, GatunSettings.Switch.OFF, GatunSettings.FailureDetection.TIMEOUT),
             GatunSettings.read(section("gatun", "ipc_name_suffix: -n1/pid_file: run.pid/threading: dedicated"
-                + "/idle_strategy: spin/flight_recorder: on/crypto_library: bouncycastle/token_stay: off/failure_detection: timeout")));
+                + "/idle_strategy: spin/flight_recorder: on/crypto_provider: bouncycastle/token_linger: off/failure_detection: timeout")));
     }
 
     @ParameterizedTest

@@ -128,7 +128,7 @@ public record RunningEngine(ConfigMap keys, ConfigMap statistics, boolean device
      * that are nearly as long as its token timeout.
      */
     public double longestPauseMs() {
-        double longest = statistics.getU64("stats.engine.longest_turn_us", 0) / 1000.0;
+        double longest = statistics.getU64("stats.engine.max_cycle_time_us", 0) / 1000.0;
         final KeyCursor cursor = statistics.iterate("stats.schedmiss.");
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             if (key.endsWith(".delay")) {

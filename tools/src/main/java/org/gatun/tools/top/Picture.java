@@ -73,9 +73,9 @@ final class Picture {
             rate("stats.srp.mcast_tx"), rate("stats.srp.mcast_rx"), rate("stats.srp.mcast_retx"),
             now.number("stats.srp.avg_backlog_calc")));
         final double pauseMs = now.number("stats.schedmiss.0.delay");
-        rows.add(Row.plain("Pauses    %s%s", now.statistics().containsKey("stats.engine.longest_turn_us")
-                ? "longest " + time(now.number("stats.engine.longest_turn_us") / MICROS_PER_MS / MILLIS_PER_S) + ", "
-                    + number(now.number("stats.engine.turns_above_10ms")) + " above 10 ms; " : "",
+        rows.add(Row.plain("Pauses    %s%s", now.statistics().containsKey("stats.engine.max_cycle_time_us")
+                ? "longest " + time(now.number("stats.engine.max_cycle_time_us") / MICROS_PER_MS / MILLIS_PER_S) + ", "
+                    + number(now.number("stats.engine.slow_cycles")) + " above 10 ms; " : "",
             pauseMs == 0 ? "none near the token timeout"
                 : "last " + time(pauseMs / MILLIS_PER_S) + " on "
                 + DAY_AND_TIME.format(Instant.ofEpochMilli((long)now.number("stats.schedmiss.0.timestamp")))));

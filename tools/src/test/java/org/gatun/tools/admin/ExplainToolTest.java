@@ -32,13 +32,13 @@ class ExplainToolTest {
     /** Lines of corosync 3.1.7, of which this engine has none. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        engine-starts | [MAIN  ] Corosync Cluster Engine 3.1.7 starting up
-        engine-failed | [MAIN  ] Corosync Cluster Engine exiting with status 8 at main.c:1445.
-        members       | [QUORUM] Members[3]: 1 2 3
-        wrong-key     | [KNET  ] nsscrypto: Digest does not match. Check crypto key and configuration.
-        wrong-key     | [KNET  ] rx: Unable to decrypt packet from 10.0.0.2:5405 (size 1232)!
-        packet-length | [KNET  ] link: Resetting MTU for link 0 because host 2 joined
-        client-gone   | [MAIN  ] event_send retuned -32, expected 56!
+        engine-starting     | [MAIN  ] Corosync Cluster Engine 3.1.7 starting up
+        engine-failed       | [MAIN  ] Corosync Cluster Engine exiting with status 8 at main.c:1445.
+        members             | [QUORUM] Members[3]: 1 2 3
+        decryption-failed   | [KNET  ] nsscrypto: Digest does not match. Check crypto key and configuration.
+        decryption-failed   | [KNET  ] rx: Unable to decrypt packet from 10.0.0.2:5405 (size 1232)!
+        mtu-changed         | [KNET  ] link: Resetting MTU for link 0 because host 2 joined
+        client-disconnected | [MAIN  ] event_send retuned -32, expected 56!
         """)
     void shouldKnowTheWordsOfC(final String id, final String line) {
         assertEquals(id, ExplainTool.find(line).id());

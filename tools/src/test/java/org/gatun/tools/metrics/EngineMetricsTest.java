@@ -48,17 +48,17 @@ class EngineMetricsTest {
         statistics.put("stats.srp.mtt_rx_token", CmapValue.ofU32(1500));
         statistics.put("stats.knet.node4294967294.link1.latency_ave", CmapValue.ofU32(250));
         statistics.put("stats.knet.node4294967294.link1.latency_min", CmapValue.ofU32(-1));
-        statistics.put("stats.engine.turns", CmapValue.ofString("16:5 64:2 longer:1 sum:2500000"));
+        statistics.put("stats.engine.cycle_time", CmapValue.ofString("16:5 64:2 longer:1 sum:2500000"));
         statistics.put("stats.other", CmapValue.ofString("nobody knows"));
         final String text = read();
         assertLine(text, "corosync_srp_mcast_tx_total 7.0");
         assertLine(text, "corosync_srp_mtt_rx_token_seconds 1.5");
         assertLine(text, "corosync_knet_link_latency_ave_seconds{link=\"1\",node_id=\"4294967294\"} 2.5E-4");
         assertTrue(!text.contains("latency_min"), text);
-        assertLine(text, "corosync_engine_turns_seconds_bucket{le=\"3.2E-5\"} 5");
-        assertLine(text, "corosync_engine_turns_seconds_bucket{le=\"6.4E-5\"} 7");
-        assertLine(text, "corosync_engine_turns_seconds_bucket{le=\"+Inf\"} 8");
-        assertLine(text, "corosync_engine_turns_seconds_sum 2.5");
+        assertLine(text, "corosync_engine_cycle_time_seconds_bucket{le=\"3.2E-5\"} 5");
+        assertLine(text, "corosync_engine_cycle_time_seconds_bucket{le=\"6.4E-5\"} 7");
+        assertLine(text, "corosync_engine_cycle_time_seconds_bucket{le=\"+Inf\"} 8");
+        assertLine(text, "corosync_engine_cycle_time_seconds_sum 2.5");
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Sealing a frame and opening it again, aes256 and sha256, by each library that {@code gatun.crypto_library} can name,
+ * Sealing a frame and opening it again, aes256 and sha256, by each library that {@code gatun.crypto_provider} can name,
  * in the package of what is measured. The Java VM has the first compiler only, as the daemon's.
  */
 @State(Scope.Thread)

@@ -12,7 +12,7 @@ import org.gatun.engine.config.LogPriority;
  *
  * <pre>
  *   {"time":"2025-11-22T21:59:41.123Z","node":"alpha","pid":4711,"priority":"warning","subsystem":"TOTEM",
- *    "text":"Token has not been received in 2250 ms","id":"token-late","facts":{"ms":2250},"help":"The token is …"}
+ *    "text":"Token has not been received in 2250 ms","id":"token-late","fields":{"ms":2250},"help":"The token is …"}
  * </pre>
  *
  * <p>An exception has a field of its own. Immutable; any thread.
@@ -37,7 +37,7 @@ record JsonFormat(String node) {
         final LogMessage.Found found = LogMessage.find(text);
         if (found != null) {
             append(line.append(','), "id", found.message().id());
-            line.append(",\"facts\":{");
+            line.append(",\"fields\":{");
             found.facts().forEach((fact, value) -> {
                 append(line, fact, value);
                 line.append(',');

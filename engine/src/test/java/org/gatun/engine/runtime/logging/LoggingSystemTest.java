@@ -334,9 +334,9 @@ class LoggingSystemTest {
             """, written());
         assertEquals(List.of("{\"priority\":\"info\",\"subsystem\":\"CPG\",\"text\":\"a \\\"quoted\\\"\\nline\"}",
             "{\"priority\":\"warning\",\"subsystem\":\"QUORUM\",\"text\":\"Token has not been received in 2250 ms\","
-            + "\"id\":\"token-late\",\"facts\":{\"ms\":2250}}",
+            + "\"id\":\"token-late\",\"fields\":{\"ms\":2250}}",
             "{\"priority\":\"notice\",\"subsystem\":\"QUORUM\",\"text\":\"A new membership (1.2c) was formed. Members"
-            + " joined: 2 3\",\"id\":\"membership-changed\",\"facts\":{\"ring\":\"1.2c\",\"joined\":[2,3]}}"),
+            + " joined: 2 3\",\"id\":\"membership-changed\",\"fields\":{\"ring\":\"1.2c\",\"joined\":[2,3]}}"),
             json(directory.resolve("json")));
     }
 
