@@ -3,6 +3,7 @@ package org.gatun.engine.totem.srp;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
+import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.totem.Capability;
 
 /**
@@ -151,7 +152,8 @@ final class LinkStatePolicy {
     private void evaluate(final long nowNs) {
         excluded.clear();
         final boolean hasWaited = nowNs - gatherGrewNs >= ring.parameters().consensus() * NANOS_PER_MS;
-        // A node that returns from a pause needs a few probes before the others admit it again.
+        // A node that returns from a pause needs a few probes before the others admit it again. It waits for that
+        // only if it might be quorate alone.
         final boolean hadTimeToMerge = nowNs - notEvictedNs >= detector.silenceNs();
         boolean evicted = false;
         for (int i = 0; i < candidates.size(); i++) {
@@ -159,7 +161,8 @@ final class LinkStatePolicy {
             final boolean movedOn = ring.members().contains(nodeId) && graph.hasMovedOn(nodeId);
             evicted |= movedOn;
             final boolean unwanted = ring.members().contains(nodeId)
-                ? movedOn && (hadTimeToMerge || graph.hasLossTimeout(nodeId)) && !graph.canMergeWith(nodeId)
+                ? movedOn && !graph.canMergeWith(nodeId)
+                    && (hadTimeToMerge || graph.hasLossTimeout(nodeId) || graph.isInMajorityRing(nodeId))
                 : hasWaited && !(graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId));
             if (unwanted || ring.state() != RingState.OPERATIONAL && graph.isSeparated(nodeId)) {
                 excluded.add(nodeId);
@@ -191,6 +194,12 @@ final class LinkStatePolicy {
             reportedLinks = missing;
             ring.trace.linksMissing(missing, graph.bestRing());
         }
+    }
+
+    /** Returns true if the other members of the installed ring have a majority of the votes. */
+    boolean othersHaveMajority() {
+        final TotemParameters p = ring.parameters();
+        return p.isMajority(Arrays.stream(ring.members().toArray()).mapToLong(p::votesOf).sum() - p.votesOf(ring.myId));
     }
 
     /** Sets {@code failed} to those of the known nodes that are excluded now. */

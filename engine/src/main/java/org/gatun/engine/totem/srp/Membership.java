@@ -65,6 +65,9 @@ final class Membership {
     private long doubtedRingSeq;
     private boolean failedToReceive;
     private long lastJoinNs;
+    /** True for one join interval from {@link #resumedNs}, while the backlog of a pause is read. */
+    private boolean ignoresJoins;
+    private long resumedNs;
     /** The lists were full: until a ring is installed they take in nobody whom only others name. */
     private boolean listsClosed;
     /** This node, the representative, has made the ring's first token. */
@@ -430,15 +433,21 @@ final class Membership {
         return join.ringSeq == ring.seq() && !failedList.isSubsetOf(join.failed);
     }
 
-    /** After the process stood still, what waits in the sockets is old: it goes, and so does this join. */
+    /**
+     * Drops the joins that were queued during a pause. If the other members can have evicted this node with a majority,
+     * their queued probes are kept: they make this node give up its quorum at once.
+     */
     private boolean isStaleAfterPause(final long nowNs) {
         final long pauseNs = ring.standstill.lengthNs(nowNs);
         if (pauseNs == 0) {
-            return false;
+            ignoresJoins &= nowNs - resumedNs < ring.parameters().join() * 1_000_000L;
+            return ignoresJoins;
         }
         ring.trace.pauseDetected(pauseNs / 1_000_000);
         ring.standstill.forget(nowNs);
-        return ring.transport.discardPending();
+        resumedNs = nowNs;
+        ignoresJoins = usesLinkState() && linkState.othersHaveMajority();
+        return ignoresJoins || ring.transport.discardPending();
     }
 
     private void noteLeaving() {

@@ -426,6 +426,22 @@ final class LinkStateTest {
         }
     }
 
+    /** The probes that arrived during the pause show that the majority has moved on. */
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, true", "1, false", "3, false"})
+    void shouldDropQuorumAtOnceOnResumingAfterAnEviction(final int paused, final boolean timersFirst) {
+        try (RingCluster cluster = ring(4)) {
+            cluster.node(paused).pause();
+            cluster.run(2 * timeoutMs(cluster));
+            // The links of knet take some time to come up again.
+            cluster.loss = hop -> hop.from() == paused || hop.to().id == paused;
+            cluster.node(paused).resume(timersFirst);
+            cluster.runUntil("a ring of one", 2 * SLACK_MS, all -> all.node(paused).operational(paused));
+            cluster.loss = hop -> false;
+            awaitOneRing(cluster, 1500);
+        }
+    }
+
     /** With {@code two_node}, a view of its own would make the returning node fence the healthy one. */
     @Test
     void shouldReturnFromAPauseWithoutAViewOfItsOwn() {
