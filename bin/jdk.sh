@@ -1,4 +1,4 @@
-# Sourced by the scripts beside it: finds a JDK 25 and exports JAVA_HOME.
+# Sourced by the other scripts in bin/: finds a JDK 25 and exports JAVA_HOME.
 find_jdk() {
   local d
   for d in "${GATUN_JAVA_HOME:-}" "${JAVA_HOME:-}" /usr/lib/jvm/*; do

@@ -14,7 +14,7 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Restricted calls are this module's purpose, and what jextract generates cannot say so. -->
+          <!-- This module exists to make restricted calls, and jextract's output cannot suppress the warning. -->
           <compilerArgs combine.self="override"><arg>-Xlint:all,-processing,-requires-automatic,-restricted</arg><arg>-Werror</arg></compilerArgs>
         </configuration>
       </plugin>

@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
-# package.sh IMAGE DIRECTORY: makes the Debian package gatun of an image (tools/src/build/image.sh) in the directory, and prints its name. Makes empty packages
-# with the names of corosync's, too.
-# Needs dpkg-deb. DEBFULLNAME and DEBEMAIL name who maintains it, GATUN_PACKAGE_COMPRESSION other options of dpkg-deb than those for the smallest package.
+# Usage: package.sh IMAGE DIRECTORY
+# Builds the Debian package gatun from an image (tools/src/build/image.sh) in DIRECTORY and prints its path.
+# Also builds empty packages named corosync and corosync-notifyd. Requires dpkg-deb.
+# DEBFULLNAME and DEBEMAIL set the maintainer. GATUN_PACKAGE_COMPRESSION overrides dpkg-deb's compression options.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 image=$1 directory=$2
-command -v dpkg-deb >/dev/null || { echo "package: no dpkg-deb found, which is in Debian's package dpkg" >&2; exit 2; }
+command -v dpkg-deb >/dev/null || { echo "package: dpkg-deb not found: install the Debian package dpkg" >&2; exit 2; }
 
 architecture=$(dpkg --print-architecture)
 maintainer="${DEBFULLNAME:-The Gatun developers} <${DEBEMAIL:-developers@gatun.invalid}>"
 versions=$("$image/sbin/gatund" -v | sed -n "s/.*version '\(.*\)' (Gatun '\(.*\)')/\2 \1/p")
 corosync=${versions#* }
-# 0.1.0-SNAPSHOT of one day comes before that of the next, and all of them before 0.1.0.
+# Snapshot versions sort by commit time, and all of them before the release.
 commit=$(TZ=UTC git -C "$here" log -1 --date=format-local:%Y%m%d%H%M%S --format='%cd.%h' 2>/dev/null || date -u +%Y%m%d%H%M%S)
 version=$(echo "${versions% *}" | sed "s/-SNAPSHOT$/~$commit/")
 
@@ -23,7 +24,7 @@ umask 022
 cp -R "$here/root" "$root"
 mkdir -p "$root"/{DEBIAN,etc/{corosync/uidgid.d,default,logrotate.d},usr/bin,usr/sbin,usr/lib,usr/share/doc/gatun,var/lib/corosync,var/log/corosync}
 
-# The times of the files stay as they are, whatever this variable asks for: the ahead-of-time caches know the jars by them.
+# Preserve modification times regardless of SOURCE_DATE_EPOCH: the AOT caches validate the jars by them.
 unset SOURCE_DATE_EPOCH
 cp -dR --preserve=mode,timestamps "$image" "$root/usr/lib/gatun"
 rm -f "$root"/usr/lib/gatun/.{key,built} "$root/usr/lib/gatun/lib/runtime/.key"
@@ -31,7 +32,7 @@ cp -dR "$root/usr/lib/gatun/share/." "$root/usr/share"
 rm -r "$root/usr/lib/gatun/share"
 sed -i '1{/^#!/d}' "$root/usr/share/bash-completion/completions/gatun"
 ln -s gatund "$root/usr/share/bash-completion/completions/corosync"
-# Commands stand where corosync's package has them.
+# Install the commands at the same paths as the corosync package.
 ln -s ../lib/gatun/sbin/gatund "$root/usr/sbin/gatund"
 ln -s ../lib/gatun/sbin/gatund "$root/usr/sbin/corosync"
 for command in "$root"/usr/lib/gatun/bin/*; do
@@ -48,13 +49,13 @@ done
   run_java gatun.aot -Xmx256m org.gatun.tools.ManPages "$root/usr/share/man"
 )
 find "$root/usr/share/man" -type f -print0 | xargs -0 gzip -9n
-# By corosync's names.
+# Aliases for corosync's man page names.
 ln -s gatund.8.gz "$root/usr/share/man/man8/corosync.8.gz"
 ln -s corosync.conf.5.gz "$root/usr/share/man/man5/votequorum.5.gz"
 ln -s ../man8/corosync-xmlproc.8.gz "$root/usr/share/man/man5/corosync.xml.5.gz"
 
 cp "$here/copyright" "$root/usr/share/doc/gatun"
-printf 'gatun (%s) unstable; urgency=medium\n\n  * Built from its sources; their history tells what has changed.\n\n -- %s  %s\n' \
+printf 'gatun (%s) unstable; urgency=medium\n\n  * Built from source. See the Git history for changes.\n\n -- %s  %s\n' \
   "$version" "$maintainer" "$(date -R)" | gzip -9n >"$root/usr/share/doc/gatun/changelog.gz"
 
 sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@MAINTAINER@/$maintainer/; s/@COROSYNC@/$corosync/g" \
@@ -68,7 +69,7 @@ cp "$here/scripts/triggers" "$root/DEBIAN"
   cd "$root"
   find usr lib -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums
 )
-# The image and the checkout may be for their owner only.
+# The image and the checkout may be readable only by their owner.
 chmod -R u+rwX,go+rX,go-w "$root"
 
 mkdir -p "$directory"

@@ -35,7 +35,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Classes run at the same time in one: see resources/junit-platform.properties. -->
+          <!-- Test classes run concurrently in one JVM: see resources/junit-platform.properties. -->
           <forkCount>1</forkCount>
           <systemPropertyVariables><gatun.root>${project.basedir}/../..</gatun.root></systemPropertyVariables>
         </configuration>

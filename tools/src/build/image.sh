@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Called by the build: image.sh JDK IMAGE TEMPLATE CLASSPATH
-# Makes IMAGE, the tree that runs by itself: TEMPLATE's files, the jars of CLASSPATH in lib/, a Java runtime with what they need in
-# lib/runtime/ and the ahead-of-time caches that halve the start-up time. An image is made beside the old one and takes its
-# place when it is whole; one that is up to date stays.
+# Builds IMAGE, a self-contained directory tree: the files of TEMPLATE, the jars of CLASSPATH in lib/, a minimal Java
+# runtime in lib/runtime/, and the AOT caches, which halve the startup time. The new image is built next to the old one
+# and replaces it when complete. An up-to-date image is left alone.
 set -euo pipefail
 jdk=$1 image=$2 template=$3
 IFS=: read -ra jars <<<"$4"
-# java.xml and java.naming: logback; jdk.httpserver: metrics; jdk.unsupported: signals; jdk.management and jdk.jfr: looking into a running engine.
+# java.xml and java.naming: logback; jdk.httpserver: metrics; jdk.unsupported: signals; jdk.management and jdk.jfr: diagnostics of a running engine.
 modules=java.base,java.management,java.naming,java.xml,jdk.httpserver,jdk.jfr,jdk.management,jdk.unsupported
 
 runtime_key=$(echo "$modules"; cat "$jdk/release")
@@ -27,24 +27,24 @@ else
   "$jdk/bin/jlink" --add-modules "$modules" --strip-java-debug-attributes --no-header-files --no-man-pages --output "$new/lib/runtime"
   echo "$runtime_key" >"$new/lib/runtime/.key"
 fi
-# The engine's process is called as its program is.
+# The process name comes from the name of the executable.
 ln -f "$new/lib/runtime/bin/java" "$new/lib/runtime/bin/corosync"
 
-# A run to learn from makes each cache: what it loads, links, profiles and compiles need not be found out again at the next start.
+# Each cache comes from a training run, and saves its class loading, linking and profiling work at later starts.
 work=$(mktemp -d)
-# The option that makes one, and tells why where it can't.
+# JVM options that create a cache and log any errors.
 make_cache='-Xlog:aot*=error:stderr -XX:AOTCacheOutput='
 port=
 nodes=()
 end_training() {
   kill "${nodes[@]}" 2>/dev/null || true
-  # They write their state at the end.
+  # The engines write their state on exit.
   wait
   rm -rf "$work"
 }
 trap end_training EXIT
 
-# The commands learn from calls of the engine that learns: tools CACHE-TO-MAKE|'' COMMAND…
+# Trains the tools against the training engine. Usage: tools CACHE-TO-MAKE|'' COMMAND…
 tools() (
   export GATUN_IPC_NAME_SUFFIX=-training-$port-2 GATUN_JAVA_OPTIONS=${1:+$make_cache$1}
   shift
@@ -53,10 +53,10 @@ tools() (
   run_java gatun.aot -Xmx256m org.gatun.tools.Training "$@"
 )
 
-# Starts node I of the ring, with options of the Java VM and perhaps another command than gatund, and waits until it takes clients.
+# Starts node I of the ring, with JVM options and optionally a command other than gatund, and waits until it accepts clients.
 start_node() {
   local i name1=node1 name2=node2 name3=node3
-  # An engine finds itself in the list by its host's name.
+  # An engine finds its nodelist entry by host name.
   local -n own=name$1
   own=$(cat /proc/sys/kernel/hostname)
   mkdir -p "$work/state$1"
@@ -72,11 +72,11 @@ start_node() {
   return 1
 }
 
-# What the engine that learns compiles is compiled at every start: what it does for each message, not what it did some thousand times to start.
+# Methods compiled in training are compiled at every start. Include the per-message path, but not methods that are hot only during startup.
 often='-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.gatun.*::*,0.03
   -XX:Tier3InvocationThreshold=20000 -XX:Tier3MinInvocationThreshold=20000 -XX:Tier3CompileThreshold=40000 -XX:Tier3BackEdgeThreshold=600000'
 
-# Node 2 learns. It represents its ring at first, then node 1 does, which comes and goes; messages are few, then many.
+# Node 2 is the training engine. It is the representative at first, then node 1 is, which joins and leaves. Traffic is light, then heavy.
 learn() {
   rm -f "$new"/lib/*.aot
   sed "s/org.gatun.engine.runtime.Gatund/org.gatun.tools.EngineTraining $((port + 2000))/" "$new/sbin/gatund" >"$new/sbin/training"
@@ -96,7 +96,7 @@ for attempt in 1 2 3; do
   if learn >"$work/tools" 2>&1; then
     break
   elif [ $attempt = 3 ]; then
-    printf 'image: no ahead-of-time caches:\n%s\n' "$(cat "$work/tools" "$work"/log*)" >&2
+    printf 'image: failed to create the AOT caches:\n%s\n' "$(cat "$work/tools" "$work"/log*)" >&2
     exit 1
   fi
   kill "${nodes[@]}" 2>/dev/null || true
@@ -105,12 +105,12 @@ done
 rm "$new/sbin/training"
 mkdir -p "$new/share/bash-completion/completions"
 GATUN_JAVA_OPTIONS= "$new/bin/gatun" completion >"$new/share/bash-completion/completions/gatun"
-# The shell looks for a file with the name of the command.
+# bash-completion looks for a file named after the command.
 for tool in "$new"/bin/corosync-*; do
   ln -s gatun "$new/share/bash-completion/completions/${tool##*/}"
 done
 
-# The checkout may be for its owner only.
+# The checkout may be readable only by its owner.
 chmod -R u+rwX,go+rX,go-w "$new"
 echo "$key" >"$new/.key"
 rm -rf "$image.old"

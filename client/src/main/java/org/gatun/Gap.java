@@ -13,6 +13,6 @@ import java.time.Duration;
 public record Gap(Duration duration, long unconfirmed) {
     @Override
     public String toString() {
-        return "a gap of " + duration.toMillis() + " ms with " + unconfirmed + " own messages unconfirmed";
+        return "a gap of " + duration.toMillis() + " ms with " + unconfirmed + " sent messages unconfirmed";
     }
 }

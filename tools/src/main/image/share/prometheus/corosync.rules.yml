@@ -7,74 +7,74 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: No engine answers on {{ $labels.instance }}
-          description: Its log says why. See journalctl -u corosync there.
-      - alert: CorosyncUnseen
-        # All other alerts of this host end then.
+          summary: The cluster engine is not responding on {{ $labels.instance }}
+          description: Check its log with journalctl -u corosync on that host.
+      - alert: CorosyncExporterDown
+        # While the scrape fails, all other alerts for this host resolve.
         expr: up{job="corosync"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Nothing is known of {{ $labels.instance }}
-          description: The host is down or out of reach, or gatun metrics does not run there. See systemctl status gatun-metrics.
+          summary: Cannot scrape metrics from {{ $labels.instance }}
+          description: The host is down or unreachable, or gatun metrics is not running. See systemctl status gatun-metrics.
       - alert: CorosyncWithoutQuorum
         expr: ha_cluster_corosync_quorate == 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: The part of the cluster with {{ $labels.instance }} has no quorum
-          description: Resources stop there until enough nodes are back. See corosync-quorumtool -s.
+          summary: The partition that contains {{ $labels.instance }} has no quorum
+          description: Resources in this partition are stopped until enough nodes rejoin. See corosync-quorumtool -s.
       - alert: CorosyncNodeMissing
         expr: corosync_member == 0
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: Node {{ $labels.node_id }} {{ $labels.node }} is not in the ring of {{ $labels.instance }}
-          description: With Gatun, `gatun why` tells how it came to that.
+          description: With Gatun, `gatun why` shows the cause.
       - alert: CorosyncLinkDown
         expr: corosync_knet_link_connected == 0 and on (instance, node_id) corosync_member == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: Node {{ $labels.node_id }} does not answer {{ $labels.instance }} over link {{ $labels.link }}
-          description: The ring goes on over another link, and has one less in reserve. See corosync-cfgtool -n.
-      - alert: CorosyncLinkUnsteady
+          summary: Node {{ $labels.node_id }} is unreachable from {{ $labels.instance }} over link {{ $labels.link }}
+          description: Traffic uses another link, with reduced redundancy. See corosync-cfgtool -n.
+      - alert: CorosyncLinkFlapping
         expr: increase(corosync_knet_link_down_count_total[15m]) > 3
         labels: {severity: warning}
         annotations:
-          summary: Link {{ $labels.link }} from {{ $labels.instance }} to node {{ $labels.node_id }} comes and goes
-          description: A cable, a switch port or a network that is too busy.
-      - alert: CorosyncRingUnsteady
+          summary: Link {{ $labels.link }} from {{ $labels.instance }} to node {{ $labels.node_id }} is flapping
+          description: Check for a faulty cable or switch port, or network congestion.
+      - alert: CorosyncRingUnstable
         expr: increase(corosync_srp_operational_token_lost_total[15m]) > 2
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} lost its ring {{ $value | humanize }} times in 15 minutes"
-          description: Nodes stand still for longer than the token timeout, or the network loses much. With Gatun, `gatun why` tells more.
+          summary: "{{ $labels.instance }} lost the token {{ $value | humanize }} times in 15 minutes"
+          description: Nodes pause for longer than the token timeout, or packet loss is high. With Gatun, `gatun why` shows details.
       - alert: CorosyncMessagesLost
         expr: rate(corosync_srp_mcast_retx_total[5m]) > 0.05 * rate(corosync_srp_mcast_tx_total[5m]) + 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} sends {{ $value | humanize }} messages a second again"
-          description: The network loses frames, or a node does not take them in time.
+          summary: "{{ $labels.instance }} retransmits {{ $value | humanize }} messages per second"
+          description: The network drops packets, or a node does not read them fast enough.
       - alert: CorosyncTokenSlow
         expr: >-
           histogram_quantile(0.99, rate(corosync_engine_token_rotations_seconds_bucket[5m])) > on (instance) corosync_token_timeout_seconds / 2
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Tokens come to {{ $labels.instance }} after more than half of their timeout
-          description: The ring is about to be lost. See `gatun advise` for timers that fit.
-      - alert: CorosyncStoodStill
+          summary: The p99 token rotation time on {{ $labels.instance }} exceeds half the token timeout
+          description: Token loss is likely. Run `gatun advise` for suitable timeouts.
+      - alert: CorosyncProcessPaused
         expr: time() - corosync_schedmiss_timestamp_seconds{number="0"} < 600
         labels: {severity: warning}
         annotations:
-          summary: The engine of {{ $labels.instance }} did not run for most of a token timeout
-          description: The host was busy, or a virtual machine was stopped. The next time the others may go on without it.
-      - alert: CorosyncClientsBehind
+          summary: The engine on {{ $labels.instance }} was paused for most of the token timeout
+          description: The host was overloaded, or a virtual machine was suspended. A longer pause may get this node excluded from the ring.
+      - alert: CorosyncSlowClients
         expr: corosync_ipcs_queueing > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Clients of {{ $labels.service }} on {{ $labels.instance }} do not read what the engine has for them
-          description: See queued in corosync-cmapctl -m stats stats.ipcs for which.
+          summary: Clients of {{ $labels.service }} on {{ $labels.instance }} are not reading their events fast enough
+          description: To find the client, check queued in corosync-cmapctl -m stats stats.ipcs.

@@ -9,7 +9,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code bench} command: how fast it is, whole or in parts. */
-@Command(name = "bench", description = "Measures Gatun beside the C engine, and its parts beside a baseline.",
+@Command(name = "bench", description = "Benchmarks Gatun against C corosync, and its components against "
+    + "baselines.",
     mixinStandardHelpOptions = true, subcommands = {Compare.class, Failover.class, Scale.class, Local.class,
         Micro.class})
 public final class Bench implements Runnable {

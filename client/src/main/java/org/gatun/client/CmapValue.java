@@ -28,7 +28,7 @@ public final class CmapValue {
      */
     public static CmapValue ofInteger(final CmapType type, final long value) {
         if (!type.isInteger()) {
-            throw new IllegalArgumentException("no type of integers: type=" + type);
+            throw new IllegalArgumentException("not an integer type: type=" + type);
         }
         final byte[] all = ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(value).array();
         return new CmapValue(type, Arrays.copyOf(all, type.length()));
@@ -83,7 +83,7 @@ public final class CmapValue {
      */
     public long asLong() {
         if (!type.isInteger()) {
-            throw new IllegalStateException("no integer: type=" + type);
+            throw new IllegalStateException("not an integer: type=" + type);
         }
         long value = 0;
         for (int i = bytes.length - 1; i >= 0; i--) {
@@ -103,7 +103,7 @@ public final class CmapValue {
         return switch (type) {
             case FLOAT -> buffer.getFloat();
             case DOUBLE -> buffer.getDouble();
-            default -> throw new IllegalStateException("no floating-point number: type=" + type);
+            default -> throw new IllegalStateException("not a floating-point number: type=" + type);
         };
     }
 
@@ -114,7 +114,7 @@ public final class CmapValue {
      */
     public String asString() {
         if (type != CmapType.STRING) {
-            throw new IllegalStateException("no text: type=" + type);
+            throw new IllegalStateException("not a string: type=" + type);
         }
         int length = 0;
         while (length < bytes.length && bytes[length] != 0) {

@@ -71,7 +71,7 @@ public final class Sam implements AutoCloseable {
     public static Sam open(final int intervalMs, final SamPolicy policy) throws CsException {
         Objects.requireNonNull(policy);
         if (!IS_OPEN.compareAndSet(false, true)) {
-            throw new CsException("SAM was opened before", CsError.BAD_HANDLE);
+            throw new CsException("SAM has already been opened", CsError.BAD_HANDLE);
         }
         try {
             return open(intervalMs, policy, connect());
@@ -84,7 +84,7 @@ public final class Sam implements AutoCloseable {
     private static SamChannel connect() throws CsException {
         final String name = System.getenv(SamMessages.SOCKET_VARIABLE);
         if (name == null) {
-            throw new CsException("no supervisor, which gatun sam -- COMMAND is", CsError.NOT_EXIST);
+            throw new CsException("no supervisor; start the program with gatun sam -- COMMAND", CsError.NOT_EXIST);
         }
         try {
             return SamChannel.connect(name);
@@ -103,7 +103,7 @@ public final class Sam implements AutoCloseable {
         if (error != CsError.OK) {
             channel.close();
             final boolean isStranger = error == CsError.ACCESS && ResponseHeader.id(response, 0) == SamMessages.REFUSAL;
-            throw new CsException(isStranger ? "this program was not started by its supervisor itself" : "initialise",
+            throw new CsException(isStranger ? "this process was not started directly by its supervisor" : "initialise",
                 error);
         }
         return sam;
@@ -224,7 +224,7 @@ public final class Sam implements AutoCloseable {
      */
     public synchronized void onHealthCheck(final BooleanSupplier isWell) throws CsException {
         Objects.requireNonNull(isWell);
-        final String what = "question for health checks";
+        final String what = "poll for health check requests";
         checkState(what, State.REGISTERED);
         check(what, intervalMs != 0, CsError.INVALID_PARAM);
         if (health == null) {

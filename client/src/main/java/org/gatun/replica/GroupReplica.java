@@ -231,8 +231,8 @@ public final class GroupReplica implements Replica {
             return submission.result.get(timeoutNs - (System.nanoTime() - startNs), TimeUnit.NANOSECONDS);
         } catch (final TimeoutException e) {
             throw new GatunException("replica " + group.name()
-                + ": no answer in time. A new state begins when all nodes have a replica, and goes on while more "
-                + "than half of them do. They are at " + group.view().members(), CsError.TIMEOUT);
+                + ": timed out. At first start a replica must be running on every node; after that, on a "
+                    + "majority. Current members: " + group.view().members(), CsError.TIMEOUT);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new GatunException("interrupted", CsError.INTERRUPT, e);

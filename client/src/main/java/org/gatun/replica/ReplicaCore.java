@@ -61,7 +61,7 @@ final class ReplicaCore {
     /** So many reminders without anything done are too many: more than a meeting takes that waits for all. */
     private static final int QUIET_MAX = 4;
     private static final int PART = 256 * 1024;
-    private static final String OTHER_VERSION = "another version of the library, with other messages, at ";
+    private static final String OTHER_VERSION = "incompatible library version (different message format) at ";
 
     private final MergeRule rule;
     private final Outlet outlet;
@@ -288,8 +288,8 @@ final class ReplicaCore {
         }
         final boolean isExclusive = rule.needed() > rule.nodes() / 2;
         if (start.founders().areExclusive() != isExclusive) {
-            throw new IllegalStateException("another rule than that of " + leader
-                + ": two parts of a cluster can both go on by one of them");
+            throw new IllegalStateException("partition policy differs from that of " + leader
+                + ": one of the policies allows two partitions to make progress");
         }
         meeting.quiet = 0;
         run = new Run(meeting, leader, start);

@@ -81,7 +81,7 @@ final class EventLoop implements Events {
         final Thread self = Thread.currentThread();
         final Thread other = poller.compareAndExchange(null, self);
         if (other != null) {
-            throw new IllegalStateException("two threads poll: thread=" + self.getName()
+            throw new IllegalStateException("concurrent poll from two threads: thread=" + self.getName()
                 + ", other=" + other.getName());
         }
         while (!driver.compareAndSet(null, self)) {
@@ -93,7 +93,7 @@ final class EventLoop implements Events {
     @Override
     public void checkListener() {
         if (isDriver()) {
-            throw new IllegalStateException("a listener waits for what only its own thread can bring: thread="
+            throw new IllegalStateException("blocking call from a listener would deadlock: thread="
                 + Thread.currentThread().getName());
         }
     }
@@ -112,7 +112,7 @@ final class EventLoop implements Events {
 
     int poll(final long timeoutNs) {
         if (hasThread) {
-            throw new IllegalStateException("a thread of the library polls: thread="
+            throw new IllegalStateException("poll called from a library thread: thread="
                 + Thread.currentThread().getName());
         }
         final long deadlineNs = System.nanoTime() + Math.min(timeoutNs, FOREVER_NS);

@@ -14,10 +14,11 @@ final class Failures {
 
     private static String hint(final CsException cause) {
         return switch (cause.error()) {
-            case LIBRARY -> ": no engine answers on this host, neither corosync nor gatund";
+            case LIBRARY -> ": cannot connect to corosync or gatund on this host";
             case TRY_AGAIN -> ": the engine has no ring yet, or is too busy";
-            case ACCESS -> ": not allowed to this user; for connections, root and the users of corosync's uidgid.d are";
-            case EXIST -> ": this process is in it already";
+            case ACCESS -> ": permission denied; only root and the users listed in corosync's uidgid.d may "
+                + "connect";
+            case EXIST -> ": this process is already a member";
             default -> "";
         };
     }

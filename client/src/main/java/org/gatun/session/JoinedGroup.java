@@ -302,7 +302,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
             EventLoop.checkInterrupt();
             final GroupPort group = port();
             if (loop().dependsOnCaller() && (group == null || !group.isConnected())) {
-                throw new GatunException("send to group " + name + ": the engine is gone", CsError.LIBRARY);
+                throw new GatunException("send to group " + name + ": disconnected from the engine", CsError.LIBRARY);
             }
             LockSupport.parkNanos(pauseNs);
             pauseNs = Math.min(2 * pauseNs, PAUSE_MAX_NS);

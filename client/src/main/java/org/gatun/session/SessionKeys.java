@@ -114,9 +114,9 @@ final class SessionKeys implements Keys {
     private static CsError check(final String what, final CsError error) throws CsException {
         return switch (error) {
             case OK -> error;
-            case ACCESS -> throw new GatunException(what + ": it is read-only", error);
+            case ACCESS -> throw new GatunException(what + ": the key is read-only", error);
             case NAME_TOO_LONG -> throw new GatunException(what
-                + ": a key has 3 to 255 characters a-z A-Z 0-9 . _ - / :", error);
+                + ": a key name must have 3 to 255 characters from a-z A-Z 0-9 . _ - / :", error);
             case INVALID_PARAM -> throw new GatunException(what + ": the value is too long", error);
             default -> throw new CsException(what, error);
         };

@@ -113,7 +113,7 @@ final class SessionNodes implements ClusterNodes {
                 return state(control.nodeStatus(nodeId));
             } catch (final CsException e) {
                 if (e.error() == CsError.FAILED_OPERATION) {
-                    throw new GatunException(what + ": the configuration has no such node", e.error(), e);
+                    throw new GatunException(what + ": no such node in the configuration", e.error(), e);
                 }
                 throw e;
             }
@@ -137,15 +137,15 @@ final class SessionNodes implements ClusterNodes {
     public void reload() {
         final String what = "reload the configuration";
         check(what, order(what, ControlPort::reload),
-            Map.of(CsError.INVALID_PARAM, ": this node's file cannot be used, and its engine's log says why"));
+            Map.of(CsError.INVALID_PARAM, ": the local configuration file is invalid; see the engine's log"));
     }
 
     @Override
     public void kill(final int nodeId, final String reason) {
         final String what = "kill node " + Integer.toUnsignedString(nodeId);
         check(what, order(what, control -> control.killNode(nodeId, reason)),
-            Map.of(CsError.NOT_EXIST, ": this one does not reach it", CsError.NAME_TOO_LONG,
-            ": the reason has more than 255 bytes"));
+            Map.of(CsError.NOT_EXIST, ": it is not reachable from this node", CsError.NAME_TOO_LONG,
+            ": the reason is longer than 255 bytes"));
     }
 
     @Override
@@ -158,7 +158,7 @@ final class SessionNodes implements ClusterNodes {
         if (error == CsError.BUSY) {
             return false;
         }
-        check(what, error, Map.of(CsError.EXIST, ": others are being asked already, for somebody else"));
+        check(what, error, Map.of(CsError.EXIST, ": another shutdown request is in progress"));
         return true;
     }
 

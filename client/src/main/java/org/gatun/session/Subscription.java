@@ -155,7 +155,7 @@ abstract class Subscription<P extends EventPort> {
 
     private GatunException failure(final String what) {
         return switch (cause) {
-            case null -> new GatunException(what + ": closed meanwhile", CsError.BAD_HANDLE);
+            case null -> new GatunException(what + ": closed concurrently", CsError.BAD_HANDLE);
             case final CsException e -> Failures.of(what, e);
             default -> new GatunException(what + ": the listener failed", CsError.FAILED_OPERATION, cause);
         };
@@ -263,7 +263,7 @@ abstract class Subscription<P extends EventPort> {
     /** Waits until it has ended, and no listener is at work for it any more. */
     final void awaitEnd(final String what) {
         if (isInListener()) {
-            throw new IllegalStateException("a listener waits for its own end: " + what);
+            throw new IllegalStateException("a listener cannot wait for its own termination: " + what);
         }
         loop.await(() -> isEnded, Long.MAX_VALUE);
         calls.lock();

@@ -30,16 +30,16 @@ import org.gatun.natives.linux.Processes;
 public final class GatunEngineBuilder {
     private static final String NAME = "GatunEngine";
     private static final int U16_MAX = 65_535;
-    private static final String LOG = "the program's SLF4J provider rules the log";
-    private static final String DAEMON = "only a daemon heeds it";
+    private static final String LOG = "logging is configured by the application's SLF4J provider";
+    private static final String DAEMON = "it applies only to the daemon";
     private static final List<KeySection> KEYS = KeySection.all();
     /** Keys of the file that would change nothing here, by how they start, and why. */
     private static final Map<String, String> NO_SETTINGS = Map.ofEntries(
-        Map.entry("nodelist.", "node(…) says that"),
-        Map.entry("totem.key", "key(…) says that"),
-        Map.entry("totem.interface.mcastport", "port(…) says that"),
-        Map.entry("totem.interface.linknumber", "without configuration(…), links differ in their addresses alone"),
-        Map.entry("system.state_dir", "stateDirectory(…) says that"),
+        Map.entry("nodelist.", "use node(…) instead"),
+        Map.entry("totem.key", "use key(…) instead"),
+        Map.entry("totem.interface.mcastport", "use port(…) instead"),
+        Map.entry("totem.interface.linknumber", "per-link settings require configuration(…)"),
+        Map.entry("system.state_dir", "use stateDirectory(…) instead"),
         Map.entry("logging.", LOG),
         Map.entry("gatun.json_log", LOG),
         Map.entry("resources.", DAEMON),
@@ -76,20 +76,20 @@ public final class GatunEngineBuilder {
     public GatunEngineBuilder node(final int nodeId, final String... addresses) {
         checkNumber("node id", nodeId);
         if (nodes.containsKey(nodeId)) {
-            throw new IllegalArgumentException("the cluster has this node already: nodeId=" + nodeId);
+            throw new IllegalArgumentException("duplicate node id: nodeId=" + nodeId);
         }
         if (addresses.length == 0) {
-            throw new IllegalArgumentException("a node has an address for each link: nodeId=" + nodeId);
+            throw new IllegalArgumentException("a node needs one address per link: nodeId=" + nodeId);
         }
         for (final String address : addresses) {
             if (address.matches("[^:]*:\\d+")) {
-                throw new IllegalArgumentException("an address has no port, all nodes use that of port(…): address="
+                throw new IllegalArgumentException("an address must not include a port, use port(…) instead: address="
                     + address);
             }
             nodes.forEach((other, theirs) -> {
                 if (List.of(theirs).contains(address)) {
                     throw new IllegalArgumentException("nodes " + other + " and " + nodeId
-                        + " cannot have the same address, as all use one port: address=" + address);
+                        + " cannot have the same address, because all nodes use the same port: address=" + address);
                 }
             });
         }
@@ -107,7 +107,7 @@ public final class GatunEngineBuilder {
     /** Which of the nodes this engine is. Without it, the one that has an address of this host. */
     public GatunEngineBuilder self(final int nodeId) {
         if (nodeId == 0) {
-            throw new IllegalArgumentException("no node has this id: nodeId=0");
+            throw new IllegalArgumentException("invalid node id: nodeId=0");
         }
         self = nodeId;
         return this;
@@ -132,7 +132,7 @@ public final class GatunEngineBuilder {
      */
     public GatunEngineBuilder key(final byte[] secret) {
         if (secret.length < CryptoReader.KEY_LENGTH_MIN || secret.length > CryptoReader.KEY_LENGTH_MAX) {
-            throw new IllegalArgumentException("key out of range " + CryptoReader.KEY_LENGTH_MIN + ".."
+            throw new IllegalArgumentException("key length out of range " + CryptoReader.KEY_LENGTH_MIN + ".."
                 + CryptoReader.KEY_LENGTH_MAX + " bytes: length=" + secret.length);
         }
         key = secret.clone();
@@ -152,14 +152,14 @@ public final class GatunEngineBuilder {
      */
     public GatunEngineBuilder set(final String name, final String value) {
         if (!name.matches("[a-z_]+(\\.[a-z_]+)+") || value.matches("(?s).*[\\n{}].*")) {
-            throw new IllegalArgumentException("not a setting: name=" + name + ", value=" + value);
+            throw new IllegalArgumentException("invalid setting: name=" + name + ", value=" + value);
         }
         if (!KeySection.isListed(KEYS, name)) {
             throw new IllegalArgumentException("corosync.conf has no such setting: name=" + name);
         }
         NO_SETTINGS.forEach((start, reason) -> {
             if (name.startsWith(start)) {
-                throw new IllegalArgumentException("not a setting here, " + reason + ": name=" + name);
+                throw new IllegalArgumentException("setting not supported by the builder, " + reason + ": name=" + name);
             }
         });
         settings.put(name, value);
@@ -206,7 +206,7 @@ public final class GatunEngineBuilder {
      */
     public GatunEngine start() {
         if (file != null && !said.isEmpty()) {
-            throw new IllegalStateException("configuration(…) is in place of what was called, too: " + said);
+            throw new IllegalStateException("configuration(…) cannot be combined with: " + said);
         }
         if (file == null && nodes.isEmpty()) {
             throw new GatunException("start engine: neither node(…) nor configuration(…) was called",

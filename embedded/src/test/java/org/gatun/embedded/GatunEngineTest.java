@@ -288,7 +288,7 @@ class GatunEngineTest {
     @ParameterizedTest
     @CsvSource({"totem.tokne, corosync.conf has no such setting", "nodelist.node.name, node(…)",
         "totem.keyfile, key(…)", "totem.interface.mcastport, port(…)", "system.state_dir, stateDirectory(…)",
-        "logging.debug, SLF4J", "system.priority, only a daemon"})
+        "logging.debug, SLF4J", "system.priority, only to the daemon"})
     void shouldTakeNoSettingThatChangesNothing(final String name, final String reason) {
         final String message =
             assertThrows(IllegalArgumentException.class, () -> builder(1).set(name, "1")).getMessage();
@@ -432,11 +432,11 @@ class GatunEngineTest {
     @Test
     void shouldSayWhyNot() {
         try (Gatun gatun = start(builder(1)).connect()) {
-            assertRefusal("set totem.version: it is read-only", () -> gatun.keys().set("totem.version", "3"));
-            assertRefusal("set my key: a key has 3 to 255 characters", () -> gatun.keys().set("my key", "1"));
+            assertRefusal("set totem.version: the key is read-only", () -> gatun.keys().set("totem.version", "3"));
+            assertRefusal("set my key: a key name must have 3 to 255 characters", () -> gatun.keys().set("my key", "1"));
             assertRefusal("set my.key: the value is too long", () -> gatun.keys().set("my.key", "x".repeat(100_000)));
-            assertRefusal("state of node 9: the configuration has no such node", () -> gatun.nodes().state(9));
-            assertRefusal("kill node 2: this one does not reach it", () -> gatun.nodes().kill(2, "test"));
+            assertRefusal("state of node 9: no such node in the configuration", () -> gatun.nodes().state(9));
+            assertRefusal("kill node 2: it is not reachable from this node", () -> gatun.nodes().kill(2, "test"));
         }
     }
 

@@ -185,7 +185,7 @@ class SamTest extends MixedRing {
         final List<String> java = SupervisedProgram.javaProgram();
         final List<String> alone = new ArrayList<>(java);
         alone.addAll(List.of("0", "1"));
-        assertRefusal(alone, "initialize 12\n", "no supervisor, which gatun sam -- COMMAND is: CS_ERR_NOT_EXIST");
+        assertRefusal(alone, "initialize 12\n", "no supervisor; start the program with gatun sam -- COMMAND: CS_ERR_NOT_EXIST");
 
         // This machine's own network has no engine.
         assertRefusal(SupervisedProgram.command("0", "" + (QUIT | QUORUM)), "initialize ",
@@ -200,7 +200,7 @@ class SamTest extends MixedRing {
             stranger.addAll(SupervisedProgram.javaProgram());
             stranger.addAll(List.of("0", "1"));
             assertRefusal(cluster().engine(node(EngineKind.GATUN)).host().onHost(stranger), "initialize 11\n",
-                "this program was not started by its supervisor itself: CS_ERR_ACCESS");
+                "this process was not started directly by its supervisor: CS_ERR_ACCESS");
             program.call("start");
             program.call("stop");
             program.tell("exit 0");

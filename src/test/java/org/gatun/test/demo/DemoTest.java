@@ -34,6 +34,6 @@ class DemoTest {
         assertEquals(3, text.lines().filter(line -> line.contains("messages in the same order everywhere")).count(),
             text);
         assertTrue(text.contains("left 3 (node down)"), text);
-        assertTrue(text.contains("to own delivery on node 1"), text);
+        assertTrue(text.contains("self-delivery on node 1"), text);
     }
 }

@@ -58,7 +58,7 @@ class UpgradeTest {
             pacemakers.start(ALL);
             pacemakers.awaitOnline(ALL);
             final String advice = pacemakers.run(1, Layout.gatun().toString(), "adopt");
-            assertTrue(advice.contains("while this node is away the others need 2 votes, and have 2"), advice);
+            assertTrue(advice.contains("while this node is down, the others need 2 votes and have 2"), advice);
             for (final int node : List.of(1, 2, 3)) {
                 shouldMoveOnlyWhatRunsOn(node);
             }

@@ -31,7 +31,7 @@ class AdviseTest {
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 97).start()) {
             for (final Engine engine : cluster.engines()) {
                 final String output = advise(engine);
-                assertTrue(output.contains("and without token_retransmit, which follow"), output);
+                assertTrue(output.contains("Remove token_retransmit: these settings are derived"), output);
                 final Matcher proposed = PROPOSED.matcher(output);
                 assertTrue(proposed.find(), output);
                 engine.editConfiguration(text -> text.replace("token_retransmit: 50", "").replaceFirst("token: \\d+",

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CheckTest {
-    private static final Pattern IN_FORCE = Pattern.compile("in force then: (.*)");
+    private static final Pattern IN_FORCE = Pattern.compile("effective values: (.*)");
 
     /** What it says of the files of all nodes, on this node, whose own comes first. */
     private static Commands.Result check(final Cluster cluster, final Engine engine) {
@@ -50,7 +50,7 @@ class CheckTest {
             for (final Engine engine : cluster.engines()) {
                 final Commands.Result result = check(cluster, engine);
                 assertTrue(result.isSuccess(), result::output);
-                assertTrue(result.output().contains("would change nothing here"), result::output);
+                assertTrue(result.output().contains("would change nothing on this node"), result::output);
             }
             cluster.engines()
                 .forEach(engine -> engine.editConfiguration(text -> text.replace("token: 1000", "token: 1700")));

@@ -89,7 +89,7 @@ class PrometheusTest {
                 engine.kill();
                 awaitAnswer(page, "ALERTS{alertname=\"CorosyncDown\",alertstate=\"firing\"}", cluster);
                 page.end();
-                awaitAnswer(page, "ALERTS{alertname=\"CorosyncUnseen\",alertstate=\"firing\"}", cluster);
+                awaitAnswer(page, "ALERTS{alertname=\"CorosyncExporterDown\",alertstate=\"firing\"}", cluster);
             }
         }
     }

@@ -50,7 +50,7 @@ class RingPageTest {
                 try (MetricsPage page = new MetricsPage(engine)) {
                     assertTrue(page.text("/ring.json").contains("\"members\":[1,2]"), () -> page.text("/ring.json"));
                     final String seen = browse(engine, "--dump-dom");
-                    assertTrue(seen.contains(", 2 of 3 nodes, quorate. Links as node " + id + " sees them."), seen);
+                    assertTrue(seen.contains(", 2 of 3 nodes, quorate. Links as seen from node " + id + "."), seen);
                     assertTrue(seen.contains("&lt;img/src=x/onerror=alert(1)&gt;"), seen);
                     assertFalse(seen.contains("<img"), seen);
                     assertTrue(seen.contains("class=\"node gone\"") && seen.contains("class=\"link\"")

@@ -139,7 +139,7 @@ class ToolsTest {
         final String c = twins.run(cluster.engine(1), Twins.Kind.C, line);
         // With one line more for people, behind what programs may look for.
         final Map<Boolean, List<String>> gatun = twins.run(cluster.engine(1), Twins.Kind.GATUN, line).lines()
-            .collect(Collectors.partitioningBy(text -> text.startsWith("error: no engine answers on this host")));
+            .collect(Collectors.partitioningBy(text -> text.startsWith("error: cannot connect to the engine on this host")));
         assertEquals(c.lines().toList(), gatun.get(false));
         assertEquals(12, gatun.get(true).size());
         assertEquals(12, c.lines().filter("1"::equals).count(), c);
@@ -203,7 +203,7 @@ class ToolsTest {
         engine.resume();
         cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
         assertEquals(1, result.status());
-        assertTrue(result.output().contains("gatun " + tool + ": the engine of this host runs, but hangs"),
+        assertTrue(result.output().contains("gatun " + tool + ": the local engine is not responding"),
             result::output);
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TuneTest {
-    private static final String LATENCY = "[\\d.]+ ms for a message, 99 of 100 in [\\d.]+ ms\\.";
+    private static final String LATENCY = "median latency [\\d.]+ ms, p99 [\\d.]+ ms\\.";
 
     @TempDir
     Path root;
@@ -40,10 +40,10 @@ class TuneTest {
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 100).start()) {
             for (final Engine engine : cluster.engines()) {
                 final String told = tune(engine, "--apply");
-                assertTrue(told.matches("Before: " + LATENCY + "\npolling: the kernel refuses it here\\.\ntimers: "
+                assertTrue(told.matches("Before: " + LATENCY + "\npolling: rejected by the kernel\\.\ntimers: "
                     + LATENCY + " .+\n"), told);
                 assertEquals("0", Files.readString(setting));
-                assertEquals("Settings with their old value again: 1\n", tune(engine, "--undo"));
+                assertEquals("Settings restored: 1\n", tune(engine, "--undo"));
                 assertEquals("1", Files.readString(setting));
             }
         }

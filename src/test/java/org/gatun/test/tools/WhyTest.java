@@ -57,7 +57,7 @@ class WhyTest {
             cluster.start();
             cluster.engine(2).kill();
             cluster.awaitRing(List.of(1, 3), STEP);
-            assertTold("node 2 was lost. Node 1 got no ", "Members now 1 3, after ");
+            assertTold("node 2 was lost. Node 1 received no ", "Members now 1 3, after ");
             cluster.engine(2).start();
             cluster.awaitRing(ALL, Cluster.FORMATION);
             assertTold(": node 2 started. Members now 1 2 3");
@@ -66,28 +66,28 @@ class WhyTest {
             cluster.awaitRing(List.of(2), STEP);
             cluster.network().heal();
             cluster.awaitRing(ALL, Cluster.FORMATION);
-            assertTold(": node 2 started.", ": nodes 1 3 formed a ring without node 2. Node 1 got no ", "Members now 1 3",
-                ": node 2 came back. Members now 1 2 3");
-            assertTold(": node 2 started.", ": node 2 formed a ring without nodes 1 3. Node 2 got no ", "Members now 2,",
-                ": node 2 came back. Members now 1 2 3");
+            assertTold(": node 2 started.", ": nodes 1 3 formed a ring without node 2. Node 1 received no ", "Members now 1 3",
+                ": node 2 rejoined. Members now 1 2 3");
+            assertTold(": node 2 started.", ": node 2 formed a ring without nodes 1 3. Node 2 received no ", "Members now 2,",
+                ": node 2 rejoined. Members now 1 2 3");
             cluster.engine(2).pause();
             cluster.awaitRing(List.of(1, 3), STEP);
             cluster.engine(2).resume();
             cluster.awaitRing(ALL, Cluster.FORMATION);
-            assertTold(": node 2 came back.", " Node 2 stood still for ", ": node 2 came back. Members now 1 2 3");
-            assertTold("Nothing is told by node 3: no answer came in time, and C corosync never gives one.");
-            assertTrue(why(cluster.engine(3)).output().contains("the engine of this host keeps no record"));
+            assertTold(": node 2 rejoined.", " Node 2 paused for ", ": node 2 rejoined. Members now 1 2 3");
+            assertTold("No history from node 3: the request timed out. C corosync nodes never respond to it.");
+            assertTrue(why(cluster.engine(3)).output().contains("the local engine records no membership history"));
             cluster.engine(3).stop();
             cluster.awaitRing(List.of(1, 2), STEP);
-            assertTold(": node 3 left in order. Members now 1 2");
+            assertTold(": node 3 left cleanly. Members now 1 2");
             final String ofNode = why(cluster.engine(2), "3").orThrow().output();
-            assertTrue(ofNode.contains(": node 3 left in order."), ofNode);
-            assertFalse(ofNode.contains(": node 2 came back."), ofNode);
-            assertEquals("No member has recorded a change with node 9.\n",
+            assertTrue(ofNode.contains(": node 3 left cleanly."), ofNode);
+            assertFalse(ofNode.contains(": node 2 rejoined."), ofNode);
+            assertEquals("No member has recorded a change involving node 9.\n",
                 why(cluster.engine(2), "9").orThrow().output());
             cluster.engine(2).stop();
             final Commands.Result without = why(cluster.engine(2));
-            assertTrue(!without.isSuccess() && without.output().contains("no engine answers on this host"),
+            assertTrue(!without.isSuccess() && without.output().contains("cannot connect to the engine on this host"),
                 without::output);
         }
     }

@@ -67,7 +67,7 @@ final class EngineTraining {
                 transport.close();
             }
             if (received[0] < FRAMES) {
-                throw new IllegalStateException("of " + 2 * FRAMES + " frames came " + received[0]);
+                throw new IllegalStateException("expected " + 2 * FRAMES + " frames, received " + received[0]);
             }
         }
         Gatund.main(List.of(args).subList(1, args.length).toArray(new String[0]));

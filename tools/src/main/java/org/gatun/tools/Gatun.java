@@ -35,8 +35,8 @@ import picocli.CommandLine;
 @Command(name = "gatun", description = "The Corosync Cluster Engine for the JVM.", mixinStandardHelpOptions = true,
     versionProvider = Gatun.Version.class,
     subcommands = {Gatun.VersionCommand.class, Demo.class, SamCommand.class, Gatun.CompletionCommand.class},
-    footer = {"", "Those that corosync has are also there under its names: corosync-cfgtool and so on.",
-        "GATUN_IPC_NAME_SUFFIX in the environment is the engine's gatun.ipc_name_suffix, if it has one."})
+    footer = {"", "The corosync tools are also available under their own names, such as corosync-cfgtool.",
+        "If the engine sets gatun.ipc_name_suffix, set GATUN_IPC_NAME_SUFFIX to the same value."})
 public final class Gatun implements Runnable {
     private static final String C_PREFIX = "corosync-";
     /** Those that corosync has, too. */
@@ -120,7 +120,7 @@ public final class Gatun implements Runnable {
     }
 
     /** {@code gatun completion}. */
-    @Command(name = "completion", description = "Prints a script that completes all commands in bash and zsh.")
+    @Command(name = "completion", description = "Prints a completion script for bash and zsh.")
     static final class CompletionCommand implements Runnable {
         @Override
         public void run() {

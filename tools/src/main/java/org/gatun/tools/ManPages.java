@@ -87,9 +87,9 @@ final class ManPages {
             .SH ENVIRONMENT
             .TP
             .B GATUN_IPC_NAME_SUFFIX
-            Which of several engines of the host is meant: its key \\fBgatun.ipc_name_suffix\\fP.
+            Selects one of several engines on this host. Must match the engine's \\fBgatun.ipc_name_suffix\\fP.
             .SH EXIT STATUS
-            0 when it succeeded.
+            0 on success.
             .SH SEE ALSO
             .BR gatun (1),
             .BR gatund (8),
@@ -106,7 +106,7 @@ final class ManPages {
         final StringBuilder page = new StringBuilder(heading("corosync.conf", 5, "configuration of the cluster engine.")).append("""
             .SH DESCRIPTION
             .B /etc/corosync/corosync.conf
-            has sections, which may have others inside, and keys:
+            consists of sections, which contain keys and nested sections:
             .PP
             .EX
             totem {
@@ -115,13 +115,13 @@ final class ManPages {
             }
             .EE
             .PP
-            A line that begins with # is a comment; nothing may stand behind a value or a brace.
+            A line that begins with # is a comment. Nothing may follow a value or a brace on the same line.
             .B gatund \\-t
-            checks the file,
+            validates the file,
             .B gatun check
-            compares it with that of other nodes and says what a reload would change, and
+            compares it with the files of other nodes and shows what a reload would change, and
             .B corosync\\-cfgtool \\-R
-            has all nodes read theirs again.
+            reloads the configuration on all nodes.
             """);
         for (final KeySection section : KeySection.all()) {
             page.append(".SH \"SECTION ").append(text(section.name())).append("\"\n")
@@ -140,7 +140,7 @@ final class ManPages {
             The key that all nodes share.
             .TP
             .I /etc/corosync/uidgid.d
-            Files with sections
+            Additional files that contain sections named
             .BR uidgid .
             .SH SEE ALSO
             .BR gatund (8),
@@ -156,15 +156,15 @@ final class ManPages {
         final StringBuilder page = new StringBuilder(heading("cmap_keys", 7, "keys of a running cluster engine."));
         page.append("""
             .SH DESCRIPTION
-            The engine has two maps of keys.
+            The engine has two key-value maps: icmap and stats.
             .B corosync\\-cmapctl
-            shows and changes the first, and with
+            reads and writes the first, or with
             .B \\-m stats
-            the second. Programs watch them by libcmap.
+            the second. Applications track changes with libcmap.
             .SH CONFIGURATION
             The sections and keys of
             .BR corosync.conf (5).
-            Where there may be several of a kind, a number follows the name.
+            If a section can be repeated, an index follows its name.
             """);
         for (final KeySection section : KeySection.all()) {
             page.append(".TP\n.B ").append(text(section.name())).append(".*\n").append(words(section.description()));
@@ -173,49 +173,49 @@ final class ManPages {
             .SH STATE
             .TP
             .B runtime.config.*
-            The ring's settings that are in force, with those that the file leaves out.
+            The effective Totem settings, including defaults and derived values.
             .TP
             .B runtime.members.{node_id}.*
-            The nodes that have been in the ring: \\fBstatus\\fP (joined or left), \\fBip\\fP, \\fBjoin_count\\fP, and
+            Current and former members: \\fBstatus\\fP (joined or left), \\fBip\\fP, \\fBjoin_count\\fP, and
             the \\fBconfig_version\\fP of their files.
             .TP
             .B runtime.votequorum.*
-            What follows from the section quorum, and from the votes of the members.
+            Values derived from the quorum section and the votes of the members.
             .TP
             .B runtime.services.*, internal_configuration.*
             The engine's services, and how many messages of each kind they have sent and received.
             .TP
             .B nodelist.local_node_pos
-            Which entry of the list is this node.
+            The index of the local node in the nodelist.
             .TP
             .B config.reload_in_progress, config.totemconfig_reload_in_progress
-            1 while a reload changes keys; the second until the ring has its settings.
+            1 while a reload is changing keys. The second remains 1 until the Totem settings are applied.
             .TP
             .B resources.process.{pid}.*
-            Programs that libsam looks after: \\fBstate\\fP, \\fBrecovery\\fP, \\fBpoll_period\\fP,
+            Processes supervised by libsam: \\fBstate\\fP, \\fBrecovery\\fP, \\fBpoll_period\\fP,
             \\fBlast_updated\\fP.
             .SH REQUESTS
-            Who sets one of these has the engine do something.
+            Setting one of these keys triggers an action in the engine.
             .TP
             .B runtime.blackbox.dump_flight_data, runtime.blackbox.dump_state
-            Write the black box; log all keys.
+            The first writes the black box. The second logs all keys.
             .TP
             .B runtime.force_gather
-            Form the ring anew.
+            Enter the gather state and form a new ring.
             .TP
             .B quorum.cancel_wait_for_all
-            With 1, wait no longer for nodes that have not been there since the start.
+            Set to 1 to stop waiting for nodes that have not joined since startup.
             .TP
             .B cfg.shutdown_timeout
-            Give programs so many ms to object when the engine is asked to end, not 5000.
+            The time in ms that clients have to veto a shutdown request. Default: 5000.
             .TP
             .B uidgid.uid.{number}, uidgid.gid.{number}
-            With 1, let this user or group connect.
+            Set to 1 to allow this user or group to connect.
             .TP
             .B stats.clear.totem, stats.clear.knet, stats.clear.ipc, stats.clear.schedmiss, stats.clear.all
-            Begin to count anew. These are in the second map.
+            Reset the statistics. These keys are in the stats map.
             .SH STATISTICS
-            All of these are in the second map. A word in braces stands for a part that differs.
+            These keys are in the stats map. A word in braces is a placeholder.
             """);
         MetricsList.keys().forEach((key, help) ->
             page.append(".TP\n.B ").append(text(key)).append('\n').append(text(help)).append(".\n"));

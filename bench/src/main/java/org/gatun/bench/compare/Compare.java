@@ -15,71 +15,75 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "compare", mixinStandardHelpOptions = true,
     description =
-        "Runs the same libcpg load on a C ring and on a Gatun ring, in turn, and prints medians and ratios. Needs root.")
+        "Runs the same libcpg load on a C ring and on a Gatun ring, alternately, and prints medians and ratios. "
+            + "Needs root.")
 public final class Compare implements Callable<Integer> {
     /** Seconds of a load that do not count when it is measured: until it is steady. */
     private static final double SETTLE_S = 0.5;
 
     @Option(names = "--engines", split = ",", defaultValue = "corosync,gatun", paramLabel = "NAME",
         description = {"What to measure: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.",
-            "JGROUPS is another kind of thing: a library (its stack SEQUENCER) in the Java programs that send and receive. Its messages pass no local"
-                + " protocol between client and engine and are not encrypted, its programs have no real-time priority, and their own work is in its"
-                + " processor time and memory."})
+            "JGROUPS is not directly comparable: it is a library (with the SEQUENCER stack) inside the Java load "
+                + "programs. It uses no IPC, encryption or real-time priority, and its CPU time and memory "
+                + "include those of the load programs."})
     private List<Contender> contenders;
 
     @Option(names = "--rounds", defaultValue = "5",
-        description = "How often each ring is started and measured. Default: ${DEFAULT-VALUE}.")
+        description = "Number of rounds; each starts and measures a new ring. Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
     @Option(names = "--seconds", defaultValue = "4",
-        description = "Length of each measurement. Default: ${DEFAULT-VALUE}.")
+        description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
     private double seconds;
 
     @Option(names = "--warm", defaultValue = "7",
-        description = "Seconds of each load on a new ring before the first is measured. Default: ${DEFAULT-VALUE}.")
+        description = "Warm-up time in seconds for each load on a new ring. Default: ${DEFAULT-VALUE}.")
     private double warm;
 
     @Option(names = "--nodes", defaultValue = "3",
-        description = "Nodes of a ring. What needs another is not measured with 1. Default: ${DEFAULT-VALUE}.")
+        description = "Number of nodes. With 1, loads that need a second node are skipped. Default: "
+            + "${DEFAULT-VALUE}.")
     private int nodes;
 
     @Option(names = "--ring", defaultValue = "sealed",
         description =
-            "What joins the nodes: UDPU, KNET (not encrypted), SEALED (knet with aes256 and sha256). Default: ${DEFAULT-VALUE}.")
+            "Transport: UDPU, KNET (not encrypted), SEALED (knet with aes256 and sha256). Default: "
+                + "${DEFAULT-VALUE}.")
     private Ring ring;
 
     @Option(names = "--loads", split = ",", defaultValue = "RING,OWN,TRIP,OPEN,RATE", paramLabel = "MODE",
         description =
-            "What to measure: RING (start, memory and processor time), OWN (latency to own delivery), TRIP (round trip by an echo),"
-            + " OPEN (1000 messages a second, whatever becomes of those before, from the time at which each was due to its own delivery),"
-            + " RATE. Default: all.")
+            "What to measure: RING (startup time, memory and CPU time), OWN (self-delivery latency), TRIP (round "
+                + "trip via an echo node), OPEN (open-loop self-delivery latency at 1000 messages a second, "
+                + "measured from each scheduled send time), RATE (throughput). Default: all.")
     private Set<Load.Mode> modes;
 
     @Option(names = "--states", split = ",", defaultValue = "COLD,WARM,BUSY", paramLabel = "STATE",
         description =
-            "In which states of the ring: COLD (just started, 20 messages a second), WARM (after some load), BUSY (while the other nodes"
-            + " saturate it). Default: all.")
+            "Ring states to measure: COLD (just started, 20 messages a second), WARM (after some load), BUSY "
+                + "(while the other nodes saturate it). Default: all.")
     private Set<Load.State> states;
 
     @Option(names = "--no-real-time",
-        description = "Engines without real-time priority (sched_rr: no): where they share all processors with the load"
-        + " programs, these get little time otherwise.")
+        description = "Run engines without real-time priority (sched_rr: no). Otherwise they starve the load "
+            + "programs when both share all CPUs.")
     private boolean ordinary;
 
     @Option(names = "--pinned",
-        description = "One processor for each engine, the first for the first, as far as there are some.")
+        description = "Pin each engine to its own CPU, in order, as long as there are enough CPUs.")
     private boolean pinned;
 
-    @Option(names = "--awake", description = "Processors never sleep: a program of the lowest priority runs on each.")
+    @Option(names = "--awake", description = "Keep CPUs out of idle states by running a lowest-priority busy "
+        + "loop on each.")
     private boolean awake;
 
     @Option(names = "--report", paramLabel = "FILE.svg",
-        description = "Draws the ratios, with the medians and the machine, into this file.")
+        description = "Write a chart of the ratios, with the medians and a machine description, to this file.")
     private Path report;
 
     @Option(names = "--require",
-        description = "Exit with 1 when a ratio to C corosync is missed: latency p50 and p99 and time to start at most"
-            + " 1, rates at least 1.")
+        description = "Exit with status 1 if Gatun is worse than C corosync in p50 or p99 latency, startup time "
+            + "or throughput.")
     private boolean require;
 
     @Override
@@ -92,7 +96,7 @@ public final class Compare implements Callable<Integer> {
             Load.ALL.stream().filter(load -> modes.contains(load.mode()) && states.contains(load.state()))
             .filter(load -> nodes > 1 || !load.needsOthers()).toList();
         if (loads.isEmpty()) {
-            System.err.println("nothing is measured: loads=" + modes + ", states=" + states + ", nodes=" + nodes);
+            System.err.println("nothing to measure: loads=" + modes + ", states=" + states + ", nodes=" + nodes);
             return 2;
         }
         final Results results = new Results(loads);
@@ -192,13 +196,13 @@ public final class Compare implements Callable<Integer> {
     }
 
     private String conditions() {
-        return (nodes == 1 ? "1 node, so nothing that needs another" : nodes + " nodes")
+        return (nodes == 1 ? "1 node (multi-node loads skipped)" : nodes + " nodes")
             + ", " + ring.description() + ", "
             + (ordinary ? "ordinary" : "real-time") + " priority, " + rounds + " rounds of " + seconds + " s after "
-            + warm + " s of each load, another sender in each; "
+            + warm + " s of warm-up per load, a different sender in each round; "
             + Machine.hardware() + (pinned ? ", one for each engine" : "")
-            + (awake ? ", kept awake" : "") + ", " + Machine.software()
+            + (awake ? ", idle states prevented" : "") + ", " + Machine.software()
             + (contenders.contains(Contender.JGROUPS)
-                ? "; JGroups inside the load programs, without local protocol, real-time priority and encryption" : "");
+                ? "; JGroups inside the load programs, without IPC, real-time priority or encryption" : "");
     }
 }

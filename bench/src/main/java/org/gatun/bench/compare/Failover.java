@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "failover", mixinStandardHelpOptions = true,
     description =
-        "Ends nodes of a C ring and of a Gatun ring, in turn, and prints how long the others need for a new ring. Needs root.")
+        "Fails nodes of a C ring and of a Gatun ring, alternately, and prints how long the other nodes take to "
+            + "form a new ring. Needs root.")
 public final class Failover implements Callable<Integer> {
     private static final String GROUP = "gatun-bench";
     /** As where the configuration names none. */
@@ -35,7 +36,7 @@ public final class Failover implements Callable<Integer> {
     private static final int PAUSE_S = 2;
 
     @Option(names = "--nodes", defaultValue = "3", paramLabel = "N",
-        description = "Nodes of each ring. Default: ${DEFAULT-VALUE}.")
+        description = "Number of nodes in each ring. Default: ${DEFAULT-VALUE}.")
     private int nodes;
 
     @Option(names = "--engines", split = ",", defaultValue = "corosync,gatun", paramLabel = "NAME",
@@ -44,12 +45,13 @@ public final class Failover implements Callable<Integer> {
 
     @Option(names = "--events", split = ",", defaultValue = "KILL,HOST,STOP,PAUSE", paramLabel = "EVENT",
         description =
-            "What happens to a node: KILL (its engine is killed), HOST (its host is dead: it answers nothing), STOP (its engine is told to"
-            + " stop), PAUSE (its engine stands still, for less than a token's timeout: the ring must stay). Default: all.")
+            "Failure to inject: KILL (the engine is killed), HOST (the host stops responding), STOP (clean "
+                + "shutdown), PAUSE (the engine is suspended for less than the token timeout; the ring must "
+                + "survive). Default: all.")
     private Set<Event> events;
 
     @Option(names = "--kills", defaultValue = "5", paramLabel = "N",
-        description = "How often each happens to each ring. Default: ${DEFAULT-VALUE}.")
+        description = "Repetitions of each failure on each ring. Default: ${DEFAULT-VALUE}.")
     private int kills;
 
     private final Map<Event, Map<Contender, Samples>> results = new EnumMap<>(Event.class);
@@ -63,7 +65,7 @@ public final class Failover implements Callable<Integer> {
             engine.kill();
         }),
         STOP("an engine is stopped", true, Engine::stop),
-        PAUSE("an engine stands still for " + PAUSE_S + " s", false, engine -> {
+        PAUSE("an engine pauses for " + PAUSE_S + " s", false, engine -> {
             engine.pause();
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(PAUSE_S));
             engine.resume();
@@ -114,7 +116,7 @@ public final class Failover implements Callable<Integer> {
                 ms.ifPresent(samples::add);
                 System.out.printf(Locale.ROOT, "    %s, node %d: %s%n", event.text, nodeId,
                     ms.isPresent() ? String.format(Locale.ROOT, "a new ring after %.1f ms", ms.getAsDouble())
-                    : "the ring stays");
+                    : "ring unchanged");
             }
         }
     }
@@ -181,7 +183,7 @@ public final class Failover implements Callable<Integer> {
             }
         }
         if (event.leaves) {
-            throw new IllegalStateException("no ring without the node in time: " + event.text);
+            throw new IllegalStateException("timed out waiting for a ring without the node: " + event.text);
         }
         return OptionalDouble.empty();
     }
@@ -209,7 +211,7 @@ public final class Failover implements Callable<Integer> {
     /** What an event did to a ring; where it was to stay, also how often it did not. */
     private String cell(final Samples samples) {
         if (samples.count() == 0) {
-            return "the ring stays";
+            return "ring unchanged";
         }
         return (samples.count() < kills ? samples.count() + " in " + kills + ": " : "")
             + String.format(Locale.ROOT, "%.1f %10.1f", samples.median(), samples.max());

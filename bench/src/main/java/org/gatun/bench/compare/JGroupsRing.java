@@ -31,7 +31,7 @@ final class JGroupsRing implements MeasuredRing {
         String hear() throws IOException {
             final String line = output.readLine();
             if (line == null || line.startsWith("error=")) {
-                throw new IllegalStateException("a node with JGroups said: " + line);
+                throw new IllegalStateException("unexpected output from a JGroups node: " + line);
             }
             return line;
         }
@@ -55,7 +55,7 @@ final class JGroupsRing implements MeasuredRing {
                 member.hear();
             }
         } catch (final IOException e) {
-            throw new UncheckedIOException("JGroups does not start", e);
+            throw new UncheckedIOException("JGroups failed to start", e);
         }
     }
 
@@ -86,7 +86,7 @@ final class JGroupsRing implements MeasuredRing {
             sender().say(load.mode() + " " + load.bytes() + " " + warmS + " " + seconds + " " + load.pause());
             return LoadProgram.numbers(sender().hear());
         } catch (final IOException e) {
-            throw new UncheckedIOException("JGroups has ended", e);
+            throw new UncheckedIOException("JGroups has exited", e);
         }
     }
 
@@ -99,7 +99,7 @@ final class JGroupsRing implements MeasuredRing {
                 }
             }
         } catch (final IOException e) {
-            throw new UncheckedIOException("JGroups has ended", e);
+            throw new UncheckedIOException("JGroups has exited", e);
         }
     }
 

@@ -131,9 +131,9 @@ record Load(State state, Mode mode, int bytes) {
     /** What is done, without the state. */
     String task() {
         return switch (mode) {
-            case OWN -> "to own delivery";
-            case TRIP -> "round trip by another node";
-            case OPEN -> "due 1000 times a second, to own delivery";
+            case OWN -> "self-delivery";
+            case TRIP -> "round trip via another node";
+            case OPEN -> "open loop at 1000/s, self-delivery";
             case RING -> "the engines";
             case RATE -> "rate, " + bytes + " bytes";
         };

@@ -46,7 +46,7 @@ final class LoadProgram implements AutoCloseable {
         final String line = companion.line();
         if (!"ready".equals(line)) {
             companion.close();
-            throw new IllegalStateException(companion.name + " said: " + line);
+            throw new IllegalStateException(companion.name + " printed unexpected output: " + line);
         }
         return companion;
     }
@@ -65,7 +65,7 @@ final class LoadProgram implements AutoCloseable {
             final String line = run.line();
             return load.state() == Load.State.BUSY && line != null && line.startsWith(STALLED)
                 ? stalled(load, line)
-                : run.report(line).orElseThrow(() -> new IllegalStateException(run.name + " has ended"));
+                : run.report(line).orElseThrow(() -> new IllegalStateException(run.name + " has exited"));
         }
     }
 
@@ -82,7 +82,7 @@ final class LoadProgram implements AutoCloseable {
 
     private Optional<Map<String, Double>> report(final String line) {
         if (line != null && line.startsWith("error=")) {
-            throw new IllegalStateException(name + " said: " + line);
+            throw new IllegalStateException(name + " printed unexpected output: " + line);
         }
         return Optional.ofNullable(line).map(LoadProgram::numbers);
     }

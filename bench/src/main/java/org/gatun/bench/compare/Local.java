@@ -21,9 +21,9 @@ import picocli.CommandLine.Option;
  * node.
  */
 @Command(name = "local", mixinStandardHelpOptions = true,
-    description = "Has a Java program send messages of 64 bytes to itself, one after the other: through the daemon,"
-    + " through an engine in the program, and through Aeron's IPC to another thread and back. Prints medians of"
-    + " the rounds, and in brackets the ratio to the first. Needs root.")
+    description = "Measures the round-trip latency of 64-byte messages that a Java program sends to itself, one "
+        + "at a time: through the daemon, through an embedded engine, and through Aeron IPC to another thread. "
+        + "Prints the median over all rounds and, in parentheses, the ratio to the first variant. Needs root.")
 public final class Local implements Callable<Integer> {
     private static final int BYTES = 64;
     private static final List<String> PERCENTILES = List.of("p50", "p90", "p99");
@@ -34,19 +34,19 @@ public final class Local implements Callable<Integer> {
     private List<Way> ways;
 
     @Option(names = "--rounds", defaultValue = "5",
-        description = "How often each is started and measured, in turn. Default: ${DEFAULT-VALUE}.")
+        description = "Number of rounds; each starts and measures every variant. Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
     @Option(names = "--seconds", defaultValue = "2",
-        description = "Length of each measurement. Default: ${DEFAULT-VALUE}.")
+        description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
     private double seconds;
 
     @Option(names = "--warm", defaultValue = "5",
-        description = "Seconds before that. Default: ${DEFAULT-VALUE}.")
+        description = "Warm-up time in seconds. Default: ${DEFAULT-VALUE}.")
     private double warm;
 
     @Option(names = "--no-real-time",
-        description = "A daemon without real-time priority (sched_rr: no), as an engine in a program.")
+        description = "Run the daemon without real-time priority (sched_rr: no), like an embedded engine.")
     private boolean ordinary;
 
     @Override
@@ -60,7 +60,7 @@ public final class Local implements Callable<Integer> {
                     samples.computeIfAbsent(name, key -> new Samples()).add(value));
             }
         }
-        System.out.println("us to the engine and back, " + BYTES + " bytes, " + Machine.hardware() + ", "
+        System.out.println("round trip to the engine in us, " + BYTES + " bytes, " + Machine.hardware() + ", "
             + Machine.software());
         final Map<String, Samples> first = results.get(ways.getFirst());
         for (final Way way : ways) {
@@ -86,14 +86,14 @@ public final class Local implements Callable<Integer> {
             try (BufferedReader output = program.inputReader()) {
                 final String line = output.readLine();
                 if (line == null) {
-                    throw new IllegalStateException("the program has no result: way=" + way);
+                    throw new IllegalStateException("the program returned no result: way=" + way);
                 }
                 return LoadProgram.numbers(line);
             } finally {
                 program.destroyForcibly();
             }
         } catch (final IOException e) {
-            throw new UncheckedIOException("the program does not start", e);
+            throw new UncheckedIOException("the program failed to start", e);
         }
     }
 

@@ -37,7 +37,7 @@ final class Machine {
         final int used = processors().size();
         try (Stream<String> lines = Files.lines(Path.of("/proc/cpuinfo"))) {
             final long all = lines.filter(line -> line.startsWith("processor")).count();
-            return (used == all ? "" : used + " of ") + all + (all == 1 ? " processor" : " processors");
+            return (used == all ? "" : used + " of ") + all + (all == 1 ? " CPU" : " CPUs");
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

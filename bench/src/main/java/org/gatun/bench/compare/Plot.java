@@ -52,7 +52,7 @@ final class Plot {
             y + ROW));
         final List<String> others = results.others().stream().map(Contender::text).toList();
         text(svg, LABEL, 24, "bold",
-            "Gatun beside " + String.join(" and ", others) + ": how many times better (right) or worse (left)");
+            "Gatun versus " + String.join(" and ", others) + ": how many times better (right) or worse (left)");
         text(svg, FIGURES, TOP + ROW, "bold", "Gatun : " + String.join(" : ", others));
         final int half = conditions.indexOf(", ", conditions.length() / 2) + 1;
         text(svg, LABEL, 44, "normal", conditions.substring(0, half));

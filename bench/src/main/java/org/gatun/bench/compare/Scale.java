@@ -18,8 +18,9 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "scale", mixinStandardHelpOptions = true,
     description =
-        "Starts a C engine and a Gatun engine, in turn, that know of more and more nodes, and prints their memory. Needs root. What whole rings"
-        + " need by their size is told by compare and failover with --nodes, and by gatun sim --scale.")
+        "Starts a C engine and a Gatun engine, alternately, with nodelists of increasing size, and prints their "
+            + "memory use. Needs root. To measure whole rings by size, use compare or failover with --nodes, or "
+            + "gatun sim --scale.")
 public final class Scale implements Callable<Integer> {
     /** As the last byte of an address tells nodes apart. */
     private static final int NODES_MAX = 254;
@@ -27,7 +28,7 @@ public final class Scale implements Callable<Integer> {
     private static final int SETTLE_S = 5;
 
     @Option(names = "--nodes", split = ",", defaultValue = "3,32,64,128", paramLabel = "N",
-        description = "How many nodes the configuration lists. Default: ${DEFAULT-VALUE}.")
+        description = "Nodelist sizes. Default: ${DEFAULT-VALUE}.")
     private List<Integer> sizes;
 
     @Option(names = "--engines", split = ",", defaultValue = "corosync,gatun", paramLabel = "NAME",
@@ -41,7 +42,7 @@ public final class Scale implements Callable<Integer> {
             System.err.println("out of range: nodes=" + sizes + ", engines=" + contenders);
             return 2;
         }
-        System.out.println("MiB of an engine by the nodes in its list, " + Ring.SEALED.description()
+        System.out.println("Engine memory in MiB by nodelist size, " + Ring.SEALED.description()
             + "; " + Machine.software());
         System.out.print("nodes");
         contenders.forEach(contender -> System.out.printf(" %12s", contender.text()));
@@ -60,7 +61,7 @@ public final class Scale implements Callable<Integer> {
             final Engine engine = cluster.engine(1);
             engine.editConfiguration(text -> text.replace("nodelist {\n", "nodelist {\n" + others(nodes)));
             engine.start();
-            Await.until("an answer of " + engine, Cluster.FORMATION, () -> cluster.status(1).isPresent()
+            Await.until("a response from " + engine, Cluster.FORMATION, () -> cluster.status(1).isPresent()
                 ? Optional.empty() : Optional.of("none"), cluster::diagnosis);
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(SETTLE_S));
             return engine.residentKib();

@@ -18,7 +18,7 @@ final class Wakefulness {
                     .start());
             } catch (final IOException e) {
                 end();
-                throw new UncheckedIOException("the processors cannot be kept awake", e);
+                throw new UncheckedIOException("cannot start the busy loops that keep the CPUs awake", e);
             }
         }
     }

@@ -124,7 +124,7 @@ public final class JGroupsMember implements Receiver {
         try {
             channel.send(new BytesMessage(null, bytes));
         } catch (final Exception e) {
-            throw new IllegalStateException("JGroups does not send", e);
+            throw new IllegalStateException("JGroups failed to send", e);
         }
     }
 

@@ -28,7 +28,7 @@ public enum Way {
         }
     },
     /** An engine in the program. */
-    PROCESS("Gatun in the program") {
+    PROCESS("embedded Gatun") {
         @Override
         Trip open(final int bytes) {
             final GatunEngine engine = GatunEngine.builder().node(1, "127.0.0.1").start();
@@ -36,7 +36,7 @@ public enum Way {
         }
     },
     /** Aeron's shared memory, and a thread that sends each message back. Who waits there does not sleep at first. */
-    AERON("Aeron IPC, which does not sleep") {
+    AERON("Aeron IPC (busy spin)") {
         @Override
         Trip open(final int bytes) {
             return new AeronTrip(bytes);

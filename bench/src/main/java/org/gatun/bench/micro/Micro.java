@@ -20,18 +20,19 @@ import picocli.CommandLine.Parameters;
 
 /** {@code bench micro}: the JMH benchmarks, with the bytes that each operation allocates. */
 @Command(name = "micro", mixinStandardHelpOptions = true,
-    description = "Runs the JMH micro-benchmarks, each beside a baseline; times and allocated bytes are per operation.")
+    description = "Runs the JMH micro-benchmarks, each against a baseline. Times and allocated bytes are per "
+        + "operation.")
 public final class Micro implements Callable<Integer> {
     private static final String ALLOCATED = "gc.alloc.rate.norm";
 
     @Parameters(arity = "0..*", paramLabel = "REGEX",
-        description = "Only benchmarks whose names match, as Codec or SeamBenchmark. Default: all.")
+        description = "Run only the benchmarks whose names match, such as Codec. Default: all.")
     private List<String> names = List.of();
 
-    @Option(names = "--quick", description = "One fork and short iterations: the order of magnitude, not the number.")
+    @Option(names = "--quick", description = "One fork and short iterations: gives only the order of magnitude.")
     private boolean quick;
 
-    @Option(names = "--verbose", description = "Print what JMH prints of every iteration.")
+    @Option(names = "--verbose", description = "Print JMH's output for every iteration.")
     private boolean verbose;
 
     @Override

@@ -16,15 +16,15 @@ import picocli.CommandLine.Parameters;
 /** {@code gatun adopt}: whether a node that runs C corosync can change to Gatun now, and how. */
 @Command(name = "adopt",
     description =
-    {"Says whether this node, which runs C corosync, can change to Gatun now, what will be different, and which"
-    + " commands change it, and back. Nothing is changed.",
-    "The status is 0 if nothing speaks against it, else 1."})
+    {"Checks whether this node can migrate from C corosync to Gatun now. Lists the differences in behaviour and "
+        + "the commands to migrate and to roll back. Changes nothing.",
+    "The exit status is 0 if the node is ready to migrate, otherwise 1."})
 public final class AdoptTool extends HelpfulTool {
-    @Option(names = "--json", description = "print JSON.")
+    @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
     @Parameters(paramLabel = "<file>", arity = "0..1",
-        description = "The corosync.conf of this node. Default: the file of this host.")
+        description = "The corosync.conf of this node. Default: this host's configuration file.")
     private Path file = DaemonOptions.DEFAULT_FILE;
 
     @Override
@@ -41,14 +41,15 @@ public final class AdoptTool extends HelpfulTool {
             output().line(json.endObject().toString());
         } else {
             final String verdict = adoption.isGatun() ? "This node runs Gatun"
-                : adoption.isReady() ? "This node can change to Gatun" : "This node should not change to Gatun yet";
+                : adoption.isReady() ? "This node can migrate to Gatun" : "This node should not migrate to Gatun yet";
             FindingText.print(output(), verdict, verdict + ':', adoption.findings());
             if (adoption.isReady()) {
                 if (!adoption.isGatun()) {
-                    print("It changes by these commands; the next node may follow when this one is back in the ring:",
+                    print("To migrate, run these commands. Wait until this node has rejoined the ring before you "
+                        + "migrate the next:",
                         commands);
                 }
-                print("It goes back by these:", adoption.wayBack());
+                print("To roll back, run:", adoption.wayBack());
             }
         }
         return adoption.isReady() ? 0 : 1;

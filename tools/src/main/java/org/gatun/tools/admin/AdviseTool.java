@@ -12,9 +12,10 @@ import picocli.CommandLine.Option;
 /** {@code gatun advise}: proposes timers that fit what the ring and its nodes take. */
 @Command(name = "advise",
     description =
-    {"Measures how long the ring takes for a message, looks how long its nodes stood still, and proposes a token timeout,"
-    + " with the time that it then takes to go on without a node that has died. Nothing is changed.",
-    "Pauses of other nodes show only while it measures, so let it do that while they are busy, or run it on each."})
+    {"Measures message latency and process pauses, then proposes a token timeout and shows the resulting time to "
+        + "exclude a failed node. Changes nothing.",
+    "Pauses on other nodes are detected only during the measurement. Run it while they are under load, or run it "
+        + "on each node."})
 public final class AdviseTool extends HelpfulTool {
     private static final int LONGEST_S = 7 * 24 * 3600;
     private static final int LONGEST_TOKEN_MS = 600_000;
@@ -22,19 +23,19 @@ public final class AdviseTool extends HelpfulTool {
     private long seconds = 10;
     private long leastMs = TimerAdvice.LEAST_MS;
 
-    @Option(names = {"-s", "--seconds"}, paramLabel = "<seconds>", description = "How long it measures, default 10.")
+    @Option(names = {"-s", "--seconds"}, paramLabel = "<seconds>", description = "Duration of the measurement. Default: 10.")
     private void seconds(final String text) {
-        seconds = number(text, 1, LONGEST_S, name() + ": --seconds takes 1 to " + LONGEST_S);
+        seconds = number(text, 1, LONGEST_S, name() + ": --seconds must be between 1 and " + LONGEST_S);
     }
 
     @Option(names = {"-l", "--least"}, paramLabel = "<ms>",
-        description = "The shortest token timeout that it may propose, default 1000: what happens once a"
-        + " month is not measured.")
+        description = "Lower bound for the proposed token timeout, as a margin for rare pauses that the "
+            + "measurement misses. Default: 1000.")
     private void least(final String text) {
-        leastMs = number(text, 1, LONGEST_TOKEN_MS, name() + ": --least takes 1 to " + LONGEST_TOKEN_MS);
+        leastMs = number(text, 1, LONGEST_TOKEN_MS, name() + ": --least must be between 1 and " + LONGEST_TOKEN_MS);
     }
 
-    @Option(names = "--json", description = "print JSON.")
+    @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
     @Override
@@ -44,7 +45,7 @@ public final class AdviseTool extends HelpfulTool {
         }
         final RotationProbe.Rotations rotations = RotationProbe.measure(answeringEndpoint(), seconds);
         final RunningEngine engine =
-            RunningEngine.ask(endpoint()).orElseThrow(() -> new ToolFailure(name() + ": the engine has ended"));
+            RunningEngine.ask(endpoint()).orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));
         final double pauseMs = Math.max(rotations.longestMs(), engine.longestPauseMs());
         final TimerAdvice advice = TimerAdvice.of(engine.keys(), rotations.usualMs(), pauseMs, leastMs);
         if (isJson) {
@@ -57,18 +58,18 @@ public final class AdviseTool extends HelpfulTool {
 
     private void print(final RotationProbe.Rotations rotations, final RunningEngine engine, final TimerAdvice advice) {
         output().line(String.format(Locale.ROOT,
-            "Ring:      %.1f ms for a message, 99 of 100 in %.1f ms, the longest %.1f ms (%d messages, %d nodes)",
+            "Ring:      median latency %.1f ms, p99 %.1f ms, max %.1f ms (%d messages, %d nodes)",
             rotations.medianMs(), rotations.usualMs(), rotations.longestMs(),
             rotations.messages(), engine.memberCount()));
         output().line(String.format(Locale.ROOT,
-            "This node: stood still for %.1f ms at most since its start, and lost %d tokens",
+            "This node: longest pause %.1f ms, %d tokens lost since startup",
             engine.longestPauseMs(), engine.lostTokens()));
         if (rotations.isDisturbed()) {
-            output().line("           The membership changed while this was measured: measure again.");
+            output().line("           The membership changed during the measurement. Run it again.");
         }
-        output().line("In force:  " + advice.before());
+        output().line("Current:   " + advice.before());
         if (advice.after().equals(advice.before())) {
-            output().line("These timers fit.");
+            output().line("The current timeouts need no change.");
             return;
         }
         output().line("Proposed:  " + advice.after());
@@ -76,10 +77,11 @@ public final class AdviseTool extends HelpfulTool {
         output().line("totem {").line("    token: " + advice.after().token())
             .line("    token_coefficient: 0").line("}");
         if (!advice.obsolete().isEmpty()) {
-            output().line("and without " + String.join(", ", advice.obsolete()) + ", which follow from it.");
+            output().line("Remove " + String.join(", ", advice.obsolete()) + ": these settings are derived from the token timeout.");
         }
         output().line(
-            "Put it into the corosync.conf of all nodes; corosync-cfgtool -R has them take it. With more nodes measure again.");
+            "Add this to corosync.conf on all nodes and reload with corosync-cfgtool -R. Measure again after "
+                + "adding nodes.");
     }
 
     private static String json(final RotationProbe.Rotations rotations, final RunningEngine engine,

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 /** {@code corosync-blackbox}: has the engine write its last log lines, of every priority, and prints them. */
 @Command(name = "blackbox", aliases = "corosync-blackbox",
     description =
-        "Has the engine write its last log lines, also those below the priority of its log, and prints them. With a file it"
-        + " prints that one, and asks no engine.")
+        "Dumps and prints the engine's most recent log messages, including those below the configured log "
+            + "priority. If a file is given, prints that file without contacting the engine.")
 public final class BlackboxTool extends Tool {
     private static final List<String> TRIGGERS =
         List.of("runtime.blackbox.dump_state", "runtime.blackbox.dump_flight_data");
@@ -40,10 +40,10 @@ public final class BlackboxTool extends Tool {
         }
     }
 
-    @Option(names = "--json", description = "print JSON.")
+    @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
-    @Parameters(paramLabel = "<file>", description = "A file that an engine of either kind wrote.")
+    @Parameters(paramLabel = "<file>", description = "A black box file written by Gatun or C corosync.")
     private List<Path> files = List.of();
 
     @Override

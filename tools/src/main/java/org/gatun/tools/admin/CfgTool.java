@@ -13,7 +13,8 @@ import picocli.CommandLine.Parameters;
 
 /** {@code corosync-cfgtool}: links, nodes, reload, shutdown. Of several actions the last one is done. */
 @Command(name = "cfgtool", aliases = "corosync-cfgtool",
-    description = "Shows and changes what an engine does. Of several actions the last one is done.")
+    description = "Shows the status of the engine and controls it. If several actions are given, only the last "
+        + "is performed.")
 public final class CfgTool extends Tool {
     private static final int SHUTDOWN_ATTEMPTS = 30;
     private static final String WRONG_NODE = "The nodeid was not valid, try a positive number";
@@ -32,25 +33,25 @@ public final class CfgTool extends Tool {
     private Action action = Action.USAGE;
     private int nodeId;
 
-    @Option(names = {"-b", "--brief"}, description = "Show the status in short; with -s.")
+    @Option(names = {"-b", "--brief"}, description = "Show a brief status; with -s.")
     private boolean isBrief;
 
-    @Option(names = "--force", description = "Shut down whatever others say; with -H.")
+    @Option(names = "--force", description = "Shut down without allowing clients to veto; with -H.")
     private boolean isForced;
 
     @Option(names = "--json", description = "Print JSON; with -s, -n and -a.")
     private boolean isJson;
 
-    @Option(names = {"-i", "--if"}, paramLabel = "<link>", description = "Not used.")
+    @Option(names = {"-i", "--if"}, paramLabel = "<link>", description = "Ignored.")
     private String link;
 
-    @Option(names = "-r", hidden = true, description = "Not used.")
+    @Option(names = "-r", hidden = true, description = "Ignored.")
     private boolean isReset;
 
     @Option(names = "-h", description = "Show this help, unless there is an action.")
     private boolean isHelp;
 
-    @Parameters(hidden = true, description = "Not used.")
+    @Parameters(hidden = true, description = "Ignored.")
     private List<String> ignored;
 
     private void act(final boolean isGiven, final Action next) {
@@ -59,7 +60,7 @@ public final class CfgTool extends Tool {
         }
     }
 
-    @Option(names = {"-s", "--status"}, description = "Show the links of this node and who is connected over them.")
+    @Option(names = {"-s", "--status"}, description = "Show the local links and the nodes connected over each.")
     private void status(final boolean isGiven) {
         act(isGiven, Action.STATUS);
     }
@@ -69,17 +70,17 @@ public final class CfgTool extends Tool {
         act(isGiven, Action.NODES);
     }
 
-    @Option(names = {"-R", "--reload"}, description = "Make all nodes read their configuration files again.")
+    @Option(names = {"-R", "--reload"}, description = "Reload the configuration on all nodes.")
     private void reload(final boolean isGiven) {
         act(isGiven, Action.RELOAD);
     }
 
-    @Option(names = {"-L", "--reopen"}, description = "Make the engine open its log files anew.")
+    @Option(names = {"-L", "--reopen"}, description = "Reopen the engine's log files.")
     private void reopen(final boolean isGiven) {
         act(isGiven, Action.REOPEN);
     }
 
-    @Option(names = {"-k", "--kill"}, paramLabel = "<nodeid>", description = "End a node's engine at once.")
+    @Option(names = {"-k", "--kill"}, paramLabel = "<nodeid>", description = "Terminate a node's engine immediately.")
     private void kill(final String node) {
         node(node, Action.KILL);
     }
@@ -89,7 +90,7 @@ public final class CfgTool extends Tool {
         node(node, Action.ADDRESSES);
     }
 
-    @Option(names = {"-H", "--shutdown"}, description = "Shut this node's engine down.")
+    @Option(names = {"-H", "--shutdown"}, description = "Shut down the local engine.")
     private void shutdown(final boolean isGiven) {
         act(isGiven, Action.SHUTDOWN);
     }

@@ -16,17 +16,17 @@ import picocli.CommandLine.Parameters;
 /** {@code gatun check}: compares configuration files of several nodes with each other and with what runs. */
 @Command(name = "check",
     description =
-    {"Compares the configuration files and keys of several nodes with each other, and says what a reload of the"
-    + " first would change in the engine that runs here, and whom that would disturb. Nothing is changed.",
-    "The status is 0 if there is neither an error nor a warning, else 1."})
+    {"Compares the configuration files and authentication keys of several nodes. Shows what reloading the first "
+        + "file would change in the local engine, and what that would disrupt. Changes nothing.",
+    "The exit status is 0 if there are no errors or warnings, otherwise 1."})
 public final class CheckTool extends HelpfulTool {
-    @Option(names = "--json", description = "print JSON.")
+    @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
     @Parameters(paramLabel = "<file>",
         description =
-        "A node's corosync.conf, or the directory that has it; its key is looked for beside it, by its name."
-        + " Default: the file of this host.")
+        "A node's corosync.conf, or the directory that contains it. The key file is looked up by name in the "
+            + "same directory. Default: this host's configuration file.")
     private List<Path> files = List.of(DaemonOptions.DEFAULT_FILE);
 
     @Override
@@ -46,13 +46,13 @@ public final class CheckTool extends HelpfulTool {
 
     private void print(final ConfigurationCheck check) {
         final String subject = files.size() == 1 ? files.getFirst().toString() : files.size() + " files";
-        FindingText.print(output(), subject + (files.size() == 1 ? " can be used" : " can be used and agree"),
+        FindingText.print(output(), subject + (files.size() == 1 ? " is valid" : " are valid and consistent"),
             subject + ':', check.files());
         if (check.reload().isPresent()) {
-            FindingText.print(output(), "A reload of " + files.getFirst() + " would change nothing here",
-                "A reload of " + files.getFirst() + " here:", check.reload().get());
+            FindingText.print(output(), "A reload of " + files.getFirst() + " would change nothing on this node",
+                "A reload of " + files.getFirst() + " on this node:", check.reload().get());
         } else {
-            output().line("No engine runs here to compare with");
+            output().line("No engine is running on this host; skipping the reload preview");
         }
     }
 }

@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 /** {@code corosync-cmapctl}: reads, writes and watches the maps. */
 @Command(name = "cmapctl", aliases = "corosync-cmapctl",
     description =
-        "Reads, writes and watches the configuration map. Without an action it lists the keys that start with the"
-        + " parameters, or all. Of several actions the last one is done.")
+        "Reads, writes and tracks the configuration map. Without an action, lists the keys with the given "
+            + "prefixes, or all keys. If several actions are given, only the last is performed.")
 public final class CmapTool extends Tool {
     private static final List<String> COUNTERS = List.of("knet", "ipc", "totem", "schedmiss", "all");
     private static final int SET_PARAMETERS = 3;
@@ -46,7 +46,7 @@ public final class CmapTool extends Tool {
     @Option(names = "--json", description = "Print JSON; when listing, and with -g.")
     private boolean isJson;
 
-    @Parameters(paramLabel = "<word>", description = "Keys, prefixes, or what is to be set.")
+    @Parameters(paramLabel = "<word>", description = "Keys, prefixes, or the arguments of -s.")
     private List<String> words = List.of();
 
     private void act(final boolean isGiven, final Action next) {
@@ -63,7 +63,8 @@ public final class CmapTool extends Tool {
     }
 
     @Option(names = "-s",
-        description = "Set: key, type (i8, u8, ... u64, flt, dbl, str, bin) and value; for bin the name of a file.")
+        description = "Set a key. Arguments: key, type (i8, u8, ... u64, flt, dbl, str, bin) and value. For bin, "
+            + "the value is a file name.")
     private void set(final boolean isGiven) {
         act(isGiven, Action.SET);
     }
@@ -73,7 +74,7 @@ public final class CmapTool extends Tool {
         act(isGiven, Action.DELETE);
     }
 
-    @Option(names = "-D", description = "Delete the keys that start so.")
+    @Option(names = "-D", description = "Delete all keys with the given prefixes.")
     private void deletePrefix(final boolean isGiven) {
         act(isGiven, Action.DELETE_PREFIX);
     }
@@ -83,19 +84,20 @@ public final class CmapTool extends Tool {
         act(isGiven, Action.GET);
     }
 
-    @Option(names = "-t", description = "Watch keys.")
+    @Option(names = "-t", description = "Track changes to keys.")
     private void track(final boolean isGiven) {
         act(isGiven, Action.TRACK);
     }
 
-    @Option(names = "-T", description = "Watch the keys that start so.")
+    @Option(names = "-T", description = "Track changes to all keys with the given prefixes.")
     private void trackPrefix(final boolean isGiven) {
         act(isGiven, Action.TRACK_PREFIX);
     }
 
     @Option(names = "-p", paramLabel = "<file>",
         description =
-            "Load settings: lines of key, type and value; ^key deletes, ^^prefix deletes what starts so, # is a comment.")
+            "Load keys from a file with lines of key, type and value. ^key deletes a key, ^^prefix deletes all "
+                + "keys with that prefix, # starts a comment.")
     private void load(final String name) {
         if (name != null) {
             action = Action.LOAD;

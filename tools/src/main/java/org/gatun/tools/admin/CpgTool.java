@@ -16,10 +16,10 @@ import picocli.CommandLine.Parameters;
 public final class CpgTool extends Tool {
     private static final int WIDTH = 10;
 
-    @Option(names = "-d", paramLabel = "<delimiter>", description = "A character between fields, for other programs.")
+    @Option(names = "-d", paramLabel = "<delimiter>", description = "Field delimiter, for machine-readable output.")
     private String delimiter;
 
-    @Option(names = "-e", description = "Show unprintable bytes of names as they are.")
+    @Option(names = "-e", description = "Do not escape unprintable bytes in group names.")
     private boolean isRaw;
 
     @Option(names = "-n", description = "Show the names of groups only.")
@@ -35,7 +35,7 @@ public final class CpgTool extends Tool {
         }
     }
 
-    @Parameters(hidden = true, description = "Not used.")
+    @Parameters(hidden = true, description = "Ignored.")
     private List<String> ignored;
 
     @Override

@@ -8,14 +8,14 @@ import picocli.CommandLine.Parameters;
 /** {@code gatun explain}: says what a line of the engine's log means. */
 @Command(name = "explain",
     description =
-    {"Says what a line of the engine's log, of Gatun or corosync, means and what to do. Without one it tells of all"
-    + " messages, in Markdown."})
+    {"Explains a Gatun or corosync log message and what to do about it. Without an argument, prints all messages "
+        + "as Markdown."})
 public final class ExplainTool extends HelpfulTool {
     /** The subsystem, which stands before the text. */
     private static final String HEAD = "^.*?\\[[A-Z]+ *] ";
 
     @Parameters(paramLabel = "<line>", arity = "0..*",
-        description = "A line of the log, with or without what stands before its text; or the id of a message.")
+        description = "A log line, with or without its prefix, or a message id.")
     private List<String> words = List.of();
 
     /** All messages, as {@code docs/MESSAGES.md} has them. */
@@ -43,7 +43,7 @@ public final class ExplainTool extends HelpfulTool {
         final String line = String.join(" ", words);
         final LogMessage message = find(line);
         if (message == null) {
-            throw new ToolFailure(name() + ": not in the list of messages: " + line);
+            throw new ToolFailure(name() + ": unknown log message: " + line);
         }
         output().line(message.id() + ": " + message.help());
         return 0;

@@ -38,7 +38,7 @@ final class FlightRecords {
         if (bytes.limit() < FlightData.DATA || bytes.getInt(0) != FlightData.START
             || bytes.getInt(4) != FlightData.MAGIC_READ
             || bytes.getInt(8) != FlightData.MAGIC_WRITE || bytes.getInt(12) != FlightData.VERSION) {
-            throw new IOException("no file of a black box");
+            throw new IOException("not a black box file");
         }
         final int words = bytes.getInt(FlightData.RING);
         final int end = bytes.getInt(FlightData.RING + 4);
@@ -47,7 +47,7 @@ final class FlightRecords {
         if (version != FlightData.RING_VERSION || bytes.getInt(FlightData.RING + 16) != words + end + start + version
             || words <= 0 || words > (bytes.limit() - FlightData.DATA) / WORD || end < 0 || end >= words || start < 0
             || start >= words) {
-            throw new IOException("damaged: wrong header");
+            throw new IOException("corrupt file: invalid header");
         }
         return new FlightRecords(bytes.slice(FlightData.DATA, words * WORD).order(ByteOrder.nativeOrder()), start, end);
     }
@@ -60,7 +60,7 @@ final class FlightRecords {
         final int length = data.getInt(next * WORD);
         if (data.getInt((next + 1) % (data.limit() / WORD) * WORD) != FlightData.CHUNK_MAGIC
             || length < FlightData.RECORD_FIXED || length > FlightData.RECORD_MAX) {
-            throw new IOException("damaged: wrong chunk at word " + next);
+            throw new IOException("corrupt file: invalid chunk at word " + next);
         }
         final byte[] record = new byte[length];
         for (int i = 0; i < length; i++) {
@@ -70,7 +70,7 @@ final class FlightRecords {
         try {
             return line(ByteBuffer.wrap(record).order(ByteOrder.nativeOrder()));
         } catch (final BufferUnderflowException | IllegalArgumentException e) {
-            throw new IOException("damaged: wrong record before word " + next, e);
+            throw new IOException("corrupt file: invalid record before word " + next, e);
         }
     }
 

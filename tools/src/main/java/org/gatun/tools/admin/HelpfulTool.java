@@ -11,7 +11,8 @@ import picocli.CommandLine.Option;
  * on the command line.
  */
 abstract class HelpfulTool extends Tool {
-    private static final String HANGING = "the engine of this host runs, but hangs or is stopped: it does not answer";
+    private static final String HANGING = "the local engine is not responding: its process exists, but is hung "
+        + "or suspended";
 
     @Option(names = {"-h", "--help"}, description = "Show this help.")
     private void help(final boolean isGiven) {

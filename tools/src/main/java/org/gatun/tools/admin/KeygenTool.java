@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code corosync-keygen}: makes the key that the nodes of a cluster share. */
-@Command(name = "keygen", aliases = "corosync-keygen", description = "Makes a key for authentication.")
+@Command(name = "keygen", aliases = "corosync-keygen", description = "Generates an authentication key.")
 public final class KeygenTool extends HelpfulTool {
     private static final int SIZE_MIN = 128;
     private static final int SIZE_MAX = 4096;
@@ -34,7 +34,7 @@ public final class KeygenTool extends HelpfulTool {
     private String randomFile;
 
     @Option(names = {"-s", "--size"}, paramLabel = "<bytes>",
-        description = "Length of the key, 128 to 4096, default 256.")
+        description = "Key length in bytes, 128 to 4096, default 256.")
     private void size(final String bytes) {
         if (bytes != null) {
             size = (int)number(bytes, SIZE_MIN, SIZE_MAX,
@@ -42,10 +42,10 @@ public final class KeygenTool extends HelpfulTool {
         }
     }
 
-    @Option(names = {"-l", "--less-secure"}, description = "Not used.")
+    @Option(names = {"-l", "--less-secure"}, description = "Ignored.")
     private boolean isLessSecure;
 
-    @Parameters(hidden = true, description = "Not used.")
+    @Parameters(hidden = true, description = "Ignored.")
     private List<String> ignored;
 
     @Override

@@ -16,8 +16,9 @@ import picocli.CommandLine.Option;
 /** {@code gatun metrics}: serves the figures of this host's engine to Prometheus, and a page about its ring. */
 @Command(name = "metrics",
     description =
-    {"Serves the figures of this host's engine, of Gatun or corosync, to Prometheus: at http://ADDRESS:PORT/metrics,"
-    + " and to people: at http://ADDRESS:PORT/ there is a page about the ring. Runs until it is ended; the engine may come and go."})
+    {"Exports the metrics of the local Gatun or corosync engine for Prometheus at http://ADDRESS:PORT/metrics, "
+        + "and serves a status page at http://ADDRESS:PORT/. Runs until it is stopped, and reconnects when the "
+        + "engine restarts."})
 public final class MetricsTool extends HelpfulTool {
     /** Of a range that nobody has registered. The last digits are those of corosync's own port. */
     private static final int PORT = 19405;
@@ -28,23 +29,23 @@ public final class MetricsTool extends HelpfulTool {
     private InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), PORT);
 
     @Option(names = {"-l", "--listen"}, paramLabel = "<address:port>",
-        description = "Where it listens, default 127.0.0.1:19405; [::]:19405 is all of the host's"
-        + " addresses. Whoever reaches it may read, so have a firewall decide who does.")
+        description = "Listen address. Default: 127.0.0.1:19405. Use [::]:19405 for all addresses. There is no "
+            + "authentication, so restrict access with a firewall.")
     private void listen(final String text) {
         final int colon = text.lastIndexOf(':');
         final long port = number(text.substring(colon + 1), 0, PORT_MAX,
-            name() + ": --listen takes an address, a colon and a port: " + text);
+            name() + ": --listen expects ADDRESS:PORT: " + text);
         try {
             address = new InetSocketAddress(InetAddress.ofLiteral(text.substring(0, Math.max(0, colon))
                 .replaceAll("[\\[\\]]", "")), (int)port);
         } catch (final IllegalArgumentException e) {
-            decide(name() + ": --listen takes an address, a colon and a port: " + text);
+            decide(name() + ": --listen expects ADDRESS:PORT: " + text);
         }
     }
 
     @Option(names = "--list",
         description =
-        "Print all metrics with the engine's keys that they are made of, as a table of Markdown, and end.")
+        "Print all metrics and their source cmap keys as a Markdown table, and exit.")
     private boolean isList;
 
     @Override

@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
 /** {@code corosync-notifyd}: tells of what happens in the cluster until the engine or this process is ended. */
 @Command(name = "notifyd", aliases = "corosync-notifyd",
     description =
-        "Tells of members, quorum, programs that connect, and links: in the log, by SNMP traps, by D-Bus signals.")
+        "Reports membership, quorum, client connection and link events to syslog, as SNMP traps or as D-Bus "
+            + "signals.")
 public final class NotifyTool extends Tool {
     /** In the environment: the directory of the image. */
     private static final String HOME_VARIABLE = "GATUN_HOME";
@@ -44,19 +45,20 @@ public final class NotifyTool extends Tool {
     @Option(names = "-l", description = "Log all events to syslog.")
     private boolean isLogged;
 
-    @Option(names = "-o", description = "Print all events to standard output, too; turns -l on, needs -f.")
+    @Option(names = "-o", description = "Also print all events to standard output. Implies -l, requires -f.")
     private boolean isPrinted;
 
-    @Option(names = "-s", description = "Send an SNMP trap for each event but connections; needs the program snmptrap.")
+    @Option(names = "-s", description = "Send an SNMP trap for each event except client connections. Requires "
+        + "snmptrap.")
     private boolean hasTraps;
 
-    @Option(names = "-d", description = "Send a D-Bus signal for each event; needs the program dbus-send.")
+    @Option(names = "-d", description = "Send a D-Bus signal for each event. Requires dbus-send.")
     private boolean hasSignals;
 
-    @Option(names = "-n", description = "Do not look up the names of nodes by their addresses.")
+    @Option(names = "-n", description = "Do not resolve node addresses to names.")
     private boolean isNumeric;
 
-    @Option(names = "-m", paramLabel = "<host>", description = "Where SNMP traps go, default ${DEFAULT-VALUE}.",
+    @Option(names = "-m", paramLabel = "<host>", description = "SNMP manager that receives the traps. Default: ${DEFAULT-VALUE}.",
         defaultValue = "localhost")
     private String manager;
 
@@ -71,7 +73,7 @@ public final class NotifyTool extends Tool {
         }
     }
 
-    @Parameters(hidden = true, description = "Not used.")
+    @Parameters(hidden = true, description = "Ignored.")
     private List<String> ignored;
 
     @Override
@@ -125,7 +127,8 @@ public final class NotifyTool extends Tool {
     private int startInBackground() {
         final String home = System.getenv(HOME_VARIABLE);
         if (home == null) {
-            throw new ToolFailure("only the command of the image can go to the background, use -f");
+            throw new ToolFailure("running in the background requires the corosync-notifyd launcher script, use "
+                + "-f");
         }
         final List<String> command = new ArrayList<>(List.of("setsid"));
         if (name().startsWith(C_PREFIX)) {
@@ -192,7 +195,7 @@ public final class NotifyTool extends Tool {
         try {
             return NodeNames.local();
         } catch (final IOException e) {
-            throw new ToolFailure("no host name: " + ToolFailure.reason(e));
+            throw new ToolFailure("cannot determine the host name: " + ToolFailure.reason(e));
         }
     }
 

@@ -10,7 +10,8 @@ import picocli.CommandLine.Parameters;
 
 /** {@code corosync-quorumtool}: quorum, votes and members. */
 @Command(name = "quorumtool", aliases = "corosync-quorumtool",
-    description = "Shows quorum, votes and members, and changes votes. Of several actions the last one is done.")
+    description = "Shows quorum, votes and members, and changes votes. If several actions are given, only the "
+        + "last is performed.")
 public final class QuorumTool extends Tool {
     private static final String WRONG_VOTES = "New votes value was not valid, try a positive number or zero";
     private static final String WRONG_EXPECTED = "New expected votes value was not valid, try a positive number";
@@ -35,19 +36,19 @@ public final class QuorumTool extends Tool {
     @Option(names = "-a", description = "Show all names or addresses of a node.")
     private boolean isAll;
 
-    @Option(names = "-p", description = "Show the column of the quorum device in any case; with -s and -l.")
+    @Option(names = "-p", description = "Always show the quorum device column; with -s and -l.")
     private boolean isParsable;
 
     @Option(names = "-H", description = "Show node ids in hexadecimal.")
     private boolean isHexadecimal;
 
-    @Option(names = "-i", description = "Show addresses and not names.")
+    @Option(names = "-i", description = "Show addresses instead of names.")
     private boolean isNumeric;
 
     @Option(names = "--json", description = "Print JSON; with -s and -l.")
     private boolean isJson;
 
-    @Parameters(hidden = true, description = "Not used.")
+    @Parameters(hidden = true, description = "Ignored.")
     private List<String> ignored;
 
     private void act(final boolean isGiven, final Action next) {
@@ -99,7 +100,7 @@ public final class QuorumTool extends Tool {
     }
 
     @Option(names = "-e", paramLabel = "<votes>",
-        description = "Set the votes that the cluster expects (needs votequorum).")
+        description = "Set the expected votes (needs votequorum).")
     private void expected(final String number) {
         if (number != null) {
             act(true, Action.EXPECTED);
@@ -107,7 +108,7 @@ public final class QuorumTool extends Tool {
         }
     }
 
-    @Option(names = "-n", paramLabel = "<nodeid>", description = "The node; with -v.")
+    @Option(names = "-n", paramLabel = "<nodeid>", description = "The node to change; with -v.")
     private void node(final String number) {
         if (number != null) {
             nodeId = (int)number(number, 1, 0xffff_ffffL, WRONG_NODE);

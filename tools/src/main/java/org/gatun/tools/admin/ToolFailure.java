@@ -12,7 +12,8 @@ import org.gatun.ipc.message.CsError;
 final class ToolFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
     /** What to do when {@link #isWithoutEngine}. */
-    static final String WITHOUT_ENGINE = "no engine answers on this host. Its log says why: journalctl -u corosync";
+    static final String WITHOUT_ENGINE = "cannot connect to the engine on this host. Check its log: journalctl "
+        + "-u corosync";
 
     private final int status;
 

@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
 /** {@code gatun top}: shows the engine of this host and its ring in the terminal. */
 @Command(name = "top",
     description =
-    "Shows this host's engine and its ring, again and again: the members, the links with their latency and losses, the token, what"
-    + " is sent, pauses, and the process groups. The key q ends it.")
+    "Shows a live view of the local engine and its ring: members, link latency and loss, token rotation, "
+        + "traffic, pauses and process groups. Press q to quit.")
 public final class TopTool extends HelpfulTool {
     private static final int LONGEST_S = 3600;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -22,12 +22,12 @@ public final class TopTool extends HelpfulTool {
     private long seconds = 2;
 
     @Option(names = {"-s", "--seconds"}, paramLabel = "<seconds>",
-        description = "Time from one look to the next, default 2.")
+        description = "Refresh interval. Default: 2.")
     private void seconds(final String text) {
-        seconds = number(text, 1, LONGEST_S, name() + ": --seconds takes 1 to " + LONGEST_S);
+        seconds = number(text, 1, LONGEST_S, name() + ": --seconds must be between 1 and " + LONGEST_S);
     }
 
-    @Option(names = "--once", description = "Print one picture, as plain text.")
+    @Option(names = "--once", description = "Print one snapshot as plain text and exit.")
     private boolean isOnce;
 
     @Override
@@ -39,7 +39,7 @@ public final class TopTool extends HelpfulTool {
                 return 0;
             }
             if (!Screen.isThere()) {
-                throw new ToolFailure(name() + ": this is no terminal; --once prints one picture");
+                throw new ToolFailure(name() + ": not a terminal; use --once to print a snapshot");
             }
             // Before the terminal is changed, so that it is always put back.
             for (final String signal : new String[] {"TERM", "INT", "HUP"}) {
@@ -50,7 +50,7 @@ public final class TopTool extends HelpfulTool {
             }
             return 0;
         } catch (final IOException e) {
-            throw new ToolFailure(name() + ": no terminal: " + e.getMessage());
+            throw new ToolFailure(name() + ": cannot use the terminal: " + e.getMessage());
         }
     }
 }

@@ -13,22 +13,22 @@ import picocli.CommandLine.Option;
 /** {@code gatun tune}: sets the host for low latency, and measures what that brings. */
 @Command(name = "tune",
     description =
-    {"Shows what of this host low latency depends on. With --apply it sets that, one after the other, and measures each"
-    + " time how long the ring takes for a message.",
-    "What it sets lasts until the host starts anew. It may cost power and processor time: --undo brings the old values"
-    + " back."})
+    {"Shows the host settings that affect latency. With --apply, changes them one at a time and measures message "
+        + "latency after each change.",
+    "Changes last until the next reboot. They may increase power consumption and CPU usage. Use --undo to "
+        + "restore the previous values."})
 public final class TuneTool extends HelpfulTool {
     private static final int MEASURED_S = 2;
 
-    @Option(names = "--apply", description = "Set what is missing.")
+    @Option(names = "--apply", description = "Apply the settings that are not yet set.")
     private boolean isApplied;
 
     @Option(names = "--undo",
-        description = "Give everything the value that it had before --apply, but for what somebody has set since.")
+        description = "Restore the values from before --apply, except those that have been modified since.")
     private boolean isUndone;
 
     @Option(names = {"-r", "--root"}, paramLabel = "<directory>",
-        description = "Where the host's /proc, /sys and /run are, for a container that has them elsewhere.")
+        description = "Directory that contains the host's /proc, /sys and /run, for use in a container.")
     private Path root = Path.of("/");
 
     @Override
@@ -49,10 +49,10 @@ public final class TuneTool extends HelpfulTool {
     }
 
     private void show(final Tunable tunable) {
-        output().line(String.format("%-8s %-10s  %s", tunable.byHand() != null ? "by hand" : tunable.isSet() ? "set"
+        output().line(String.format("%-8s %-10s  %s", tunable.byHand() != null ? "manual" : tunable.isSet() ? "set"
             : "not set", tunable.name(), tunable.benefit()));
         if (tunable.byHand() != null) {
-            output().line(" ".repeat(21) + "To have that, " + tunable.byHand() + '.');
+            output().line(" ".repeat(21) + "To enable this, " + tunable.byHand() + '.');
         }
     }
 
@@ -64,25 +64,25 @@ public final class TuneTool extends HelpfulTool {
             final int wanted = tunable.missing().size();
             if (wanted > 0) {
                 final int set = files.set(tunable.missing());
-                output().line(tunable.name() + ": " + (set == 0 ? "the kernel refuses it here."
+                output().line(tunable.name() + ": " + (set == 0 ? "rejected by the kernel."
                     : latency() + ' ' + tunable.benefit()
-                        + (set == wanted ? "" : " The kernel took " + set + " of " + wanted + " files."))).flush();
+                        + (set == wanted ? "" : " The kernel accepted " + set + " of " + wanted + " files."))).flush();
                 missing += wanted;
                 changed += set;
             }
         }
         if (missing > 0 && changed == 0) {
-            throw new ToolFailure(name() + ": nothing could be set: a container may not, and needs the host's /proc and"
-                + " /sys, writable, with --root");
+            throw new ToolFailure(name() + ": no setting could be applied. In a container, mount the host's "
+                + "/proc and /sys writable and use --root");
         }
     }
 
     private void undo(final KernelFiles files) throws IOException {
         final KernelFiles.Undone undone = files.undo();
-        output().line("Settings with their old value again: " + undone.restored().size());
-        undone.setSince().forEach(file -> output().line("Left as somebody has set it since: " + file));
+        output().line("Settings restored: " + undone.restored().size());
+        undone.setSince().forEach(file -> output().line("Not restored, modified since --apply: " + file));
         if (!undone.refused().isEmpty()) {
-            throw new ToolFailure(name() + ": the kernel refuses the old value of "
+            throw new ToolFailure(name() + ": the kernel rejected the previous value of "
                 + String.join(", ", undone.refused()));
         }
     }
@@ -90,11 +90,11 @@ public final class TuneTool extends HelpfulTool {
     private String latency() throws CsException {
         try {
             final RotationProbe.Rotations ring = RotationProbe.measure(answeringEndpoint(), MEASURED_S);
-            return String.format(Locale.ROOT, "%.3f ms for a message, 99 of 100 in %.3f ms.", ring.medianMs(),
+            return String.format(Locale.ROOT, "median latency %.3f ms, p99 %.3f ms.", ring.medianMs(),
                 ring.usualMs());
         } catch (final CsException e) {
             if (ToolFailure.isWithoutEngine(e)) {
-                return "not measured, as no engine runs.";
+                return "not measured, no engine is running.";
             }
             throw e;
         }

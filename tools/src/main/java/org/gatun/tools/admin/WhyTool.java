@@ -19,9 +19,9 @@ import picocli.CommandLine.Parameters;
 /** {@code gatun why}: tells what led to the last changes of the membership. */
 @Command(name = "why",
     description =
-    {"Tells what led to the last changes of the membership, the newest last, from what all members have recorded since"
-    + " their start.",
-    "The order is that of the rings; the times are those of one member each, whose clock may be wrong."})
+    {"Explains recent membership changes, oldest first, using the history that each member has recorded since it "
+        + "started.",
+    "Changes are ordered by ring id. Each timestamp comes from one member's clock, which may be inaccurate."})
 public final class WhyTool extends HelpfulTool {
     private static final long NODE_ID_MAX = 0xffff_ffffL;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT)
@@ -29,14 +29,14 @@ public final class WhyTool extends HelpfulTool {
 
     private int node;
 
-    @Option(names = "--json", description = "print JSON.")
+    @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
     @Parameters(paramLabel = "<node>", arity = "0..1",
-        description = "Id of a node: only changes in which it came, went, or had a part.")
+        description = "Node id. Show only changes in which this node joined, left or was involved.")
     private void node(final String text) {
         if (text != null) {
-            node = (int)number(text, 1, NODE_ID_MAX, name() + ": not the id of a node: " + text);
+            node = (int)number(text, 1, NODE_ID_MAX, name() + ": invalid node id: " + text);
         }
     }
 
@@ -44,7 +44,8 @@ public final class WhyTool extends HelpfulTool {
     int run() throws CsException {
         final MemberRecords records = MemberRecords.ask(answeringEndpoint()).orElseThrow(() ->
             new ToolFailure(name()
-            + ": the engine of this host keeps no record, as C corosync; ask on a node that runs Gatun"));
+            + ": the local engine records no membership history (C corosync does not); run this command on a "
+                + "Gatun node"));
         final List<Chapter> chapters = Chronicle.of(records.changes()).stream()
             .filter(chapter -> node == 0 || chapter.concerned().contains(node)).toList();
         final List<String> conflicts = new ArrayList<>();
@@ -64,12 +65,12 @@ public final class WhyTool extends HelpfulTool {
         chapters.forEach(chapter ->
             output().line(TIME.format(chapter.at()) + " ring " + chapter.ring() + ": " + chapter.text()));
         if (chapters.isEmpty()) {
-            output().line("No member has recorded a change with " + Nodes.named(List.of(node)) + '.');
+            output().line("No member has recorded a change involving " + Nodes.named(List.of(node)) + '.');
         }
         conflicts.forEach(output()::line);
         if (!silent.isEmpty()) {
-            output().line("Nothing is told by " + Nodes.named(silent)
-                + ": no answer came in time, and C corosync never gives one.");
+            output().line("No history from " + Nodes.named(silent)
+                + ": the request timed out. C corosync nodes never respond to it.");
         }
     }
 

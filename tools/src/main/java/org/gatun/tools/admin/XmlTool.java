@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
 /** {@code corosync-xmlproc}: makes a {@code corosync.conf} of a {@code corosync.xml}. */
 @Command(name = "xmlproc", aliases = "corosync-xmlproc",
     description =
-        "Turns corosync.xml into corosync.conf: elements become sections, attributes keys. External entities are refused.")
+        "Converts corosync.xml to corosync.conf. Elements become sections and attributes become keys. External "
+            + "entities are rejected.")
 public final class XmlTool extends Tool {
     private static final int STATUS_NOT_PARSED = 6;
     private static final String STANDARD_OUTPUT = "-";
@@ -29,7 +30,8 @@ public final class XmlTool extends Tool {
     }
 
     @Parameters(paramLabel = "<file>",
-        description = "The XML file, and the file to write; standard output if that is missing or -.")
+        description = "The XML input file and the output file. Writes to standard output if the output file is "
+            + "omitted or -.")
     private List<String> files = List.of();
 
     @Override
@@ -51,7 +53,7 @@ public final class XmlTool extends Tool {
                 XmlConfiguration.convert(Path.of(input),
                 "# Corosync configuration file generated from " + input + " at " + time);
             if (text.length == 0) {
-                output().error(input + ": no configuration: the root element is not corosync");
+                output().error(input + ": invalid configuration: the root element is not corosync");
             }
             return text;
         } catch (final SAXParseException e) {

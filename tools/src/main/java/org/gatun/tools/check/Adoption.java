@@ -54,7 +54,8 @@ public final class Adoption {
         final Adoption adoption = new Adoption(host, engine, new ArrayList<>(check.files()));
         if (check.reload().stream().flatMap(List::stream).findAny().isPresent()) {
             adoption.findings.add(Finding.warning(path.toString(),
-                "is not what the engine runs with, but what the next one will: gatun check tells the difference"));
+                "differs from the running configuration and takes effect on restart: gatun check shows the "
+                    + "differences"));
         }
         if (adoption.isReady()) {
             try {
@@ -84,8 +85,8 @@ public final class Adoption {
         }
         final RunningEngine running = engine.get();
         if (own.failureDetection() == GatunSettings.FailureDetection.FAST && !running.isGatun()) {
-            findings.add(Finding.note("failover", "once all nodes run Gatun, a node whose engine has exited is"
-                + " excluded in a tenth of a second, not after " + Timers.of(running.keys()).failoverMs() / 1000.0
+            findings.add(Finding.note("failover", "once all nodes run Gatun, a node whose engine has exited is "
+                + "excluded in 0.1 s instead of " + Timers.of(running.keys()).failoverMs() / 1000.0
                 + " s"));
         }
         peers(totem, running);
@@ -101,7 +102,7 @@ public final class Adoption {
             }
             final String difference = KeyDifference.of(key);
             if (!KeySection.isListed(known, key)) {
-                findings.add(Finding.warning(key, "neither engine knows it (" + file.where(key) + ')'));
+                findings.add(Finding.warning(key, "unknown to both Gatun and C corosync (" + file.where(key) + ')'));
             } else if (difference != null) {
                 findings.add(Finding.note(key, difference + " (" + file.where(key) + ')'));
             }
@@ -115,11 +116,11 @@ public final class Adoption {
         try {
             final Set<PosixFilePermission> rights = Files.getPosixFilePermissions(key);
             if (rights.contains(PosixFilePermission.OTHERS_READ) || rights.contains(PosixFilePermission.GROUP_READ)) {
-                findings.add(Finding.warning(key.toString(), "may be read by others than its owner ("
+                findings.add(Finding.warning(key.toString(), "is readable by users other than its owner ("
                     + PosixFilePermissions.toString(rights) + "): chmod 400 " + key));
             }
         } catch (final IOException e) {
-            findings.add(Finding.error(key.toString(), "cannot be looked at: " + e.getMessage()));
+            findings.add(Finding.error(key.toString(), "cannot read its permissions: " + e.getMessage()));
         }
     }
 
@@ -127,7 +128,7 @@ public final class Adoption {
         for (final LinkSettings link : totem.links()) {
             if (host.udpPorts().contains(link.port())) {
                 findings.add(Finding.error("port " + link.port(),
-                    "belongs to another program: ss -ulpn sport = :" + link.port() + " tells which"));
+                    "is in use by another process: ss -ulpn sport = :" + link.port() + " shows which"));
             }
         }
     }
@@ -139,9 +140,9 @@ public final class Adoption {
             final String name = "node " + Integer.toUnsignedString(id);
             final long version = running.keys().getU64(MemberKeys.key(id, "config_version"), totem.configVersion());
             if (!members.contains(id)) {
-                findings.add(Finding.warning(name, "is not in the ring: one node at a time should be away"));
+                findings.add(Finding.warning(name, "is not in the ring: only one node should be down at a time"));
             } else if (version != totem.configVersion()) {
-                findings.add(Finding.warning(name, "has version " + version + " of the configuration, this file is "
+                findings.add(Finding.warning(name, "has configuration version " + version + ", but this file has version "
                     + totem.configVersion()));
             }
         }
@@ -152,11 +153,12 @@ public final class Adoption {
         final Set<Integer> others = new HashSet<>(running.members());
         others.remove(ownId);
         if (others.isEmpty()) {
-            findings.add(Finding.warning("quorum", "no other node is in the ring: all stands still for a moment"));
+            findings.add(Finding.warning("quorum", "no other node is in the ring: the cluster is briefly "
+                + "unavailable during the migration"));
         } else if (running.keys().getString("quorum.provider") != null) {
             final VoteForecast votes =
                 VoteForecast.of(running.keys().copy(), others.iterator().next(), others, running.deviceVotes());
-            final String text = "while this node is away the others need " + votes.quorum() + " votes, and have "
+            final String text = "while this node is down, the others need " + votes.quorum() + " votes and have "
                 + votes.votes();
             findings.add(votes.votes() < votes.quorum() ? Finding.error("quorum", text) : Finding.note("quorum", text));
         }
@@ -164,18 +166,19 @@ public final class Adoption {
 
     private void unit() {
         if (engine.isEmpty()) {
-            findings.add(Finding.warning(UNIT, "no engine runs here: what the cluster is like does not show"));
+            findings.add(Finding.warning(UNIT, "no engine is running on this host, so the cluster state cannot "
+                + "be checked"));
         } else if (isGatun()) {
-            findings.add(Finding.note(UNIT, "Gatun runs here already"));
+            findings.add(Finding.note(UNIT, "Gatun is already running on this host"));
         } else if (!host.unit().equals("active")) {
-            findings.add(Finding.warning(UNIT, "is not what the engine here was started by: end that yourself"));
+            findings.add(Finding.warning(UNIT, "did not start the running engine: stop that engine manually"));
         }
         if (!host.isEnabled()) {
-            findings.add(Finding.note(UNIT, "is not started with the host, and will not be"));
+            findings.add(Finding.note(UNIT, "is not enabled at boot, and the migration does not enable it"));
         }
         if (host.isDebian()) {
-            findings.add(Finding.note("package corosync", "configuration management that wants it brings C corosync"
-                + " back, unless Gatun's empty package of that name is there"));
+            findings.add(Finding.note("package corosync", "configuration management that requires this package "
+                + "reinstalls C corosync, unless Gatun's empty package of the same name is installed"));
         }
     }
 
@@ -192,14 +195,14 @@ public final class Adoption {
         final String id = engine.map(running -> Integer.toUnsignedString(running.ownId())).orElse("");
         for (final PacemakerState.Node node : state.nodes()) {
             if (!node.isClean()) {
-                findings.add(Finding.error("pacemaker", "does not know what runs on " + node.name()
-                    + ", and has to fence it first"));
+                findings.add(Finding.error("pacemaker", "does not know the resource state of " + node.name()
+                    + " and must fence it first"));
             } else if (!node.isOnline()) {
-                findings.add(Finding.warning("pacemaker", "does not run on " + node.name()));
+                findings.add(Finding.warning("pacemaker", "is not running on " + node.name()));
             } else if (node.id().equals(id)) {
-                findings.add(Finding.note("pacemaker", "has " + node.resources() + " of its resources here: they "
-                    + (state.isInMaintenance() ? "stay, as it is in maintenance mode"
-                    : "move to other nodes, or stay with crm_attribute -n maintenance-mode -v true")));
+                findings.add(Finding.note("pacemaker", "has " + node.resources() + " of its resources on this node: they "
+                    + (state.isInMaintenance() ? "stay here, because maintenance mode is on"
+                    : "move to other nodes, unless you run crm_attribute -n maintenance-mode -v true")));
             }
         }
     }

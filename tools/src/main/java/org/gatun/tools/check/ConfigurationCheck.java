@@ -37,7 +37,7 @@ public record ConfigurationCheck(List<Finding> files, Optional<List<Finding>> re
                 }
                 if (file.missingKey() != null) {
                     findings.add(Finding.warning(file.name(),
-                        "its key is not compared, as there is no " + file.missingKey()));
+                        "authentication key not compared, file not found: " + file.missingKey()));
                 }
             } catch (final ConfigurationException e) {
                 findings.add(Finding.error(path.toString(), e.getMessage()));
@@ -51,7 +51,7 @@ public record ConfigurationCheck(List<Finding> files, Optional<List<Finding>> re
         try {
             return ReloadPreview.of(engine, file, names);
         } catch (final ConfigurationException e) {
-            return List.of(Finding.error(file.toString(), "is refused: " + e.getMessage()));
+            return List.of(Finding.error(file.toString(), "is invalid: " + e.getMessage()));
         }
     }
 

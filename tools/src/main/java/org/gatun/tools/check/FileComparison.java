@@ -34,7 +34,7 @@ final class FileComparison {
                 }
                 isSet |= setting != null && file.sets(setting);
                 any = setting == null ? any : setting;
-                places.computeIfAbsent(setting == null ? "nothing" : setting.text(), text -> new ArrayList<>())
+                places.computeIfAbsent(setting == null ? "unset" : setting.text(), text -> new ArrayList<>())
                     .add(setting == null ? file.name() : file.where(setting));
             }
             if (isSet && places.size() > 1) {

@@ -146,9 +146,9 @@ final class NodeFile {
                 if (isLoopback(address) && nodes.stream().map(other -> other.addresses().get(number))
                     .anyMatch(other -> other != null && !isLoopback(other))) {
                     final String key = "nodelist.node." + node.position() + ".ring" + link + "_addr";
-                    findings.add(Finding.warning(key, node.ringAddresses().get(link) + " is " + AddressText.of(address)
+                    findings.add(Finding.warning(key, node.ringAddresses().get(link) + " resolves to " + AddressText.of(address)
                         + " on this host (" + file.where(key)
-                        + "), where other nodes do not reach it"));
+                        + "), which other nodes cannot reach"));
                 }
             }
         }

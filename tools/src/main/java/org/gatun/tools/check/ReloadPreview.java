@@ -91,7 +91,7 @@ final class ReloadPreview {
     }
 
     private static String text(final String name, final Setting setting) {
-        return setting == null ? "nothing" : name.equals(NodeFile.KEY) ? "a key that is not shown" : setting.text();
+        return setting == null ? "unset" : name.equals(NodeFile.KEY) ? "(secret key)" : setting.text();
     }
 
     /** The key's file may be another, or have another key, since the engine read it. */
@@ -113,11 +113,11 @@ final class ReloadPreview {
             final Value old = engine.keys().get(key);
             if (!Objects.equals(old, keys.get(key))) {
                 changes.add(key.substring(TotemTunables.IN_FORCE.length()) + ' '
-                    + (old == null ? "nothing" : old.plain()) + " -> " + keys.get(key).plain());
+                    + (old == null ? "unset" : old.plain()) + " -> " + keys.get(key).plain());
             }
         }
         if (!changes.isEmpty()) {
-            findings.add(Finding.note("in force then", String.join(", ", changes)));
+            findings.add(Finding.note("effective values", String.join(", ", changes)));
             final Timers timers = Timers.of(keys);
             if (!timers.equals(Timers.of(engine.keys()))) {
                 findings.add(Finding.note("failover", timers + ", instead of " + Timers.of(engine.keys())
@@ -132,12 +132,12 @@ final class ReloadPreview {
             final Value old = engine.keys().get(key);
             final Value wanted = file.keys().get(key);
             final KeyRule rule = KeyRule.of(key);
-            final String text = "stays " + (old == null ? "as without it" : old.plain())
-                + " until the engine starts again, as "
-                + (wanted == null ? "without it" : wanted.plain()) + " (" + file.where(key) + ')';
+            final String text = "remains " + (old == null ? "unset" : old.plain())
+                + " until the engine restarts, then becomes "
+                + (wanted == null ? "unset" : wanted.plain()) + " (" + file.where(key) + ')';
             findings.add(rule.agreement() == KeyRule.Agreement.NEEDED
                 ? Finding.warning(key,
-                text + "; end all engines before the first one starts with it: " + rule.whenNodesDiffer())
+                text + "; stop all engines before starting any with the new value: " + rule.whenNodesDiffer())
                 : Finding.note(key, text));
         }
     }
@@ -145,7 +145,7 @@ final class ReloadPreview {
     private void version() {
         final long old = engine.keys().getU64(VERSION, 0);
         if (old != 0 && Long.compareUnsigned(file.keys().getU64(VERSION, 0), old) <= 0) {
-            findings.add(Finding.warning(VERSION, "should grow with each change, and was "
+            findings.add(Finding.warning(VERSION, "should increase with each change; the running version is "
                 + Long.toUnsignedString(old) + " ("
                 + file.where(VERSION) + ')'));
         }
@@ -160,10 +160,12 @@ final class ReloadPreview {
                 after.nodes().stream().filter(entry -> entry.nodeId() == id).findFirst().orElse(null);
             if (node == null) {
                 findings.add(Finding.error(name,
-                    "is in the ring, but no more in the file: end its engine first, or the ring loses it as if it had failed"));
+                    "is in the ring but no longer in the file: stop its engine first, or it is excluded like a "
+                        + "failed node"));
             } else if (after.transport() == TransportKind.KNET && id != after.localNode().nodeId()
                 && isCutOff(id, node, after.localNode())) {
-                findings.add(Finding.error(name, "is reached by none of the links that stay: the ring loses it"));
+                findings.add(Finding.error(name, "is unreachable over the remaining links and would be excluded "
+                    + "from the ring"));
             }
         }
     }
@@ -189,7 +191,7 @@ final class ReloadPreview {
         final VoteForecast now = VoteForecast.of(engine.keys().copy(), id, engine.members(), engine.deviceVotes());
         final VoteForecast then = VoteForecast.of(keys, id, engine.members(), engine.deviceVotes());
         if (then.votes() < then.quorum()) {
-            findings.add(Finding.error("quorum", "is lost: it needs " + then.quorum()
+            findings.add(Finding.error("quorum", "would be lost: it needs " + then.quorum()
                 + " votes, and the members of the ring have " + then.votes()));
         } else if (!then.equals(now)) {
             findings.add(Finding.note("quorum", "needs " + then.quorum() + " votes instead of " + now.quorum()

@@ -95,7 +95,7 @@ public final class RotationProbe implements CpgListener {
             }
         }
         if (error != CsError.OK) {
-            throw new CsException("message to the ring", error);
+            throw new CsException("send probe message", error);
         }
     }
 

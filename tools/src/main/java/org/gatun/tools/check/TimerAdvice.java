@@ -44,9 +44,9 @@ public record TimerAdvice(Timers before, Timers after, String reason, List<Strin
         final List<String> obsolete = DERIVED.stream().filter(name -> changed.getU32("totem." + name, 0) != 0).toList();
         obsolete.forEach(name -> changed.delete("totem." + name));
         TotemTunables.of(changed, 1).publish(changed);
-        final String reason = needed == forPauses ? "it stands two pauses as the longest in one rotation"
-            : needed == forRotations ? "a token that is as late as usual is not sent again"
-            : "less would stand all that was measured, but not what happens once a month";
+        final String reason = needed == forPauses ? "tolerates twice the longest measured pause in one token rotation"
+            : needed == forRotations ? "avoids token retransmits at the measured p99 latency"
+            : "a shorter timeout would cover the measurements, but leave no margin for rare pauses";
         return new TimerAdvice(Timers.of(keys), Timers.of(changed), reason, obsolete);
     }
 }

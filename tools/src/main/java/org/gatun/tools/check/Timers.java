@@ -28,7 +28,7 @@ public record Timers(long token, long consensus) {
     @Override
     public String toString() {
         return String.format(Locale.ROOT,
-            "token %d ms, consensus %d ms: a node that dies is out of the ring after %.1f s", token,
+            "token %d ms, consensus %d ms: a failed node is excluded after %.1f s", token,
             consensus, failoverMs() / 1000.0);
     }
 }

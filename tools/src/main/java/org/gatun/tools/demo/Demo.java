@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
  * it was as it should be.
  */
 @Command(name = "demo", mixinStandardHelpOptions = true,
-    description = "Runs a cluster of three nodes on this machine, kills a node and brings it back, and ends by itself.")
+    description = "Runs a three-node cluster on this machine, kills and restarts a node, then exits.")
 public final class Demo implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int VICTIM = 3;
@@ -36,7 +36,7 @@ public final class Demo implements Callable<Integer> {
     private static final Duration DELIVERY = Duration.ofSeconds(10);
 
     @Option(names = "--latency-seconds", defaultValue = "2",
-        description = "How long each latency is measured. Default: ${DEFAULT-VALUE}.")
+        description = "Duration of each latency measurement. Default: ${DEFAULT-VALUE}.")
     private double latencySeconds;
 
     private final Story story = new Story();
@@ -47,7 +47,7 @@ public final class Demo implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         final Path gatund = gatund();
         if (gatund == null) {
-            System.err.println("gatun: the demo starts sbin/gatund of an image, and GATUN_HOME does not name one");
+            System.err.println("gatun: GATUN_HOME must point to an image that contains sbin/gatund");
             return 2;
         }
         final Path directory = Files.createTempDirectory("gatun-demo-");
@@ -55,7 +55,7 @@ public final class Demo implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(cleanUp);
         try {
             play(gatund, directory);
-            story.say("the demo went as it should");
+            story.say("the demo completed successfully");
             return 0;
         } catch (final Story.FailedException | CsException e) {
             story.say("FAILED: %s", e.getMessage());
@@ -85,29 +85,29 @@ public final class Demo implements Callable<Integer> {
         }
         awaitGroup();
 
-        story.say("all nodes send %d messages each, at the same time", MESSAGES);
+        story.say("all nodes send %d messages each, concurrently", MESSAGES);
         exchange(1);
 
-        story.say("node %d is killed", VICTIM);
+        story.say("killing node %d", VICTIM);
         final long killedNs = System.nanoTime();
         nodes.get(VICTIM).kill();
         members.remove(VICTIM).close();
         awaitGroup();
-        story.say("the others went on without it %.2f s after", Story.seconds(killedNs));
+        story.say("the other nodes excluded it after %.2f s", Story.seconds(killedNs));
         exchange(2);
 
-        story.say("node %d starts again", VICTIM);
+        story.say("restarting node %d", VICTIM);
         final long startedNs = System.nanoTime();
         nodes.get(VICTIM).start();
         members.put(VICTIM, GroupMember.join(nodes.get(VICTIM), story, FORMATION));
         awaitGroup();
-        story.say("it was back %.2f s after", Story.seconds(startedNs));
+        story.say("it rejoined after %.2f s", Story.seconds(startedNs));
         exchange(3);
 
         story.say("measuring latency, one message at a time");
         System.out.print(LatencyProbe.measure(nodes.get(1), nodes.get(2), latencySeconds));
 
-        story.say("all nodes stop");
+        story.say("stopping all nodes");
         for (final GroupMember member : members.values()) {
             member.close();
         }
@@ -115,7 +115,7 @@ public final class Demo implements Callable<Integer> {
         for (final DemoNode node : nodes.values()) {
             final int status = node.stop();
             if (status != 0) {
-                throw new Story.FailedException("node " + node.id() + " ended with status " + status);
+                throw new Story.FailedException("node " + node.id() + " exited with status " + status);
             }
         }
     }
@@ -145,7 +145,7 @@ public final class Demo implements Callable<Integer> {
     private void awaitGroup() throws Story.FailedException, InterruptedException {
         final List<Integer> expected = List.copyOf(members.keySet());
         Story.await("the group is " + expected + " on each of them", FORMATION,
-            () -> members.values().stream().allMatch(member -> member.sees(expected)), () -> "some see it otherwise");
+            () -> members.values().stream().allMatch(member -> member.sees(expected)), () -> "some nodes have a different membership");
     }
 
     /** All members send at once, and then have the same messages in the same order, each sender's own in theirs. */
@@ -162,7 +162,7 @@ public final class Demo implements Callable<Integer> {
         }
         for (final Map.Entry<Integer, CsError> entry : errors.entrySet()) {
             if (entry.getValue() != CsError.OK) {
-                throw new Story.FailedException("node " + entry.getKey() + " does not send: " + entry.getValue());
+                throw new Story.FailedException("node " + entry.getKey() + " failed to send: " + entry.getValue());
             }
         }
         final int total = MESSAGES * members.size();
@@ -177,7 +177,7 @@ public final class Demo implements Callable<Integer> {
             story.say("  node %d: %s ... %08x", member.nodeId(), order.subList(0, 12), order.hashCode());
             checkSenders(member, order);
             if (first != null && !first.equals(order)) {
-                throw new Story.FailedException("node " + member.nodeId() + " has another order");
+                throw new Story.FailedException("node " + member.nodeId() + " delivered in a different order");
             }
             first = order;
         }
@@ -190,9 +190,9 @@ public final class Demo implements Callable<Integer> {
         for (final GroupMember.Delivery delivery : order) {
             final int expected = next.merge(delivery.fromNode(), 1, Integer::sum);
             if (delivery.number() != expected) {
-                throw new Story.FailedException("node " + member.nodeId() + " has message "
+                throw new Story.FailedException("node " + member.nodeId() + " delivered message "
                     + delivery + " where " + expected
-                    + " should be");
+                    + " was expected");
             }
         }
     }
@@ -211,7 +211,7 @@ public final class Demo implements Callable<Integer> {
                 }
             }
         } catch (final IOException e) {
-            System.err.println("gatun: " + directory + " was not removed: " + e.getMessage());
+            System.err.println("gatun: " + directory + " could not be removed: " + e.getMessage());
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }

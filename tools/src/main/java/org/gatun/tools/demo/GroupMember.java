@@ -60,7 +60,7 @@ final class GroupMember implements CpgListener, AutoCloseable {
         final IpcEndpoint endpoint = IpcEndpoint.standard().withNames("", node.serviceSuffix());
         final GroupMember[] member = new GroupMember[1];
         final String[] last = {"not tried"};
-        Story.await("node " + node.id() + " takes clients", timeout, () -> {
+        Story.await("node " + node.id() + " accepts clients", timeout, () -> {
             try {
                 member[0] = new GroupMember(node.id(), endpoint, story);
                 return true;
@@ -70,7 +70,7 @@ final class GroupMember implements CpgListener, AutoCloseable {
             }
         }, () -> last[0]);
         if (member[0] == null) {
-            throw new Story.FailedException("node " + node.id() + " has ended");
+            throw new Story.FailedException("node " + node.id() + " has exited");
         }
         member[0].joinGroup(timeout);
         return member[0];
@@ -78,12 +78,12 @@ final class GroupMember implements CpgListener, AutoCloseable {
 
     private void joinGroup(final Duration timeout) throws Story.FailedException, InterruptedException {
         final CsError[] error = new CsError[1];
-        Story.await("node " + nodeId + " lets its client join", timeout, () -> {
+        Story.await("node " + nodeId + " accepts the group join", timeout, () -> {
             error[0] = cpg.join(GROUP);
             return error[0] != CsError.TRY_AGAIN;
-        }, () -> "last answer: " + error[0]);
+        }, () -> "last result: " + error[0]);
         if (error[0] != CsError.OK) {
-            throw new Story.FailedException("node " + nodeId + " refuses the join: " + error[0]);
+            throw new Story.FailedException("node " + nodeId + " rejected the group join: " + error[0]);
         }
         dispatcher.start();
     }

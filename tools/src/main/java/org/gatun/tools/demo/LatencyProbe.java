@@ -41,7 +41,7 @@ final class LatencyProbe {
                 final StringBuilder table =
                     new StringBuilder(String.format(Locale.ROOT, "%-38s %8s %8s %8s %8s %8s %8s %9s%n",
                     "latency of 64-byte messages, us", "count", "min", "p50", "p90", "p99", "p99.9", "max"));
-                table.append(row("to own delivery on node " + from.id(), sender.run(PLAIN, seconds)));
+                table.append(row("self-delivery on node " + from.id(), sender.run(PLAIN, seconds)));
                 table.append(row("node " + from.id() + " to node " + replying.id() + " and back",
                     sender.run(REQUEST, seconds)));
                 return table.toString();
@@ -75,7 +75,7 @@ final class LatencyProbe {
             final CsError error = cpg.join(GROUP);
             if (error != CsError.OK) {
                 cpg.close();
-                throw new Story.FailedException("node " + node.id() + " refuses the join: " + error);
+                throw new Story.FailedException("node " + node.id() + " rejected the group join: " + error);
             }
         }
 

@@ -41,7 +41,7 @@ final class Story {
         final long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNs > 0) {
-                throw new FailedException("not within " + timeout.toSeconds() + " s: " + what + "; " + situation.get());
+                throw new FailedException("timed out after " + timeout.toSeconds() + " s waiting until " + what + "; " + situation.get());
             }
             Thread.sleep(INTERVAL_MS);
         }

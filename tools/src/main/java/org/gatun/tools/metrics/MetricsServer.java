@@ -150,12 +150,12 @@ public final class MetricsServer implements AutoCloseable {
                 latest = state;
             }
             synchronized (this) {
-                tell("the engine answers");
+                tell("connected to the engine");
                 ring.note(state, Instant.now());
                 return answer.apply(state);
             }
         } catch (final CsException e) {
-            tell("no engine answers: " + e.getMessage());
+            tell("cannot connect to the engine: " + e.getMessage());
             return without.apply(e.getMessage());
         }
     }

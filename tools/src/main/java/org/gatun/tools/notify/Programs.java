@@ -32,7 +32,7 @@ public final class Programs {
             // What these programs say fits into the pipe.
             if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                return Optional.of(name + ": not done after " + TIMEOUT_S + " s");
+                return Optional.of(name + ": timed out after " + TIMEOUT_S + " s");
             }
             if (process.exitValue() == 0) {
                 return Optional.empty();

@@ -10,15 +10,17 @@ import picocli.CommandLine.Parameters;
 
 /** {@code gatun sam -- COMMAND}: the supervisor of a program that uses {@link org.gatun.client.Sam}. */
 @Command(name = "sam", mixinStandardHelpOptions = true,
-    description = "Runs a program that uses org.gatun.client.Sam, and warns, kills and restarts it as it asked for.",
+    description = "Supervises a program that uses org.gatun.client.Sam. Warns, kills and restarts it according "
+        + "to its recovery policy.",
     footer = {"",
-    "The exit status is that of the program's last run, 128 + signal if one ended it; 127 if it cannot be started.",
-        "SIGTERM, SIGINT and SIGHUP go to the program, and the supervisor ends with it."})
+    "The exit status is that of the program's last run, 128 + the signal number if a signal killed it, or 127 if "
+        + "it cannot be started.",
+        "SIGTERM, SIGINT and SIGHUP are forwarded to the program. The supervisor exits when the program does."})
 public final class SamCommand implements Callable<Integer> {
     private static final int CANNOT_START = 127;
 
     @Parameters(paramLabel = "<word>", arity = "1..*",
-        description = "The command, with -- before it where it has options.")
+        description = "The command to run. Put -- before it if it has options.")
     private List<String> command;
 
     private static void note(final String text) {

@@ -114,7 +114,7 @@ final class SamInstance {
     void expire() {
         hasDeadline = false;
         if (isEnding) {
-            kill("it did not end in " + intervalMs + " ms");
+            kill("did not exit within " + intervalMs + " ms");
         } else {
             punish("no health check for " + intervalMs + " ms");
         }
@@ -125,14 +125,14 @@ final class SamInstance {
             kill(reason);
         } else {
             isWarned = true;
-            notes.accept("process " + child.pid() + ": " + reason + ": gets signal " + warnSignal);
+            notes.accept("process " + child.pid() + ": " + reason + ": sending signal " + warnSignal);
             child.signal(warnSignal);
             setDeadline();
         }
     }
 
     private void kill(final String reason) {
-        notes.accept("process " + child.pid() + ": " + reason + ": is killed");
+        notes.accept("process " + child.pid() + ": " + reason + ": killing it");
         child.signal(Signals.SIGKILL);
         hasDeadline = false;
     }

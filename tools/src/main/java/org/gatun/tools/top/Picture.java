@@ -69,7 +69,7 @@ final class Picture {
                 ? text("every %.0f ms", now.number("stats.srp.mtt_rx_token"))
                 : text("every %s, 99 %% within %s", time(rotations.meanSeconds()), time(rotations.within(USUAL))),
             now.text("runtime.config.totem.token"), now.number("stats.srp.operational_token_lost")));
-        rows.add(Row.plain("Messages  %s/s sent, %s/s received, %s/s sent again, %.0f waiting",
+        rows.add(Row.plain("Messages  %s/s sent, %s/s received, %s/s retransmitted, %.0f queued",
             rate("stats.srp.mcast_tx"), rate("stats.srp.mcast_rx"), rate("stats.srp.mcast_retx"),
             now.number("stats.srp.avg_backlog_calc")));
         final double pauseMs = now.number("stats.schedmiss.0.delay");
@@ -83,11 +83,11 @@ final class Picture {
 
     private void addNodes() {
         rows.add(Row.heading("%10s %-14s %-6s %4s %-4s %7s %7s %4s %7s %7s", "NODE", "NAME", "STATE", "LINK", "",
-            "PING ms", "LONGEST", "LOST", "OUT B/s", "IN B/s"));
+            "PING ms", "MAX ms", "LOST", "OUT B/s", "IN B/s"));
         now.nodes().forEach((id, name) -> {
             final boolean isMember = now.members().contains(id);
             final String node = text("%10s %-14s %-6s", Integer.toUnsignedString(id), cut(printable(name), NAME_WIDTH),
-                id == now.localNodeId() ? "here" : isMember ? "member" : "GONE");
+                id == now.localNodeId() ? "local" : isMember ? "member" : "GONE");
             final List<EngineState.Link> links = id == now.localNodeId() ? List.of() : now.links(id);
             if (links.isEmpty()) {
                 rows.add(Row.plain("%s", node).withStyle(!isMember));

@@ -52,8 +52,8 @@ public final class Top {
             return rows;
         } catch (final CsException e) {
             before = null;
-            return List.of(Row.heading("no engine answers"), Row.plain("%s", e.getMessage()),
-                Row.plain("Its log says why: journalctl -u corosync"));
+            return List.of(Row.heading("cannot connect to the engine"), Row.plain("%s", e.getMessage()),
+                Row.plain("Check its log: journalctl -u corosync"));
         }
     }
 

@@ -22,14 +22,14 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
     public static List<Tunable> of(final KernelFiles files) {
         final BitSet isolated = processors(files, ISOLATED);
         return List.of(
-            files(files, "sleep", "Idle processors wake up within " + SHALLOW_US + " us: deeper sleep is off.",
+            files(files, "sleep", "Idle CPUs wake up within " + SHALLOW_US + " us: deeper idle states are disabled.",
                 "sys/devices/system/cpu/cpu*/cpuidle/state*/disable", "1",
                 file -> isDeep(files.read(file.replace("disable", "latency")))),
-            files(files, "clock", "Processors keep their highest frequency, also when there is little to do.",
+            files(files, "clock", "CPUs run at their highest frequency, even under light load.",
                 "sys/devices/system/cpu/cpu*/cpufreq/scaling_governor", "performance", file -> true),
-            files(files, "polling", "Who waits for a packet looks into the network card for " + BUSY_POLL_US
+            files(files, "polling", "A thread that waits for a packet busy-polls the network card for " + BUSY_POLL_US
                 + " us before it sleeps.", "proc/sys/net/core/busy_*", BUSY_POLL_US, file -> true),
-            files(files, "timers", "Timers stay on the processor that has set them.",
+            files(files, "timers", "Timers do not migrate between CPUs.",
                 "proc/sys/kernel/timer_migration", "0", file -> true),
             isolation(isolated),
             interrupts(files, isolated),
@@ -48,7 +48,7 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
         found.stream().filter(isMeant).filter(file -> !value.equals(files.read(file)))
             .forEach(file -> missing.put(file, value));
         return new Tunable(name, benefit, missing, found.isEmpty()
-            ? "look at the machine that this one runs on: here is nothing to set" : null);
+            ? "configure the hypervisor host; there is nothing to set in this guest" : null);
     }
 
     private static boolean isDeep(final String latency) {
@@ -61,8 +61,8 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
     }
 
     private static Tunable isolation(final BitSet isolated) {
-        return new Tunable("isolation", "No other program runs on the engine's processors.", Map.of(),
-            isolated.isEmpty() ? "start the kernel with isolcpus=N, and the engine's unit with CPUAffinity=N" : null);
+        return new Tunable("isolation", "No other process runs on the engine's CPUs.", Map.of(),
+            isolated.isEmpty() ? "boot with isolcpus=N and set CPUAffinity=N in the engine's unit" : null);
     }
 
     private static Tunable interrupts(final KernelFiles files, final BitSet isolated) {
@@ -74,8 +74,8 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
                 missing.put(file, Processors.list(others));
             }
         }
-        return new Tunable("interrupts", "Devices do not interrupt isolated processors.", missing,
-            isolated.isEmpty() ? "isolate processors first" : null);
+        return new Tunable("interrupts", "Devices do not interrupt isolated CPUs.", missing,
+            isolated.isEmpty() ? "isolate CPUs first" : null);
     }
 
     private static Tunable lockedMemory(final KernelFiles files) {
@@ -85,7 +85,7 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
                 isLocked &= files.has(file.replace("comm", "status"), "VmLck:\\s+[1-9].*");
             }
         }
-        return new Tunable("memory", "The engine never waits for memory that was swapped out.", Map.of(),
-            isLocked ? null : "give the engine's unit LimitMEMLOCK=infinity, and start it again");
+        return new Tunable("memory", "The engine's memory is locked and never swapped out.", Map.of(),
+            isLocked ? null : "set LimitMEMLOCK=infinity in the engine's unit and restart it");
     }
 }

@@ -102,7 +102,7 @@ public final class Chronicle {
         tell(news, restarted, "rejoined from another ring", "rejoined from another ring");
         tellDepartures(news, change, left);
         tellArrivals(news, reports, change, restarted);
-        final StringBuilder text = new StringBuilder(news.isEmpty() ? "the same nodes formed the ring anew"
+        final StringBuilder text = new StringBuilder(news.isEmpty() ? "the same nodes formed a new ring"
             : String.join(" and ", news)).append('.');
         causes(change, peers, left, concerned)
             .forEach((cause, nodes) -> text.append(' ').append(capital(Nodes.named(nodes))).append(' ').append(cause)
@@ -132,7 +132,7 @@ public final class Chronicle {
         final Set<Integer> apart = nodes(List.of());
         left.forEach((node, departure) ->
             (departure == Departure.ANNOUNCED ? stopped : formedAnother(node, change) ? apart : lost).add(node));
-        tell(news, stopped, "left in order", "left in order");
+        tell(news, stopped, "left cleanly", "left cleanly");
         tell(news, lost, "was lost", "were lost");
         if (!apart.isEmpty()) {
             final Set<Integer> here = nodes(change.members());
@@ -163,12 +163,12 @@ public final class Chronicle {
         if (change.before().equals(RingId.NONE)) {
             // Nobody tells whether they started then, too.
             if (!others.isEmpty()) {
-                news.add("met " + Nodes.named(others));
+                news.add("formed a ring with " + Nodes.named(others));
             }
         } else {
             others.stream().filter(seen::contains).forEach(back::add);
             others.removeAll(back);
-            tell(news, back, "came back", "came back");
+            tell(news, back, "rejoined", "rejoined");
             tell(news, others, "joined", "joined");
         }
     }
@@ -197,13 +197,13 @@ public final class Chronicle {
     }
 
     private static String ownFault(final RingChange change) {
-        return change.pauseMs() > 0 ? "stood still for " + duration(change.pauseMs())
-            : change.isDeaf() ? "missed messages that the others had" : null;
+        return change.pauseMs() > 0 ? "paused for " + duration(change.pauseMs())
+            : change.isDeaf() ? "failed to receive messages that the other nodes received" : null;
     }
 
     private static List<String> observations(final RingChange change, final Map<Integer, Departure> left) {
         final List<String> texts = new ArrayList<>();
-        final String noToken = "got no token for " + duration(change.tokenMs());
+        final String noToken = "received no token for " + duration(change.tokenMs());
         change.left().forEach((departure, nodes) -> {
             final Set<Integer> gone = nodes(nodes);
             gone.retainAll(left.keySet());
@@ -212,10 +212,10 @@ public final class Chronicle {
                     case ENDED -> texts.add("received the exit notice of " + Nodes.named(gone));
                     case MISSING -> {
                         if (change.tokenMs() > 0) {
-                            texts.add(noToken + ", and then no agreement from " + Nodes.named(gone));
+                            texts.add(noToken + ", and then no consensus from " + Nodes.named(gone));
                         } else if (gone.stream().anyMatch(node -> left.get(node) == Departure.MISSING)) {
                             // Another member was the first to ask for a new ring, and nobody knows more of them.
-                            texts.add("got no agreement from " + Nodes.named(gone));
+                            texts.add("received no consensus from " + Nodes.named(gone));
                         }
                     }
                     case ANNOUNCED -> {

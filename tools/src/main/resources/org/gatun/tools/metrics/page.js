@@ -1,5 +1,5 @@
 'use strict';
-// Names come from the configuration and from other nodes, so text is only ever set as text.
+// Names come from the configuration and from other nodes. Always use textContent, to prevent HTML injection.
 const SVG = 'http://www.w3.org/2000/svg';
 const INTERVAL_MS = 3000;
 
@@ -85,13 +85,13 @@ function listChanges(state) {
 function show(state) {
   const line = document.getElementById('state');
   if (state.error) {
-    line.textContent = 'No engine answers: ' + state.error;
+    line.textContent = 'Cannot connect to the engine: ' + state.error;
     line.className = 'bad';
     return;
   }
   document.getElementById('title').textContent = state.cluster || 'Corosync';
   line.textContent = 'Ring ' + state.ring + ', ' + state.nodes.filter(node => node.member).length + ' of ' + state.nodes.length + ' nodes, '
-    + (state.quorate ? 'quorate' : 'no quorum') + '. Links as node ' + (state.nodes.find(node => node.local) || {id: '?'}).id + ' sees them.';
+    + (state.quorate ? 'quorate' : 'no quorum') + '. Links as seen from node ' + (state.nodes.find(node => node.local) || {id: '?'}).id + '.';
   line.className = state.quorate ? '' : 'bad';
   drawRing(state);
   drawTimeline(state);
@@ -102,7 +102,7 @@ async function look() {
   try {
     show(await (await fetch('ring.json')).json());
   } catch (error) {
-    show({error: 'gatun metrics has ended'});
+    show({error: 'gatun metrics is not responding'});
   }
   setTimeout(look, INTERVAL_MS);
 }

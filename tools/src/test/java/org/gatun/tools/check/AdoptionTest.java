@@ -92,16 +92,16 @@ class AdoptionTest {
         final Adoption adoption = Adoption.of(file, Optional.of(running(1, 2, 3)), HOST,
             host(STATUS.formatted("false", "false")));
         assertTrue(adoption.isReady());
-        assertFound(adoption, "WARNING totem.tokn: neither engine knows it (" + file + ":3)");
+        assertFound(adoption, "WARNING totem.tokn: unknown to both Gatun and C corosync (" + file + ":3)");
         assertFound(adoption, "NOTE totem.max_messages: over knet, Gatun also limits");
-        assertFound(adoption, "NOTE quorum: while this node is away the others need 2 votes, and have 2");
-        assertFound(adoption, "NOTE pacemaker: has 2 of its resources here: they move to other nodes");
-        assertFound(adoption, "NOTE package corosync: configuration management that wants it brings C corosync back");
+        assertFound(adoption, "NOTE quorum: while this node is down, the others need 2 votes and have 2");
+        assertFound(adoption, "NOTE pacemaker: has 2 of its resources on this node: they move to other nodes");
+        assertFound(adoption, "NOTE package corosync: configuration management that requires this package reinstalls C corosync");
         assertEquals(List.of("apt install ./gatun_*.deb", "systemctl start " + String.join(" ", NEEDING)),
             adoption.commands(Path.of("/opt/gatun")));
         assertEquals("apt install corosync corosync-notifyd", adoption.wayBack().getFirst());
         assertFound(Adoption.of(file, Optional.of(running(1, 2, 3)), HOST, host(STATUS.formatted("true", "false"))),
-            "NOTE pacemaker: has 2 of its resources here: they stay");
+            "NOTE pacemaker: has 2 of its resources on this node: they stay");
     }
 
     @Test
@@ -110,15 +110,15 @@ class AdoptionTest {
             host(STATUS.formatted("false", "true")));
         assertFalse(adoption.isReady());
         assertFound(adoption, "WARNING node 2: is not in the ring");
-        assertFound(adoption, "ERROR quorum: while this node is away the others need 2 votes, and have 1");
-        assertFound(adoption, "ERROR pacemaker: does not know what runs on n2");
+        assertFound(adoption, "ERROR quorum: while this node is down, the others need 2 votes and have 1");
+        assertFound(adoption, "ERROR pacemaker: does not know the resource state of n2");
     }
 
     @Test
     void shouldFindWhoHasThePortWhereNoEngineRuns() {
         final Adoption adoption = Adoption.of(file, Optional.empty(), HOST, host("", 5405));
         assertFalse(adoption.isReady());
-        assertFound(adoption, "ERROR port 5405: belongs to another program");
+        assertFound(adoption, "ERROR port 5405: is in use by another process");
         assertTrue(Adoption.of(file, Optional.empty(), HOST, host("", 5406)).isReady());
     }
 }

@@ -106,7 +106,7 @@ class ConfigurationCheckTest {
         final List<String> findings = compared(a, b, c);
         assertTrue(findings.contains(
             "ERROR node 3: name n3, ring0_addr 10.0.0.3, ring1_addr 10.0.1.3 in a/corosync.conf:19, c/corosync.conf:19;"
-            + " nothing in b/corosync.conf: a node that others do not list, or list otherwise, is not heard by them"),
+            + " unset in b/corosync.conf: a node that others do not list, or list otherwise, is not heard by them"),
             findings::toString);
         assertTrue(findings.stream()
             .anyMatch(text ->
@@ -118,7 +118,7 @@ class ConfigurationCheckTest {
             text.startsWith("WARNING totem.token: 4000 in a/corosync.conf:3, c/corosync.conf:3; 3000 in b/")),
             findings::toString);
         assertTrue(findings.contains(
-            "NOTE logging.debug: nothing in a/corosync.conf, b/corosync.conf; on in c/corosync.conf:26"),
+            "NOTE logging.debug: unset in a/corosync.conf, b/corosync.conf; on in c/corosync.conf:26"),
             findings::toString);
     }
 
@@ -140,7 +140,7 @@ class ConfigurationCheckTest {
         assertTrue(compared(b, directory.resolve("d")).getFirst()
             .startsWith("ERROR totem.crypto_cipher: aes256 in b/corosync.conf:3; none in d/"));
         Files.delete(b.resolveSibling("authkey"));
-        assertEquals(List.of("WARNING b/corosync.conf: its key is not compared, as there is no b/authkey"),
+        assertEquals(List.of("WARNING b/corosync.conf: authentication key not compared, file not found: b/authkey"),
             compared(a, b));
     }
 
@@ -148,7 +148,7 @@ class ConfigurationCheckTest {
     void shouldTellThatTheNameOfANodeLeadsToLoopback() throws IOException {
         final Path a = write("a", "", nodes(1, 2).replace("ring0_addr: 10.0.0.1", "ring0_addr: own"));
         assertEquals(
-            List.of("WARNING nodelist.node.0.ring0_addr: own is 127.0.1.1 on this host (a/corosync.conf:9), where other nodes do not reach it"), compared(a));
+            List.of("WARNING nodelist.node.0.ring0_addr: own resolves to 127.0.1.1 on this host (a/corosync.conf:9), which other nodes cannot reach"), compared(a));
         assertEquals(List.of(),
             compared(write("b", "", nodes(1).replace("10.0.0.1", "own").replaceAll("ring1.*\n", ""))));
     }
@@ -173,26 +173,26 @@ class ConfigurationCheckTest {
         final List<String> findings = reload(engine,
             write("a", "token: 5000/config_version: 3/transport: udpu", nodes(1, 2).replaceAll("ring1.*\n", "")));
         assertTrue(findings.contains("NOTE totem.token: 4000 -> 5000 (a/corosync.conf:3)"), findings::toString);
-        assertTrue(findings.contains("NOTE totem.join: 60 -> nothing (a/corosync.conf)"), findings::toString);
+        assertTrue(findings.contains("NOTE totem.join: 60 -> unset (a/corosync.conf)"), findings::toString);
         assertTrue(findings.contains(
-            "NOTE in force then: consensus 4800 -> 6000, hold 751 -> 942, interface.0.knet_ping_interval 1000 -> 1250,"
+            "NOTE effective values: consensus 4800 -> 6000, hold 751 -> 942, interface.0.knet_ping_interval 1000 -> 1250,"
             + " interface.0.knet_ping_timeout 2000 -> 2500, join 60 -> 50, token 4000 -> 5000, token_retransmit 952 -> 1190"),
             findings::toString);
         assertTrue(findings.contains(
-            "NOTE totem.netmtu: stays 1400 until the engine starts again, as without it (a/corosync.conf)"),
+            "NOTE totem.netmtu: remains 1400 until the engine restarts, then becomes unset (a/corosync.conf)"),
             findings::toString);
         assertTrue(findings.stream()
             .anyMatch(text ->
-            text.startsWith("WARNING totem.transport: stays as without it until the engine starts again,"
-            + " as udpu (a/corosync.conf:5); end all engines before the first one")), findings::toString);
+            text.startsWith("WARNING totem.transport: remains unset until the engine restarts,"
+            + " then becomes udpu (a/corosync.conf:5); stop all engines before starting any")), findings::toString);
         assertTrue(findings.contains(
-            "WARNING totem.config_version: should grow with each change, and was 3 (a/corosync.conf:4)"),
+            "WARNING totem.config_version: should increase with each change; the running version is 3 (a/corosync.conf:4)"),
             findings::toString);
     }
 
     /** Two nodes of two have quorum; of five they have not. */
     @ParameterizedTest
-    @CsvSource({"3, none", "5, ERROR quorum: is lost: it needs 3 votes", "1, ERROR node 2: is in the ring"})
+    @CsvSource({"3, none", "5, ERROR quorum: would be lost: it needs 3 votes", "1, ERROR node 2: is in the ring"})
     void shouldTellWhatBecomesOfQuorumAndMembers(final int count, final String expected)
         throws IOException, ConfigurationException {
         final RunningEngine engine = running(write("a", "", nodes(1, 2)), 1, 2);
@@ -209,7 +209,7 @@ class ConfigurationCheckTest {
     void shouldTellWhomTheRemainingLinksDoNotReach() throws IOException, ConfigurationException {
         final RunningEngine engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final List<String> findings = reload(engine, write("a", "", nodes(1, 2).replaceAll("ring0.*\n", "")));
-        assertTrue(findings.contains("ERROR node 2: is reached by none of the links that stay: the ring loses it"),
+        assertTrue(findings.contains("ERROR node 2: is unreachable over the remaining links and would be excluded from the ring"),
             findings::toString);
     }
 
@@ -218,7 +218,7 @@ class ConfigurationCheckTest {
         final RunningEngine engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final List<String> findings = reload(engine, write("a", "", nodes(2, 3)));
         assertEquals(1, findings.size(), findings::toString);
-        assertTrue(findings.getFirst().startsWith("ERROR a/corosync.conf: is refused: "), findings::toString);
+        assertTrue(findings.getFirst().startsWith("ERROR a/corosync.conf: is invalid: "), findings::toString);
         assertTrue(findings.getFirst().contains("this node, 1, is missing"), findings::toString);
     }
 }

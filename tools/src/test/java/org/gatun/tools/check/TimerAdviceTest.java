@@ -21,8 +21,8 @@ class TimerAdviceTest {
 
     /** Whatever is decisive: what is known of most rings, rotations over long distances, or a node that stood still. */
     @ParameterizedTest
-    @CsvSource({"0.4, 12, 1000, 1000, once a month", "0.4, 12, 100, 100, once a month",
-        "60, 70, 100, 300, not sent again", "0.4, 730, 1000, 1500, two pauses", "0.4, 6000, 1000, 12000, two pauses"})
+    @CsvSource({"0.4, 12, 1000, 1000, rare pauses", "0.4, 12, 100, 100, rare pauses",
+        "60, 70, 100, 300, avoids token retransmits", "0.4, 730, 1000, 1500, twice the longest", "0.4, 6000, 1000, 12000, twice the longest"})
     void shouldFitWhatWasMeasured(final double usualMs, final double pauseMs, final long leastMs, final long token,
     final String reason) {
         final TimerAdvice advice = TimerAdvice.of(defaults(), usualMs, pauseMs, leastMs);

@@ -42,7 +42,7 @@ class MetricsServerTest {
             assertTrue(metrics.getContentType().startsWith("application/openmetrics-text"), metrics::getContentType);
             final String text = new String(metrics.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertTrue(text.contains("\ncorosync_up 0.0\n") && text.endsWith("# EOF\n"), text);
-            assertTrue(log.remove().startsWith("no engine answers: "));
+            assertTrue(log.remove().startsWith("cannot connect to the engine: "));
             assertEquals(200, request(server, "HEAD", "/metrics").getResponseCode());
             assertEquals(405, request(server, "POST", "/metrics").getResponseCode());
             assertEquals(404, request(server, "GET", "/metrics/more").getResponseCode());

@@ -37,7 +37,7 @@ final class ChronicleTest {
         record(2, FORMED, "ring 1.c; before 1.8; took 90; members 1 2; missing 3",
             "ring 1.10; before 1.c; took 20; members 1 2 3; joined 3");
         record(3, "ring 1.10; before 0.0; took 10; members 1 2 3; joined 1 2 3");
-        assertStory("1.8: nodes 1 2 started and met node 3. Members now 1 2 3.",
+        assertStory("1.8: nodes 1 2 started and formed a ring with node 3. Members now 1 2 3.",
             "1.c: node 3 was lost. Node 1 received the exit notice of node 3. Members now 1 2, after 130 ms.",
             "1.10: node 3 started. Members now 1 2 3, after 30 ms.");
         assertEquals(Set.of(3), concernedLast());
@@ -50,22 +50,22 @@ final class ChronicleTest {
         record(2, "ring 1.c; before 1.8; took 1200; members 1 2; missing 3; token 1000",
             "ring 1.10; before 1.c; took 30; members 1 2 3; joined 3");
         record(3, "ring 1.10; before 1.8; took 60; members 1 2 3; joined 1 2; missing 1 2; token 1000; pause 5000");
-        assertStory("1.c: node 3 was lost. Node 3 stood still for 5.0 s. Nodes 1 2 got no token for 1.0 s, and then no agreement from node 3."
-            + " Members now 1 2, after 2.2 s.", "1.10: node 3 came back. Members now 1 2 3, after 30 ms.");
+        assertStory("1.c: node 3 was lost. Node 3 paused for 5.0 s. Nodes 1 2 received no token for 1.0 s, and then no consensus from node 3."
+            + " Members now 1 2, after 2.2 s.", "1.10: node 3 rejoined. Members now 1 2 3, after 30 ms.");
     }
 
     /** A C node keeps no record, and it was the first to miss the token. */
     @Test
     void shouldTellWhoDidNotAnswerWhenAnotherNodeAsked() {
         record(1, "ring 1.c; before 1.8; took 1200; members 1 3; missing 2");
-        assertStory("1.c: node 2 was lost. Node 1 got no agreement from node 2. Members now 1 3, after 1.2 s.");
+        assertStory("1.c: node 2 was lost. Node 1 received no consensus from node 2. Members now 1 3, after 1.2 s.");
     }
 
     @Test
     void shouldTellWhoDidNotReachWhom() {
         record(1, "ring 1.c; before 1.8; took 1200; members 1 2; missing 3; token 1000; gaps 1-3");
         record(2, "ring 1.c; before 1.8; took 1200; members 1 2; missing 3; token 1000; gaps 1-3");
-        assertStory("1.c: node 3 was lost. Nodes 1 2 got no token for 1.0 s, and then no agreement from node 3."
+        assertStory("1.c: node 3 was lost. Nodes 1 2 received no token for 1.0 s, and then no consensus from node 3."
             + " Nodes 1 2 found dead or lossy links between running nodes: 1-3. Members now 1 2, after 2.2 s.");
     }
 
@@ -76,9 +76,9 @@ final class ChronicleTest {
             "ring 1.10; before 1.c; at 7300000; members 1 2 3; joined 3");
         record(3, "ring 3.c; before 1.8; at 3600000; took 1200; members 3; missing 1 2; token 1000",
             "ring 1.10; before 3.c; at 3700000; members 1 2 3; joined 1 2");
-        assertStory("1.c: nodes 1 2 formed a ring without node 3. Node 1 got no token for 1.0 s, and then no agreement from node 3. Members now 1 2, after 2.2 s.",
-            "3.c: node 3 formed a ring without nodes 1 2. Node 3 got no token for 1.0 s, and then no agreement from nodes 1 2. Members now 3, after 2.2 s.",
-            "1.10: node 3 came back. Members now 1 2 3, after 0 ms.");
+        assertStory("1.c: nodes 1 2 formed a ring without node 3. Node 1 received no token for 1.0 s, and then no consensus from node 3. Members now 1 2, after 2.2 s.",
+            "3.c: node 3 formed a ring without nodes 1 2. Node 3 received no token for 1.0 s, and then no consensus from nodes 1 2. Members now 3, after 2.2 s.",
+            "1.10: node 3 rejoined. Members now 1 2 3, after 0 ms.");
     }
 
     @Test
@@ -87,9 +87,9 @@ final class ChronicleTest {
             "ring 1.10; before 1.c; took 20; members 1 2; joined 2; missing 2",
             "ring 1.14; before 1.10; took 300; members 1 2; token 1000",
             "ring 1.18; before 1.14; members 1 2 4; joined 4");
-        assertStory("1.c: node 3 left in order. Members now 1 2, after 20 ms.",
+        assertStory("1.c: node 3 left cleanly. Members now 1 2, after 20 ms.",
             "1.10: node 2 rejoined from another ring. Members now 1 2, after 20 ms.",
-            "1.14: the same nodes formed the ring anew. Node 1 got no token for 1.0 s. Members now 1 2, after 1.3 s.",
+            "1.14: the same nodes formed a new ring. Node 1 received no token for 1.0 s. Members now 1 2, after 1.3 s.",
             "1.18: node 4 joined. Members now 1 2 4, after 0 ms.");
     }
 

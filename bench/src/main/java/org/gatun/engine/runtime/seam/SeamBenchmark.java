@@ -72,17 +72,17 @@ public class SeamBenchmark {
         @Override
         public void onConfigurationChange(final boolean transitional, final RingId ringId,
             final int[] members, final int[] left, final int[] joined) {
-            throw new IllegalStateException("no configuration change was put in");
+            throw new IllegalStateException("failed to enqueue the configuration change");
         }
 
         @Override
         public void onSynchronisation(final boolean begins) {
-            throw new IllegalStateException("no synchronisation was put in");
+            throw new IllegalStateException("failed to enqueue the synchronisation event");
         }
 
         @Override
         public void onTokenSent() {
-            throw new IllegalStateException("no token was put in");
+            throw new IllegalStateException("failed to enqueue the token event");
         }
     }
 }
