@@ -1,26 +1,26 @@
-/* A member of a CPG group that sends a known load and records what it sees, through the public libcpg: one binary for
- * engines of every kind.
+/* A CPG member that sends a known load and records what it receives. It uses only the public libcpg, so the same binary
+ * works with every engine.
  *
- *   cpgrecorder GROUP        commands on standard input, reports on standard output, one line each
+ *   cpgrecorder GROUP        reads commands from standard input and reports on standard output, one per line
  *
- *   send SEED COUNT:MIN:MAX ...   multicast COUNT messages of MIN..MAX bytes of each kind, the kinds mixed; reports "sent N"
- *                                 when the last of them was delivered here, so that a later mark of anybody follows them
- *   flow PAUSE                    multicast small messages, PAUSE microseconds apart, until there is another command; then as send
- *   mark NAME                     multicast a mark: when it is delivered, every member ends its section and begins NAME
- *   watch N                       reports "reached SECTION n=N" when so many messages of a section are delivered
- *   status                        reports "status sent=S n=N ..." at once
- *   leave | join                  leaves the group, joins it again
+ *   send SEED COUNT:MIN:MAX ...   multicasts COUNT messages of MIN..MAX bytes for each triple, interleaved; reports
+ *                                 "sent N" after the last is delivered locally, so any later mark is ordered after them
+ *   flow PAUSE                    multicasts small messages every PAUSE microseconds until the next command; reports like send
+ *   mark NAME                     multicasts a mark; on delivery, every member ends its section and starts section NAME
+ *   watch N                       reports "reached SECTION n=N" once N messages of a section are delivered
+ *   status                        reports "status sent=S n=N ..." immediately
+ *   leave | join                  leaves or rejoins the group
  *   quit                          leaves and exits
  *
- * A section is what is delivered between two marks. Its end is reported as
+ * A section is the messages delivered between two marks. Its end is reported as
  *   end NAME n=MESSAGES bytes=BYTES hash=FNV-1A bad=BAD from=NODE:MESSAGES,...
- * where hash covers the sender's node id, the length and the bytes of every message in order of delivery, so that equal lines
- * mean equal sequences. Configuration changes are reported as they are delivered, with the number of messages before them:
+ * The hash covers the sender's node id, the length and the payload of every message in delivery order, so equal lines
+ * mean equal sequences. Configuration changes are reported on delivery, with the number of preceding messages:
  *   conf NAME n=N members=NODE,... left=NODE/REASON,... joined=NODE/REASON,...
  *   ring NAME n=N ring=NODEID.SEQ members=NODE,...
  *
- * The bytes of a message follow from (sender's node id, index at the sender), so that every receiver checks them; bad counts
- * those that differ or are out of the sender's order.
+ * The payload is derived from the sender's node id and message index, so every receiver can verify it. bad counts the
+ * messages that are corrupt or violate the sender's FIFO order.
  */
 #include <corosync/cpg.h>
 #include <inttypes.h>
@@ -179,8 +179,9 @@ static void confchg(cpg_handle_t h, const struct cpg_name *g, const struct cpg_a
 {
 	char members[2048], left[2048], joined[2048];
 	pthread_mutex_lock(&state);
-	/* Who joins for the first time while we listen begins at index 0; of those that were there before us, and of those that
-	 * were lost with their node and come back after a partition, the index is not known. */
+	/* A member that joins for the first time after us starts at index 0. The index is unknown for earlier members, and for
+	 * members that rejoin after a partition.
+	 */
 	for (size_t i = 0; i < jn; i++) {
 		struct sender *s = find_sender(j[i].nodeid, j[i].pid);
 		if (!s->seen) s->seen = s->known = 1;
@@ -264,8 +265,9 @@ static void send_load(char *spec)
 		while (pick >= left[k]) pick -= left[k++];
 		left[k]--;
 		size_t n = min[k] + mix(random++) % (max[k] - min[k] + 1);
-		/* libcpg sends what does not fit one request in parts, and sleeps long, not for ever, when the engine's queue is
-		 * full in the middle: it is let run empty before. */
+		/* libcpg fragments large messages, and sleeps for a long but bounded time if the engine's queue fills up between
+		 * fragments. Let the queue drain first.
+		 */
 		if (n > PARTS_FROM) while (own < sent) pause_us(200);
 		fill(message, n, my_node, sent);
 		multicast(message, n);
@@ -316,7 +318,7 @@ int main(int argc, char **argv)
 	if (argc != 2) return 2;
 	group.length = snprintf(group.value, sizeof group.value, "%s", argv[1]);
 	begin_section("start", 5);
-	/* A flow looks whether there is a command. */
+	/* During a flow, poll for the next command. */
 	setvbuf(stdin, NULL, _IONBF, 0);
 	for (int i = 0; i < 200 && r == CS_ERR_TRY_AGAIN; i++)
 		if ((r = cpg_model_initialize(&handle, CPG_MODEL_V1, (cpg_model_data_t *)&model, NULL)) == CS_ERR_TRY_AGAIN) pause_us(50000);

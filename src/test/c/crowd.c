@@ -1,17 +1,18 @@
-/* Clients of all libraries at once on one engine, each a process that connects, tracks, sends and asks without end.
+/* Stress test with concurrent clients of all libraries. Each client is a process that connects, tracks, sends and
+ * queries in an endless loop.
  *
  *   crowd clients SEED COUNT KILLS ALLOWED REFUSED ITERATE
- *                     COUNT clients, of cpg, cmap, quorum, votequorum and cfg in turn. Of ten one runs as user ALLOWED, which the
- *                     engine must let in, and one as user REFUSED, which it must not; the others are root. KILLS times one of
- *                     them, wherever it is, gets SIGKILL and another takes its place, and more often where a busy machine has not
- *                     let each kind have more than 100 answers by then; then all get it. Reports "ready" when all have begun, and
- *                     at the end "done cpg=N cmap=N quorum=N votequorum=N cfg=N allowed=N refused=N": calls that were
- *                     answered, of each library and of ALLOWED, and connections that were refused; or "failed WHAT ERROR" where an
- *                     answer was none of those that such a client may get. Keys are iterated over where ITERATE is 1.
+ *       Starts COUNT clients, round-robin over cpg, cmap, quorum, votequorum and cfg. One in ten runs as user ALLOWED,
+ *       which the engine must accept, and one in ten as user REFUSED, which it must reject. The others run as root.
+ *       KILLS times, a client is killed with SIGKILL and replaced. On a busy machine this continues until each kind has
+ *       received more than 100 responses. Then all clients are killed. Keys are iterated if ITERATE is 1.
+ *       Reports "ready" when all have started, and finally
+ *       "done cpg=N cmap=N quorum=N votequorum=N cfg=N allowed=N refused=N": the completed calls per library and for
+ *       ALLOWED, and the rejected connections. Reports "failed WHAT ERROR" on an unexpected result.
  *   crowd witness GROUP
- *                     A client that sends to its group and waits for its message, and asks cmap, quorum, and now and then a new
- *                     connection. Reports "ready", then for each line of input "witness rounds=N max_us=N", of what was since
- *                     the last line: the longest time that any one took.
+ *       A client that sends to its group and waits for self-delivery, queries cmap and quorum, and occasionally opens a
+ *       new connection. Reports "ready", then for each input line "witness rounds=N max_us=N": the number of rounds
+ *       since the previous line and the maximum latency.
  */
 #define _GNU_SOURCE
 #include <corosync/cfg.h>
@@ -43,7 +44,7 @@
 #define ROUNDS_TO_CONNECT 16
 #define ANSWERS_MIN 100
 
-/* What all processes of the crowd have in common. */
+/* State shared by all client processes. */
 static struct shared {
 	atomic_long answered[LIBRARIES], allowed, refused, begun;
 	atomic_int is_failed;
@@ -78,7 +79,7 @@ static void fail(const char *what, int error)
 	exit(1);
 }
 
-/* Counts an answer, which is OK, try again, or the one that the caller names; whether it was OK. */
+/* Counts a result, which must be OK, TRY_AGAIN or the given error. Returns whether it was OK. */
 static int check(const char *what, cs_error_t rc, cs_error_t other)
 {
 	if (rc != CS_OK && rc != CS_ERR_TRY_AGAIN && rc != other)
@@ -89,7 +90,7 @@ static int check(const char *what, cs_error_t rc, cs_error_t other)
 	return rc == CS_OK;
 }
 
-/* Whether this connection has been made. */
+/* Returns whether the connection succeeded. */
 static int connected(const char *what, cs_error_t rc)
 {
 	if (is_refused_user) {
@@ -165,7 +166,7 @@ static void cmap_client(void)
 			if (draw() % 3 == 0)
 				check("cmap_delete", cmap_delete(handle, key), CS_ERR_NOT_EXIST);
 		}
-		/* Left open in part: the engine has to end it. */
+		/* Sometimes left open, so that the engine must clean it up. */
 		if (is_iterating && check("cmap_iter_init", cmap_iter_init(handle, is_stats ? "stats.ipcs.global" : "crowd.", &keys), CS_OK)) {
 			while (cmap_iter_next(handle, keys, key, &length, &type) == CS_OK)
 				;
@@ -241,14 +242,14 @@ static void client(int index, uid_t allowed, uid_t refused)
 	static void (*const clients[LIBRARIES])(void) = {cpg_client, cmap_client, quorum_client, votequorum_client, cfg_client};
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	library = index % LIBRARIES;
-	/* Of ten of each library. */
+	/* Position within each group of ten clients of a library. */
 	is_allowed_user = index / LIBRARIES % 10 == 3;
 	is_refused_user = index / LIBRARIES % 10 == 7;
 	if (is_allowed_user || is_refused_user) {
 		uid_t uid = is_allowed_user ? allowed : refused;
 		if (setgroups(0, NULL) != 0 || setgid(uid) != 0 || setuid(uid) != 0)
 			fail("setuid", errno);
-		/* Another user's process forgets it. */
+		/* Changing the user id resets this setting. */
 		prctl(PR_SET_PDEATHSIG, SIGKILL);
 	}
 	atomic_fetch_add(&shared->begun, 1);
@@ -267,7 +268,7 @@ static pid_t begin(int index, uid_t allowed, uid_t refused)
 		fail("fork", errno);
 	if (pid == 0) {
 		state ^= (uint64_t)getpid() << 32;
-		/* The lowest priority, but not for the parent: on a busy machine it would not get to begin them all. */
+		/* Lowest priority, except for the parent: on a busy machine it could not start all clients otherwise. */
 		nice(19);
 		client(index, allowed, refused);
 	}
@@ -318,7 +319,7 @@ static void on_own(cpg_handle_t handle, const struct cpg_name *name, uint32_t no
 	is_back = 1;
 }
 
-/* Without the time for which this process could have run, but others did: that is not the engine's. */
+/* Excludes run queue wait time, which the engine does not cause. */
 static int64_t now_us(void)
 {
 	struct timespec time;
@@ -353,7 +354,7 @@ static int64_t round_trip(cpg_handle_t cpg, int64_t longest)
 	int64_t begun = now_us();
 	cs_error_t rc;
 	is_back = 0;
-	/* Refused for a while: part of what the client has to wait. */
+	/* Temporary rejections count towards the client's latency. */
 	while ((rc = cpg_mcast_joined(cpg, CPG_TYPE_AGREED, &iov, 1)) == CS_ERR_TRY_AGAIN)
 		usleep(100);
 	require("cpg_mcast_joined", rc);

@@ -1,15 +1,15 @@
-/* Sends garbage to a Totem port: random datagrams, and real frames cut short and changed.
+/* Sends garbage to a Totem port: random datagrams, and truncated or mutated real frames.
  *
  *   garbage ADDRESS PORT COUNT PER_SECOND SEED harmless|any FRAMES
  *
- * FRAMES is a file of real frames, each as two bytes of length (little endian) and the datagram.
+ * FRAMES is a file of real frames, each a two-byte little-endian length followed by the datagram.
  *
- * harmless   only what no engine may act upon: no magic, another version or type, shorter than the fixed part, counts that the
- *            length belies, and tokens and hold cancels of rings that do not exist: the ring must not notice
- * any        every change to every frame, but never of a ring that exists: joins and foreign messages among them make nodes
- *            gather, so that only the end is to be judged
+ * harmless   only frames that every engine must ignore: bad magic, version or type, a truncated header, counts that
+ *            contradict the length, and tokens and hold-cancel messages of nonexistent rings. The ring must be unaffected.
+ * any        any mutation of any frame, but never with an existing ring id. Joins and foreign messages make nodes
+ *            enter gather, so only the final state can be checked.
  *
- * Source of the layouts: corosync exec/totemsrp.c (see docs of the project on the wire format). Prints "sent N".
+ * The layouts are from corosync's exec/totemsrp.c (see docs/PROTOCOL.md). Prints "sent N".
  */
 #include <arpa/inet.h>
 #include <inttypes.h>
@@ -71,7 +71,7 @@ static size_t take(unsigned char *to, unsigned type)
 	return frames[i].length;
 }
 
-/* A ring that does not exist, and whose number leaves room above it. */
+/* A nonexistent ring whose sequence number is far from overflow. */
 static void foreign_ring(unsigned char *m, unsigned type)
 {
 	uint64_t seq = 0x0000100000000000ULL | (next_random() & 0xffffffffffULL);
@@ -121,7 +121,7 @@ static size_t harmless(unsigned char *m)
 		n = take(m, type);
 		foreign_ring(m, type);
 		set_count(m, type == ORF_TOKEN ? 53 : type == COMMIT_TOKEN ? 37 : below(2) ? 17 : 21);
-		/* A count that the length covers by chance would make it a good frame. */
+		/* A count that happens to match the length would make the frame valid. */
 		return n < fixed_part[type] + 120 ? n : fixed_part[type];
 	default:
 		type = below(2) ? ORF_TOKEN : HOLD_CANCEL;
@@ -145,7 +145,7 @@ static size_t any(unsigned char *m)
 		random_bytes(m + n, more);
 		n += more;
 	}
-	/* The type may have been changed: no ring that exists, whatever it is taken for. */
+	/* The type may have been mutated. Avoid an existing ring id however the frame is parsed. */
 	for (unsigned t = 0; t < TYPES; t++)
 		if (n >= fixed_part[t] && (t == type || m[3] == t)) foreign_ring(m, t);
 	return n;
@@ -166,7 +166,7 @@ int main(int argc, char **argv)
 	clock_gettime(CLOCK_MONOTONIC, &start);
 	for (uint64_t i = 0; i < count; i++) {
 		size_t n = is_any ? any(m) : harmless(m);
-		/* The receiver may be closing and opening its socket: what it refuses is sent all the same. */
+		/* The receiver may be reopening its socket. A refused datagram still counts as sent. */
 		if (send(s, m, n, 0) == (ssize_t)n) sent++;
 		if (i % 64 == 0) {
 			for (;;) {

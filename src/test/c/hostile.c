@@ -1,8 +1,9 @@
-/* Users who do to an engine whatever the local protocol lets them, all at once, until the program is killed:
+/* Runs several denial-of-service attacks on the engine's IPC concurrently, until killed.
  *
- *   hostile REFUSED ALLOWED GROUP   two user ids, of which the engine accepts the second
+ *   hostile REFUSED ALLOWED GROUP   two user ids; the engine accepts only the second
  *
- * Reports "ready" when all of them have begun. */
+ * Reports "ready" when all attacks have started.
+ */
 #define _GNU_SOURCE
 #include <corosync/cpg.h>
 #include <dirent.h>
@@ -41,7 +42,7 @@ static int ask(const char *service)
 	return fd;
 }
 
-/* As many connections as there may be, on which nothing is said; those that the engine gives up are made again. */
+/* Opens as many idle connections as possible, and reopens those that the engine closes. */
 static void silent(void)
 {
 	static int fds[SILENT];
@@ -55,7 +56,7 @@ static void silent(void)
 	}
 }
 
-/* Asks for connections that are refused, and writes on. */
+/* Requests connections that are rejected, and keeps writing. */
 static void flood(void)
 {
 	uint32_t request[] = {(uint32_t)-1, 0, 24, 0, 1 << 20, 0};
@@ -92,7 +93,7 @@ static void hang(void)
 		pause();
 }
 
-/* Gives those something to read. */
+/* Sends messages to the members that never read. */
 static void send_much(void)
 {
 	cpg_handle_t handle = join();
@@ -104,7 +105,7 @@ static void send_much(void)
 	}
 }
 
-/* Clients, one after the other, that leave their ring full of requests. */
+/* Successive clients that exit with a full request ring. */
 static void hang_up(void)
 {
 	struct iovec iov = {bytes, 1};
@@ -120,7 +121,7 @@ static void hang_up(void)
 	}
 }
 
-/* Clients that promise requests which are not there. */
+/* Clients that signal requests without writing them. */
 static void miscount(void)
 {
 	static const uint32_t counts[] = {0x80000000u, 0xffffffffu, 1, 0x7fffffff};
@@ -149,7 +150,7 @@ static void begin(void (*what)(void), uid_t uid)
 {
 	if (fork() != 0)
 		return;
-	/* Only then: a process that changes its user forgets it. */
+	/* Must come after the user id change, which resets this setting. */
 	if (setresgid(uid, uid, uid) != 0 || setresuid(uid, uid, uid) != 0 || prctl(PR_SET_PDEATHSIG, SIGKILL) != 0)
 		_exit(1);
 	what();

@@ -1,13 +1,13 @@
-/* Clients that break the rules of the local protocol, through libcpg, libquorum and beneath them. Each mode reports "ready" on
- * standard output when it has begun; those without an end run until they are killed.
+/* Clients that violate the IPC protocol, through libcpg and libquorum or below them. Each mode reports "ready" on
+ * standard output once it has started. Modes without a count run until they are killed.
  *
- *   ipcabuse busy GROUP          joins, then sends, asks and reads as fast as it can: there is a request under way at any time
+ *   ipcabuse busy GROUP          joins, then sends, queries and reads as fast as possible, so a request is always in flight
  *   ipcabuse deaf GROUP          joins and never reads an event
- *   ipcabuse crowd GROUP COUNT   COUNT processes, half of them members of the group, half tracking quorum; a line of input, or
- *                                its end, kills all of them at once
- *   ipcabuse scribble GROUP SEED COUNT   COUNT members, one after the other, each of which breaks its rings in one way and dies;
+ *   ipcabuse crowd GROUP COUNT   starts COUNT processes: half join the group, half track quorum. An input line or EOF
+ *                                kills all of them at once
+ *   ipcabuse scribble GROUP SEED COUNT   runs COUNT successive members, each of which corrupts its ring buffers and dies;
  *                                reports "done COUNT"
- *   ipcabuse setup SEED COUNT    COUNT streams to the listening sockets that are no proper set-up; reports "done COUNT"
+ *   ipcabuse setup SEED COUNT    sends COUNT invalid handshakes to the listening sockets; reports "done COUNT"
  */
 #define _GNU_SOURCE
 #include <corosync/cpg.h>
@@ -146,7 +146,7 @@ static void crowd(int count)
 	say("done");
 }
 
-/* The files of this process's connection: their names, and in map[] their bytes. */
+/* The files of this process's connection: their names, and their mappings in map[]. */
 static int map_rings(char path[RING_FILES][600], uint32_t *map[RING_FILES], size_t size[RING_FILES])
 {
 	static const char shm[] = "/dev/shm/qb-";
@@ -155,7 +155,7 @@ static int map_rings(char path[RING_FILES][600], uint32_t *map[RING_FILES], size
 	DIR *rings;
 	struct dirent *entry;
 	struct stat status;
-	/* Not by this process's number: another one had it before, and its engine may not have cleaned up yet. */
+	/* Do not match by pid: an earlier process may have had the same pid, and its engine may not have cleaned up yet. */
 	FILE *maps = fopen("/proc/self/maps", "r");
 	directory[0] = 0;
 	while (fgets(line, sizeof line, maps) != NULL)
@@ -181,7 +181,7 @@ static int map_rings(char path[RING_FILES][600], uint32_t *map[RING_FILES], size
 	return count;
 }
 
-/* One way to break rings; file is one of six. */
+/* Corrupts a ring buffer in one of several ways. file selects one of the six files. */
 static void scribble(int way, const char *path, uint32_t *map, size_t size)
 {
 	static const uint32_t nonsense[] = {0, 1, 0x7fffffff, 0x80000000u, 0xffffffffu, 263167, 263168, 263169};
@@ -195,10 +195,10 @@ static void scribble(int way, const char *path, uint32_t *map, size_t size)
 		for (size_t i = 0; i < words; i++)
 			map[i] = (uint32_t)draw();
 		break;
-	case 2:	/* The semaphore, or a chunk far away. */
+	case 2:	/* The semaphore, or a distant chunk. */
 		map[(SEMAPHORE / 4 + draw() % 8) % words] = value;
 		break;
-	case 3:	/* Chunks of any length everywhere. */
+	case 3:	/* Chunks with arbitrary lengths throughout. */
 		for (size_t i = 0; i + 1 < words; i += 2) {
 			map[i] = value;
 			map[i + 1] = COMMITTED;
@@ -212,7 +212,7 @@ static void scribble(int way, const char *path, uint32_t *map, size_t size)
 		if (unlink(path) != 0)
 			fail("unlink", 0);
 		break;
-	case 6:	/* A ring of another size, or none. */
+	case 6:	/* Changes the size of the ring buffer, possibly to zero. */
 		if (truncate(path, (off_t)size * 3) != 0)
 			fail("truncate", 0);
 		break;
@@ -237,7 +237,7 @@ static void scribbler(int index)
 		cpg_mcast_joined(handle, CPG_TYPE_AGREED, &iov, 1);
 	int file = index % files;
 	scribble(index / files % 8, path[file], map[file], size[file]);
-	/* Wake-ups: what lies in the request ring is to be read; the events of the group come besides. */
+	/* Wake the engine so that it reads the request ring. Group events arrive as well. */
 	if (send(fd, bytes, 1 + draw() % 50, MSG_DONTWAIT | MSG_NOSIGNAL) > 0) {
 		poll_fd.fd = fd;
 		poll_fd.events = POLLRDHUP;
@@ -272,7 +272,7 @@ static int stream(const char *service)
 	return fd;
 }
 
-/* Sends bytes with descriptors on top. */
+/* Sends bytes with file descriptors attached. */
 static void send_descriptors(int fd, void *bytes, size_t length)
 {
 	union { char bytes[CMSG_SPACE(4 * sizeof (int))]; struct cmsghdr align; } control;
@@ -302,19 +302,19 @@ static void setup(int index)
 			request[i] = (uint32_t)draw();
 		send(poll_fd.fd, request, 1 + draw() % sizeof request, MSG_NOSIGNAL);
 		break;
-	case 2:	/* A size beyond sense, or what is more than the request. */
+	case 2:	/* An absurd size, or more data than the request. */
 		request[4] = sizes[draw() % 8];
 		send(poll_fd.fd, request, SETUP_REQUEST + draw() % 30, MSG_NOSIGNAL);
 		poll(&poll_fd, 1, 1000);
 		break;
-	case 3:	/* Gone before the answer. */
+	case 3:	/* Disconnects before the response. */
 		send(poll_fd.fd, request, SETUP_REQUEST, MSG_NOSIGNAL);
 		break;
 	case 4:
 		send_descriptors(poll_fd.fd, request, draw() % 2 ? SETUP_REQUEST : 7);
 		poll(&poll_fd, 1, 50);
 		break;
-	default:	/* The answer read in part, then bytes that mean nothing. */
+	default:	/* Reads part of the response, then sends garbage. */
 		send(poll_fd.fd, request, SETUP_REQUEST, MSG_NOSIGNAL);
 		poll(&poll_fd, 1, 1000);
 		recv(poll_fd.fd, answer, draw() % sizeof answer, MSG_DONTWAIT);

@@ -1,24 +1,23 @@
-/* A member of a CPG group that sends numbered messages and writes down all that it is told, through the public libcpg and
- * libquorum: one binary for engines of every kind.
+/* A CPG member that sends numbered messages and records every event it receives. It uses only the public libcpg and
+ * libquorum, so the same binary works with every engine.
  *
- *   observer DIRECTORY GROUP    commands on standard input, reports on standard output, one line each
+ *   observer DIRECTORY GROUP    reads commands from standard input and reports on standard output, one per line
  *
- *   load RATE MIN MAX           from now on RATE messages a second of MIN..MAX bytes; 0 ends it
- *   burst COUNT MIN MAX         COUNT messages as fast as they are taken
- *   status                      reports "status members=N tail=N hash=H waiting=N": messages delivered since the last change of the
- *                               group, a hash of their names in their order, and own messages that have not come back or are still
- *                               to be sent
- *   settle                      writes that nothing is to come, reports "settled", and then does nothing more
- *   leave                       leaves the group and ends
+ *   load RATE MIN MAX           sends RATE messages per second of MIN..MAX bytes; 0 stops
+ *   burst COUNT MIN MAX         sends COUNT messages as fast as they are accepted
+ *   status                      reports "status members=N tail=N hash=H waiting=N": the messages delivered since the last
+ *                               membership change, a hash of their ids in order, and own messages not yet sent or delivered
+ *   settle                      records that no more events are expected, reports "settled", and then stays idle
+ *   leave                       leaves the group and exits
  *
- * It reports "ready NODE PID" when it is a member, "gone WHAT CODE" when the engine is, and then ends. The recording is the file
- * NODE-PID.observed of the directory, a line for each event, in a write of its own, so that it is whole up to where a signal ends
- * the process:
+ * Reports "ready NODE PID" after joining. If the engine disconnects, reports "gone WHAT CODE" and exits.
+ * The recording is DIRECTORY/NODE-PID.observed. Each event is one line and one write, so the file is complete even if a
+ * signal kills the process:
  *
- *   join | send COUNTER HASH | taken | refused | leave     what it asks for and, for a send, the answer
+ *   join | send COUNTER HASH | taken | refused | leave     requests, and the result of a send
  *   got NODE PID COUNTER HASH                              a message
  *   view MEMBERS LEFT JOINED                               NODE:PID,... and NODE:PID/REASON,... or - for none
- *   ring REP.SEQ NODE,...                                  the ring change call-back; the sequence in hexadecimal
+ *   ring REP.SEQ NODE,...                                  the ring change callback; the sequence in hexadecimal
  *   quorum REP.SEQ QUORATE NODE,...                        the quorum notification
  *   settled | gone WHAT CODE
  */
@@ -158,7 +157,7 @@ static void quorum_change(quorum_handle_t h, uint32_t quorate, struct quorum_rin
 	record("quorum %u.%" PRIx64 " %u %s", ring.nodeid, ring.seq, quorate, nodes(in, sizeof in, ids, n));
 }
 
-/* What follows from the counter alone: its size, and its bytes behind the head. */
+/* The size and the payload after the header are derived from the counter alone. */
 static size_t make_message(void)
 {
 	uint64_t x = ((uint64_t)my_node << 48 ^ (uint64_t)my_pid << 32 ^ counter) * 0x9e3779b97f4a7c15ULL + 1;
@@ -230,7 +229,7 @@ static void join(void)
 	if (r != CS_OK) gone("quorum_trackstart", r);
 }
 
-/* What comes between the request and the end is no concern of the recording's. */
+/* Events between the request and the exit are not recorded. */
 static void leave(void)
 {
 	cs_error_t r;
@@ -265,7 +264,7 @@ static void command(const char *line)
 	}
 }
 
-/* Reads what has come of the commands; they are short and come one by one. */
+/* Reads the available input. Commands are short and arrive one at a time. */
 static void read_commands(void)
 {
 	static char buffer[4096];

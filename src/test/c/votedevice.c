@@ -1,14 +1,14 @@
-/* A quorum device that does what it is told through libvotequorum. Reads commands from standard input, one a line, to its end, and
- * reports each with its result on standard output; a name "LONG" stands for one that is too long.
+/* A scripted quorum device that uses libvotequorum. Reads one command per line from standard input until EOF, and
+ * reports each with its result on standard output. The name "LONG" stands for a name that is too long.
  *
  *   register NAME | unregister NAME | update OLD NEW | master NAME ALLOW
- *   poll NAME CAST     a poll for the ring that the engine names now
- *   stale NAME CAST    a poll for another ring
- *   info NODEID FLAGS DEVICE   asks until the flags (decimal) and the device's name ("-": none) are these, at most ten seconds;
- *                      reports all figures, and the node as "self" when NODEID is 0
+ *   poll NAME CAST     polls with the current ring id
+ *   stale NAME CAST    polls with a different ring id
+ *   info NODEID FLAGS DEVICE   queries for up to ten seconds until the flags (decimal) and the device name ("-": none)
+ *                      match; reports all fields, with the node as "self" if NODEID is 0
  *   votes NODEID VOTES | expected VOTES | untrack
- *   track FLAGS        reports the events that come at once; tracking goes on
- *   event              reports the next quorum event or change of expected votes, awaited for ten seconds at most
+ *   track FLAGS        starts tracking and reports the immediate events
+ *   event              waits up to ten seconds for the next quorum or expected votes event, and reports it
  */
 #include <corosync/votequorum.h>
 #include <poll.h>
@@ -77,7 +77,7 @@ static void on_nodelist(votequorum_handle_t h, uint64_t context, votequorum_ring
 	printf("\n");
 }
 
-/* The ring id comes with the events of a track start; a connection of its own leaves the tracking of the first as it is. */
+/* Starting to track delivers the ring id. A separate connection leaves the first connection's tracking unchanged. */
 static int learn_ring(votequorum_callbacks_t *callbacks)
 {
 	votequorum_handle_t first = handle;

@@ -1,24 +1,25 @@
-/* Load on a CPG group through the public libcpg, so that one binary measures every engine that serves libcpg programs.
+/* Load generator for a CPG group. It uses only the public libcpg, so the same binary measures every engine.
  *
  *   cpgload own  GROUP SIZE WARM SECONDS [PAUSE]
- *                                          one message in flight: from cpg_mcast_joined() to its own delivery
+ *       one message in flight: latency from cpg_mcast_joined() to self-delivery
  *   cpgload trip GROUP SIZE WARM SECONDS [PAUSE]
- *                                          one message in flight: until the reply of the echo process of another node is delivered
+ *       one message in flight: round trip via the echo process on another node
  *   cpgload open GROUP SIZE WARM SECONDS INTERVAL
- *                                          one message each INTERVAL, whatever becomes of those before: from the time at which
- *                                          it was due, sent or not, to its own delivery
- *   cpgload rate GROUP SIZE WARM SECONDS   as many as flow control lets through; counts own deliveries
- *   cpgload echo GROUP                     replies to every "trip" message with one of the same size, until killed
- *   cpgload sink GROUP                     only receives, until killed
- *   cpgload rings GROUP SECONDS            tells of each new ring, until there was none for SECONDS
+ *       open loop, one message per INTERVAL: latency from the scheduled send time to self-delivery
+ *   cpgload rate GROUP SIZE WARM SECONDS
+ *       sends as fast as flow control allows, and counts self-deliveries
+ *   cpgload echo GROUP            replies to each "trip" message with one of the same size, until killed
+ *   cpgload sink GROUP            only receives, until killed
+ *   cpgload rings GROUP SECONDS   reports each new ring, and exits after SECONDS without one
  *
- * PAUSE and INTERVAL are in microseconds; PAUSE is from one delivery to the next message. All run for WARM seconds before SECONDS that
- * count. Times are of CLOCK_MONOTONIC. Nothing spins: a process waits in ppoll() on the descriptor of its CPG connection, as an
- * application does, also when flow control holds it back.
+ * PAUSE and INTERVAL are in microseconds. PAUSE is the time from a delivery to the next send. Each measurement warms up
+ * for WARM seconds, then measures for SECONDS. Times use CLOCK_MONOTONIC. There is no busy-waiting: like an application,
+ * the process blocks in ppoll() on its CPG descriptor, also under flow control.
  *
- * echo, sink and rings print "ready" when they have joined; rings then a line "time=NANOSECONDS nodes=COUNT" when it is told of a ring.
- * The others print one line of NAME=VALUE: count, seconds, retries (times that flow control said CS_ERR_TRY_AGAIN) and for own, trip and
- * open the percentiles in nanoseconds, exact, from all samples. All print a line "error=..." and end with status 1 when something went wrong.
+ * echo, sink and rings print "ready" after joining. rings then prints "time=NANOSECONDS nodes=COUNT" for each ring.
+ * The other modes print one line of NAME=VALUE pairs: count, seconds, retries (the number of CS_ERR_TRY_AGAIN results)
+ * and, for own, trip and open, exact percentiles in nanoseconds. On failure, every mode prints "error=..." and exits
+ * with status 1.
  */
 #define _GNU_SOURCE
 #include <corosync/cpg.h>
@@ -39,7 +40,7 @@
 
 enum kind { OWN = 1, REQUEST, REPLY, BULK, DUE };
 
-/* Begins every message; the rest is filler. DUE is an own one that counts in an open loop; its index is the time at which it was due. */
+/* Message header; the rest is padding. DUE marks a measured open-loop message, whose index is its scheduled send time. */
 struct mark { uint32_t kind; uint32_t pid; uint64_t index; };
 
 static struct { uint64_t *ns; size_t count, room; } samples;
@@ -70,7 +71,7 @@ static uint64_t now_ns(void)
 	return (uint64_t)t.tv_sec * 1000000000u + (uint64_t)t.tv_nsec;
 }
 
-/* Waits until something can be dispatched, and dispatches all of it. Returns 0 when nothing came in time; without end below 0. */
+/* Waits for events and dispatches all of them. Returns 0 on timeout. A negative timeout waits indefinitely. */
 static int pump_ns(int64_t timeout_ns)
 {
 	struct pollfd p = { .fd = descriptor, .events = POLLIN };
@@ -91,7 +92,7 @@ static int pump(int timeout_ms)
 	return pump_ns(timeout_ms * INT64_C(1000000));
 }
 
-/* Returns 0 when flow control says no. */
+/* Returns 0 if flow control rejects the message. */
 static int offer(enum kind kind, uint64_t index, size_t size)
 {
 	struct mark m = { .kind = kind, .pid = my_pid, .index = index };
@@ -175,7 +176,7 @@ static void join(const char *name)
 		usleep(10000);
 	if (r != CS_OK)
 		fail("cpg_join: %d", r);
-	/* The own join, and what else is on the way. */
+	/* Dispatch our own join and any other pending events. */
 	while (pump(300))
 		;
 }
@@ -186,7 +187,7 @@ static int ascending(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
-/* The smallest sample that at least this share of all samples does not exceed. */
+/* Nearest-rank percentile: the smallest sample that at least this fraction of all samples does not exceed. */
 static uint64_t percentile(double share)
 {
 	size_t rank = (size_t)(share * (double)samples.count + 0.999999);
@@ -226,12 +227,12 @@ static void latency(enum kind kind, size_t size, double warm, double seconds, un
 	report(start, retries);
 }
 
-/* A ring that stands still for a while delays all that was due meanwhile, and all of that counts. */
+/* Avoids coordinated omission: a stall delays every message scheduled during it, and all of them are counted. */
 static void open_loop(size_t size, double warm, double seconds, unsigned interval)
 {
 	uint64_t due = now_ns(), sent = 0, retries = 0;
 	const uint64_t start = due + (uint64_t)(warm * 1e9), end = start + (uint64_t)(seconds * 1e9);
-	/* The kernel would wake it up to 50 us late, to save power. */
+	/* The default timer slack would delay wake-ups by up to 50 us. */
 	prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0);
 	for (; due < end; due += interval * UINT64_C(1000), sent++) {
 		uint64_t now;
@@ -253,7 +254,7 @@ static void rate(size_t size, double warm, double seconds)
 	const uint64_t begin = now_ns(), start = begin + (uint64_t)(warm * 1e9), length = (uint64_t)(seconds * 1e9);
 	uint64_t sent = 0, retries = 0, counted_from = 0, counting_since = 0, progress = begin, seen = 0, now;
 	for (;;) {
-		/* A burst before each look at the clock and at what came back. */
+		/* Send a burst between checks of the clock and of deliveries. */
 		int room = 1;
 		for (int i = 0; i < 32 && room; i++) {
 			room = offer(BULK, sent, size);

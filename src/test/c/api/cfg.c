@@ -85,7 +85,7 @@ static void ring_status_get(struct command *command)
 	free(states);
 }
 
-/* What is said of a link that is not enabled has no meaning. */
+/* The status of a disabled link is undefined. */
 static void node_status_get(struct command *command)
 {
 	struct corosync_cfg_node_status_v1 status;

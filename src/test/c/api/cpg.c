@@ -258,7 +258,7 @@ static void zcb_mcast_joined(struct command *command)
 	say(cpg_zcb_mcast_joined(*handle_of(&handles, command->word[1]), number(command, 3), buffer_of(command), command->length[4]));
 }
 
-/* Of a length that is not that of any bytes. */
+/* A length that does not correspond to any buffer. */
 static void zcb_mcast_length(struct command *command)
 {
 	say(cpg_zcb_mcast_joined(*handle_of(&handles, command->word[1]), number(command, 3), buffer_of(command), number(command, 4)));

@@ -1,21 +1,21 @@
-/* A client of all of corosync's libraries that makes the calls that it reads from standard input, one a line, and reports what comes of
- * them. The classes in org.gatun.test.api are the same program for the Java client.
+/* A test driver for all corosync libraries. It reads one call per line from standard input and reports the result.
+ * The classes in org.gatun.test.api are the equivalent driver for the Java client.
  *
- * A line is the name of a call and its arguments; the first, except for libsam, is the name under which the script knows the handle. Words are separated by
- * single blanks; "%41" stands for a byte, "ab*3" for "ababab", "@100" for a hundred bytes of a pattern, "NULL" for a null pointer, and a
- * lone "%" for nothing at all. The answer is a line with the number of the error and what the call gave, a line that begins with two
- * blanks for each call-back meanwhile, and a line with a dot. Besides the calls of the libraries, there are
+ * A line consists of a call name and its arguments. Except for libsam, the first argument is the script's name for the
+ * handle. Words are separated by single spaces. "%41" is a byte, "ab*3" is "ababab", "@100" is 100 bytes of a pattern,
+ * "NULL" is a null pointer, and a lone "%" is the empty string. The response is a line with the error code and the
+ * results, a line indented by two spaces for each callback, and a line with a dot. Additional commands:
  *
- *   LIBRARY_wait HANDLE COUNT    dispatches until there were so many call-backs
- *   cpg_iterate, cmap_iterate    a whole iteration
- *   cpg_flood HANDLE SIZE        multicasts until flow control refuses it, and awaits all deliveries
- *   sam_asked                    waits until the health of the program was asked for twice; sam_sick tells that it is bad
- *   sam_stubborn                 has SIGTERM reported, and nothing more
- *   exit STATUS                  ends the program
- *   reset                        ends all handles
+ *   LIBRARY_wait HANDLE COUNT    dispatches until COUNT callbacks have run
+ *   cpg_iterate, cmap_iterate    run a complete iteration
+ *   cpg_flood HANDLE SIZE        multicasts until flow control rejects a message, then waits for all deliveries
+ *   sam_asked                    waits for two health checks; sam_sick makes the health check fail
+ *   sam_stubborn                 reports SIGTERM but otherwise ignores it
+ *   exit STATUS                  exits
+ *   reset                        finalises all handles
  *
- * sam_register makes a child of this program the driver. An instance that is started again answers to sam_register, too; sam_mark_failed
- * has an answer only where it fails.
+ * After sam_register, a child process is the driver. A restarted instance also responds to sam_register.
+ * sam_mark_failed responds only on failure.
  */
 #include "driver.h"
 #include <poll.h>

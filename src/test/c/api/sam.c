@@ -96,9 +96,8 @@ static int unread(int fd)
 		&& ioctl(fd, FIONREAD, &bytes) == 0 && bytes > 0;
 }
 
-/*
- * The supervisor answers twice to a sam_start that wants quorum, so that the answer to the next call is not read. A program that ends
- * before that is written takes the supervisor with it, by SIGPIPE.
+/* The supervisor responds twice to a sam_start that requires quorum, so the response to the next call is never read.
+ * If the program exits before that response is written, the supervisor dies of SIGPIPE.
  */
 static void await_unread(struct command *command)
 {
@@ -152,7 +151,7 @@ static void data_store(struct command *command)
 		say(sam_data_store(NULL, 0));
 }
 
-/* What is stored, or a buffer of a given size that is smaller. */
+/* Uses the stored size, or a smaller buffer of the given size. */
 static void data_restore(struct command *command)
 {
 	char data[DATA_MAX];
@@ -173,7 +172,7 @@ static void data_restore_null(struct command *command)
 	say(sam_data_restore(NULL, DATA_MAX));
 }
 
-/* Whether the end or a report of success comes first is not known. */
+/* The process may be killed before or after it reports success. */
 static void mark_failed(struct command *command)
 {
 	cs_error_t error = sam_mark_failed();

@@ -1,4 +1,4 @@
-/* The calls of libvotequorum. A poll of the quorum device names the ring of the handle's last nodelist call-back. */
+/* The calls of libvotequorum. A quorum device poll uses the ring id from the handle's last nodelist callback. */
 #include "driver.h"
 #include <corosync/votequorum.h>
 #include <stdio.h>
@@ -142,7 +142,7 @@ static void qdevice_poll(struct command *command)
 	say(votequorum_qdevice_poll(handle(command), command->word[2], number(command, 3), ring));
 }
 
-/* A poll for a ring that is none. */
+/* A poll with an invalid ring id. */
 static void qdevice_poll_stale(struct command *command)
 {
 	votequorum_ring_id_t stale = {1, 1};

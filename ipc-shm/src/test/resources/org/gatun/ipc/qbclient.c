@@ -1,4 +1,4 @@
-/* A client of libqb for the tests: qbclient SERVICE MODE [COUNT LENGTH]. Tells on standard output what it did. */
+/* A libqb client for the tests: qbclient SERVICE MODE [COUNT LENGTH]. Reports its actions on standard output. */
 #include <errno.h>
 #include <qb/qbipcc.h>
 #include <stdint.h>

@@ -1,4 +1,4 @@
-/* Prints what the headers of this machine say: a name and a number a line. */
+/* Prints values from this machine's C headers, one name and number per line. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-/* Takes a write lock on the file named, says L, and keeps it until its standard input ends. */
+/* Takes a write lock on the given file, prints L, and holds the lock until EOF on standard input. */
 #include <fcntl.h>
 #include <unistd.h>
 
