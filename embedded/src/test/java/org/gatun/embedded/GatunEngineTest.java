@@ -458,7 +458,7 @@ class GatunEngineTest {
             gatun.nodes().reload();
             gatun.quorum().await();
             gatun.nodes().kill(2, "test");
-            assertEquals("the engine was ended: killed by node 1: test",
+            assertEquals("the engine was stopped: killed by node 1: test",
                 assertThrows(CompletionException.class, two.ended().toCompletableFuture()::join).getCause()
                 .getMessage());
             final Watch watch = gatun.nodes().watchShutdown(kind -> false);

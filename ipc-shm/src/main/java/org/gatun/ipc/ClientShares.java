@@ -59,7 +59,7 @@ final class ClientShares {
         final Share share = users.get(uid);
         if (!UserShares.isFair(share == null ? 0 : share.descriptors, transport.descriptors(), descriptors - taken,
             UserShares.reserve(descriptors))) {
-            return "it has " + share(share) + " and must leave descriptors for others";
+            return "it has " + share(share) + " and the remaining file descriptors are reserved for other users";
         }
         final long wanted = transport.sharedMemory(maxMessageSize);
         final long held = share == null ? 0 : share.bytes;
@@ -70,13 +70,13 @@ final class ClientShares {
         // Containers have 64 MiB by default, of which the daemons of one user may need half.
         final boolean isLittle = held + wanted <= all / 2 && wanted <= free - reserve;
         if (all != 0 && !isLittle && !UserShares.isFair(held, wanted, free, reserve)) {
-            return "it has " + share(share) + " and must leave room in " + IpcEndpoint.SHARED_MEMORY + " for others";
+            return "it has " + share(share) + " and the remaining space in " + IpcEndpoint.SHARED_MEMORY + " is reserved for other users";
         }
         return null;
     }
 
     private static String share(final Share share) {
-        return share == null ? "no connection yet" : "connections with " + share.descriptors + " descriptors";
+        return share == null ? "no connections" : "connections that use " + share.descriptors + " file descriptors";
     }
 
     void take(final int uid, final Transport transport, final int maxMessageSize) {

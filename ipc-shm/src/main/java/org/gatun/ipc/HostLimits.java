@@ -91,10 +91,10 @@ final class HostLimits {
      */
     static String remedy(final int errno) {
         return switch (errno) {
-            case Errno.EMFILE -> "; raise the engine's limit of open files (LimitNOFILE)";
+            case Errno.EMFILE -> "; raise the engine's open file limit (LimitNOFILE)";
             case Errno.ENFILE -> "; raise fs.file-max";
-            case Errno.ENOSPC -> "; make room in " + IpcEndpoint.SHARED_MEMORY;
-            case Errno.ENOMEM, Errno.ENOBUFS -> "; the host is short of memory, or of mappings (vm.max_map_count)";
+            case Errno.ENOSPC -> "; free up space in " + IpcEndpoint.SHARED_MEMORY;
+            case Errno.ENOMEM, Errno.ENOBUFS -> "; the host is out of memory or memory mappings (vm.max_map_count)";
             default -> "";
         };
     }

@@ -204,7 +204,7 @@ public abstract class IpcConnection {
     }
 
     final void dropReader() {
-        drop("does not read its events: queued=" + overflow.count() + ", bytes=" + overflow.held());
+        drop("client is not reading its events: queued=" + overflow.count() + ", bytes=" + overflow.held());
     }
 
     /** 0, -EAGAIN, or an error after which the connection has ended. */
@@ -271,7 +271,7 @@ public abstract class IpcConnection {
     }
 
     private void fault(final InternalError error) {
-        drop("shared memory was cut: " + error.getMessage());
+        drop("shared memory file was truncated: " + error.getMessage());
     }
 
     /** The client is there, and its answer is sent. */
@@ -281,7 +281,7 @@ public abstract class IpcConnection {
         try {
             service.handler().connected(this);
         } catch (final RuntimeException e) {
-            drop("the service can't take it: error=" + e);
+            drop("the service failed to accept the connection: error=" + e);
         }
     }
 
@@ -293,7 +293,7 @@ public abstract class IpcConnection {
             try {
                 service.handler().disconnected(this);
             } catch (final RuntimeException e) {
-                server.reports().dropped(this, "the service failed to forget it: error=" + e);
+                server.reports().dropped(this, "the service failed to clean up the connection: error=" + e);
             }
         }
         release();
@@ -416,7 +416,7 @@ public abstract class IpcConnection {
             return;
         }
         if (size < RequestHeader.LENGTH || size > length) {
-            drop("size in the request's header: size=" + size + ", length=" + length);
+            drop("invalid size in request header: size=" + size + ", length=" + length);
             return;
         }
         statistics.requests++;

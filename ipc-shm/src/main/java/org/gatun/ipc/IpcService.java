@@ -139,7 +139,7 @@ public final class IpcService implements AutoCloseable {
     private void acceptReady(final int events, final long nowNs) {
         while (!server.budget().isSpent()) {
             if (!server.hasRoom()) {
-                pause("all descriptors for clients are in use" + HostLimits.remedy(Errno.EMFILE), nowNs);
+                pause("all file descriptors for clients are in use" + HostLimits.remedy(Errno.EMFILE), nowNs);
                 return;
             }
             final int fd = Sockets.accept4(socket, Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC);

@@ -59,15 +59,15 @@ final class SetupSocket implements Lifeline {
         int received = 0;
         while (received < SetupMessages.RESPONSE_LENGTH) {
             if (poll.poll(Files.POLLIN, timeoutMs) == 0) {
-                throw new IpcException("answer of service " + service, -Errno.ETIMEDOUT);
+                throw new IpcException("response from service " + service, -Errno.ETIMEDOUT);
             }
             final long count = Sockets.recv(socket, response, received, SetupMessages.RESPONSE_LENGTH - received,
                 Sockets.MSG_DONTWAIT);
             if (count == 0 || count == -Errno.ECONNRESET) {
-                throw new IpcException("answer of service " + service, -Errno.ENOTCONN);
+                throw new IpcException("response from service " + service, -Errno.ENOTCONN);
             }
             if (count < 0 && count != -Errno.EAGAIN && count != -Errno.EINTR) {
-                throw new IpcException("answer of service " + service, (int)count);
+                throw new IpcException("response from service " + service, (int)count);
             }
             received += (int)Math.max(0, count);
         }

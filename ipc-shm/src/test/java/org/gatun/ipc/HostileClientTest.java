@@ -129,7 +129,7 @@ class HostileClientTest {
                 ring(client, request);
             }
             TestServer.await("disconnected", () -> server.disconnects == 2);
-            assertTrue(server.reports.getFirst().startsWith("shared memory was cut"), server.reports::toString);
+            assertTrue(server.reports.getFirst().startsWith("shared memory file was truncated"), server.reports::toString);
             Sockets.shutdown(client.fd(), Sockets.SHUT_RDWR);
             assertServes(server);
         }
@@ -272,7 +272,7 @@ class HostileClientTest {
             });
             TestServer.await("one is disconnected", () -> server.disconnects == 1);
             assertFalse(server.connections.contains(most));
-            assertTrue(server.reports.getFirst().startsWith("does not read its events"), server.reports::toString);
+            assertTrue(server.reports.getFirst().startsWith("is not reading its events"), server.reports::toString);
             clients.forEach(IpcClient::close);
         }
     }
@@ -306,7 +306,7 @@ class HostileClientTest {
             assertTrue(sent == 0 || sent == -Errno.ENOTCONN,
                 "the server may see the request before it is told: " + sent);
             TestServer.await("disconnected", () -> server.disconnects == 1);
-            assertTrue(server.reports.getFirst().startsWith("size in the request's header"), server.reports::toString);
+            assertTrue(server.reports.getFirst().startsWith("invalid size in request header"), server.reports::toString);
             assertServes(server);
         }
     }

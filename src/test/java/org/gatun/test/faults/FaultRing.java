@@ -324,7 +324,7 @@ final class FaultRing implements AutoCloseable {
         if (status <= 0 || status >= 128 || log.isEmpty()) {
             return Outcome.SILENT_END;
         }
-        return log.stream().anyMatch(line -> line.contains("error of its own") || line.contains("Exception"))
+        return log.stream().anyMatch(line -> line.contains("because of an internal error") || line.contains("Exception"))
             ? Outcome.ENDED
             : Outcome.REFUSED_TO_START;
     }

@@ -54,7 +54,7 @@ class MissingLinksTest {
             for (final Engine engine : cluster.engines()) {
                 assertTrue(engine.log().stream()
                     .anyMatch(line ->
-                    line.contains("dead or lossy: 1-3 1-4. The best ring for this node is "
+                    line.contains("down or lossy: 1-3 1-4. The best fully connected ring for this node is "
                     + (engine.nodeId() == 1 ? "1." : "2 3 4."))), cluster::diagnosis);
             }
             cluster.network().heal();

@@ -54,7 +54,7 @@ class NamesTest {
             try (HostThread host = new HostThread(cluster.engine(2).host());
                 DatagramSocket silent = host.call(() -> new DatagramSocket(53))) {
                 assertTrue(silent.isBound());
-                assertRefused(one, "\"member2\" is no address");
+                assertRefused(one, "\"member2\" cannot be resolved");
             }
             cluster.awaitRing(List.of(1, 2), CHANGE);
             assertEquals(ring, cluster.status(1).orElseThrow().ringId());

@@ -146,7 +146,7 @@ class KeySetTest {
                     () -> engine.log().stream().anyMatch(line -> line.matches(".*warning \\[MAIN  \\] "
                     + "Corosync main process was not scheduled \\(@\\d+\\) for \\d+\\.\\d{4} ms \\(threshold is 800\\.0000 ms\\)\\. "
                     + "Consider token timeout increase\\."
-                    + (cluster == c ? "" : " It was stopped, or the whole machine stood still\\."))) ? Optional.empty()
+                    + (cluster == c ? "" : " The process was stopped, or the whole machine was paused\\."))) ? Optional.empty()
                     : Optional.of("none"), cluster::diagnosis);
                 keys.add(keys(engine, 0));
                 engine.run("corosync-cmapctl", "-C", "schedmiss").orThrow();

@@ -14,7 +14,7 @@ final class AccessSections implements SectionSink<Boolean> {
     @Override
     public Boolean open(final Boolean parent, final String path) throws ParseProblem {
         if (!path.equals("uidgid")) {
-            throw new ParseProblem("A file of uidgid.d takes sections uidgid only, not \"" + path + '"');
+            throw new ParseProblem("Files in uidgid.d may contain only uidgid sections, not \"" + path + '"');
         }
         return true;
     }
@@ -24,7 +24,7 @@ final class AccessSections implements SectionSink<Boolean> {
         final byte[] value, final SourceLine where)
         throws ParseProblem {
         if (!section) {
-            throw new ParseProblem("A file of uidgid.d takes sections uidgid only, not the key \"" + name + '"');
+            throw new ParseProblem("Files in uidgid.d may contain only uidgid sections, not the key \"" + name + '"');
         }
         sections.accessKey(name, value, where);
     }

@@ -97,7 +97,7 @@ public final class ConfigFile {
         try {
             return text == null ? otherwise : Path.of(text);
         } catch (final InvalidPathException e) {
-            throw refuse(key, "is not a path here: " + e.getReason());
+            throw refuse(key, "is not a valid path: " + e.getReason());
         }
     }
 

@@ -50,8 +50,8 @@ final class ConfigGrammar<S> {
         }
         if (text.length > FILE_LENGTH_MAX) {
             throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION,
-                "Can't read file " + shownName + ": it has more than " + FILE_LENGTH_MAX
-                + " bytes, which no configuration has");
+                "Can't read file " + shownName + ": the file is larger than " + FILE_LENGTH_MAX
+                + " bytes, the limit for a configuration file");
         }
         parse(shownName, text, sink, top);
     }
@@ -84,7 +84,7 @@ final class ConfigGrammar<S> {
                 sink.close(state, new SourceLine(file, line));
                 return;
             } else {
-                throw new ParseProblem("Line is neither the start or end of a section nor a key with a value");
+                throw new ParseProblem("Line is not a section start, a section end or a key with a value");
             }
         }
         if (!top) {
@@ -148,7 +148,7 @@ final class ConfigGrammar<S> {
         }
         final String content = new String(text, start, end - start, StandardCharsets.ISO_8859_1);
         if (content.indexOf('\0') >= 0) {
-            throw new ParseProblem("Line holds a zero byte");
+            throw new ParseProblem("Line contains a NUL byte");
         }
         if (line == 1 && content.startsWith(BYTE_ORDER_MARK)) {
             throw new ParseProblem("The file begins with a byte order mark: save it as UTF-8 without one");

@@ -27,7 +27,7 @@ public final class CryptoReader {
         final String cipher = orElse(keys.getString("totem.crypto_cipher"), secauth ? "aes256" : "none");
         final String hash = orElse(keys.getString("totem.crypto_hash"), secauth ? "sha256" : "none");
         if (!cipher.equals("none") && hash.equals("none")) {
-            throw file.refuse("totem.crypto_cipher", "a cipher needs a crypto_hash other than none");
+            throw file.refuse("totem.crypto_cipher", "encryption requires a crypto_hash other than none");
         }
         final boolean enabled = !hash.equals("none");
         return new CryptoSettings(orElse(keys.getString("totem.crypto_model"), "nss"), cipher, hash,
@@ -63,8 +63,8 @@ public final class CryptoReader {
             throw file.refuse(KEY_FILE, "cannot open " + path + ": " + FileErrors.reason(e));
         }
         if (length < KEY_LENGTH_MIN) {
-            throw file.refuse(KEY_FILE, path + " holds " + length * 8 + " bits only, but at least "
-                + KEY_LENGTH_MIN * 8 + " are needed");
+            throw file.refuse(KEY_FILE, path + " contains only " + length * 8 + " bits, but at least "
+                + KEY_LENGTH_MIN * 8 + " are required");
         }
         return Arrays.copyOf(bytes, length);
     }

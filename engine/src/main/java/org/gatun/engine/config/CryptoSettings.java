@@ -54,7 +54,7 @@ public final class CryptoSettings {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(key), 0, FINGERPRINT_LENGTH);
         } catch (final NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has it", e);
+            throw new IllegalStateException("every JVM must provide this algorithm", e);
         }
     }
 

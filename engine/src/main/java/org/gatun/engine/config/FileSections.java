@@ -129,7 +129,7 @@ final class FileSections implements SectionSink<FileSections.Section> {
     void accessKey(final String name, final byte[] value, final SourceLine where) throws ParseProblem {
         final String text = new String(value, StandardCharsets.UTF_8);
         if (!name.equals("uid") && !name.equals("gid")) {
-            throw new ParseProblem("Section uidgid takes the keys uid and gid only, not \"" + name + '"');
+            throw new ParseProblem("Section uidgid allows only the keys uid and gid, not \"" + name + '"');
         }
         final boolean isUser = name.equals("uid");
         final long number = isUser ? accounts.user(text) : accounts.group(text);
@@ -160,7 +160,7 @@ final class FileSections implements SectionSink<FileSections.Section> {
     private static void memberKey(final Section section, final String name, final byte[] value, final SourceLine where)
         throws ParseProblem {
         if (!name.equals("memberaddr")) {
-            throw new ParseProblem("Section member takes the key memberaddr only, not \"" + name + '"');
+            throw new ParseProblem("Section member allows only the key memberaddr, not \"" + name + '"');
         }
         section.members.addFirst(new Held(Value.text(value), where));
     }

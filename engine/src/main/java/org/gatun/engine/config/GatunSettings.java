@@ -104,12 +104,12 @@ public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading thread
         final KeyCursor cursor = keys.iterate(PREFIX);
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             if (!NAMES.contains(key.substring(PREFIX.length()))) {
-                throw file.refuse(key, "unknown key; the section has " + String.join(", ", NAMES));
+                throw file.refuse(key, "unknown key; valid keys are " + String.join(", ", NAMES));
             }
         }
         final String suffix = keys.getString(PREFIX + "ipc_name_suffix");
         if (suffix != null && !suffix.matches("[A-Za-z0-9._-]{0,32}")) {
-            throw file.refuse(PREFIX + "ipc_name_suffix", "takes at most 32 letters, digits, '.', '_' and '-'");
+            throw file.refuse(PREFIX + "ipc_name_suffix", "must consist of at most 32 letters, digits, '.', '_' and '-'");
         }
         return new GatunSettings(
             suffix == null ? "" : suffix,

@@ -9,25 +9,25 @@ import java.util.regex.Pattern;
 public enum KeyRule {
     /** What is sent and understood. */
     WIRE(Agreement.NEEDED,
-        "totem\\.(transport|secauth|crypto_cipher|crypto_hash|key)|totem\\.interface\\.\\d\\.(mcastport|mcastaddr|broadcast|knet_transport)", "nodes that differ here do not understand each other, and form no ring",
-        "until all nodes have it, some may not understand each other, and the ring may form anew"),
+        "totem\\.(transport|secauth|crypto_cipher|crypto_hash|key)|totem\\.interface\\.\\d\\.(mcastport|mcastaddr|broadcast|knet_transport)", "nodes with different values cannot communicate and do not form a ring",
+        "until all nodes have the new value, some may be unable to communicate, and the ring may re-form"),
     /** Who is in the cluster. */
-    NODES(Agreement.NEEDED, "nodelist\\..*", "a node that others do not list, or list otherwise, is not heard by them",
+    NODES(Agreement.NEEDED, "nodelist\\..*", "nodes ignore a peer that is missing from their nodelist or is listed differently",
         null),
     /** Which file is the newest. */
     VERSION(Agreement.NEEDED, "totem\\.config_version",
-        "an engine that starts with a lower version than the ring has ends again", null),
+        "an engine that starts with a lower version than the ring's exits", null),
     /** Who may go on alone. */
     VOTES(Agreement.NEEDED, "quorum\\..*",
-        "nodes that count votes differently may have quorum on both sides of a partition, or on none", null),
+        "nodes that count votes differently may have quorum in both partitions (split brain), or in neither", null),
     /** Names by which others know the cluster. */
     NAME(Agreement.WANTED, "totem\\.cluster_name",
-        "programs such as DLM and corosync-qnetd take the nodes for members of two clusters", null),
+        "programs such as DLM and corosync-qnetd treat the nodes as members of different clusters", null),
     /** Where a key lies, and who seals with it; what it holds is {@link #WIRE}. */
     PLACE(Agreement.FREE, "totem\\.(keyfile|crypto_model)", null, null),
     /** Timers and limits of the ring. */
     TIMERS(Agreement.WANTED, "totem\\..*",
-        "the node with the shortest timers decides when the ring takes another for lost", null),
+        "the node with the shortest timeouts determines when another node is declared failed", null),
     /** Matters of one node. */
     OWN(Agreement.FREE, ".*", null, null);
 
@@ -60,7 +60,7 @@ public enum KeyRule {
                 return rule;
             }
         }
-        throw new IllegalStateException("the last rule fits all keys: key=" + key);
+        throw new IllegalStateException("the last rule must match every key: key=" + key);
     }
 
     public Agreement agreement() {

@@ -35,11 +35,11 @@ final class LinkChanges {
             }
         }
         if (after.links().stream().noneMatch(link -> link.bindAddress() != null)) {
-            problems.add("New config has no address of this node.");
+            problems.add("New config has no address for this node.");
         }
         if (!problems.isEmpty()) {
             final String others = problems.size() == 1
-                ? "" : " (There are " + (problems.size() - 1) + " more like this.)";
+                ? "" : " (and " + (problems.size() - 1) + " more)";
             throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION, problems.getFirst() + others
                 + " To reconfigure an interface it must be deleted and recreated. A working interface needs to be available to corosync"
                 + " at all times");

@@ -35,7 +35,7 @@ final class LinkReader {
             final int link =
                 dot < 0 ? -1 : (int)Numbers.parse(key.substring(PREFIX.length(), dot), 0, Integer.MAX_VALUE, -1);
             if (link >= exists.length) {
-                throw file.refuse(key, "the highest link is " + (exists.length - 1));
+                throw file.refuse(key, "the highest link number is " + (exists.length - 1));
             }
             if (link >= 0) {
                 exists[link] = true;
@@ -64,10 +64,10 @@ final class LinkReader {
             binds |= key.endsWith(".bindnetaddr");
         }
         if (members) {
-            warnings.add("member sections are ignored, because there is a nodelist.");
+            warnings.add("Ignoring member sections because a nodelist is configured.");
         }
         if (binds) {
-            warnings.add("bindnetaddr of interface sections is ignored, because there is a nodelist.");
+            warnings.add("Ignoring bindnetaddr in interface sections because a nodelist is configured.");
         }
     }
 
@@ -109,31 +109,31 @@ final class LinkReader {
         final String prefix = PREFIX + link.link() + '.';
         if (transport == TransportKind.UDP && !link.broadcast() && link.multicastAddress() == null) {
             throw file.refuse(prefix + "mcastaddr",
-                "neither it nor totem.cluster_name is given for the multicast address");
+                "is missing, and there is no totem.cluster_name to derive the multicast address from");
         }
         if (transport != TransportKind.UDP && link.ttl() != 1) {
-            throw file.refuse(prefix + "ttl", "only the transport udp has one");
+            throw file.refuse(prefix + "ttl", "is supported only by the udp transport");
         }
         if (transport != TransportKind.KNET && link.knetPriority() > 1) {
-            throw file.refuse(prefix + "knet_link_priority", "only the transport knet has priorities");
+            throw file.refuse(prefix + "knet_link_priority", "is supported only by the knet transport");
         }
         if (transport == TransportKind.KNET && link.knetPingInterval() == 0) {
             throw file.refuse(prefix + "knet_pong_count",
-                "leaves no time between two pings, as so many have to fit into half the token's timeout");
+                "is too high: this many pings must fit into half the token timeout, which makes the ping interval 0");
         }
         if (transport != TransportKind.KNET && link.port() < PORT_MIN) {
             throw file.refuse(prefix + "mcastport", "must be at least " + PORT_MIN
-                + ", as the port below is used, too");
+                + ", because the next lower port is also used");
         }
         if (link.broadcast() && transport == TransportKind.UDP && !(link.bindAddress() instanceof Inet4Address)) {
-            throw file.refuse(prefix + "broadcast", "needs an IPv4 address of this node");
+            throw file.refuse(prefix + "broadcast", "requires this node to have an IPv4 address");
         }
         final InetAddress group = link.multicastAddress();
         if (group == null) {
             return;
         }
         if (group instanceof Inet4Address != link.bindAddress() instanceof Inet4Address) {
-            throw file.refuse(prefix + "mcastaddr", AddressText.of(group) + " is of another address family than "
+            throw file.refuse(prefix + "mcastaddr", AddressText.of(group) + " has a different address family than "
                 + AddressText.of(link.bindAddress()));
         }
         if (!group.isMulticastAddress()) {
@@ -169,7 +169,7 @@ final class LinkReader {
         final InetAddress address = ipVersion.choose(host.resolve(text));
         if (address == null) {
             throw file.refuse(prefix + "mcastaddr",
-                '"' + text + "\" is no address of the wanted ip_version, " + ipVersion.word());
+                '"' + text + "\" is not a valid address for ip_version " + ipVersion.word());
         }
         return address;
     }

@@ -61,7 +61,7 @@ public final class LoggingReader {
             names++;
             if (names > SUBSYSTEMS_MAX) {
                 throw file.refuse(ConfigurationException.EXIT_LOGGING, key,
-                    "there is room for " + SUBSYSTEMS_MAX + " subsystems only");
+                    "at most " + SUBSYSTEMS_MAX + " subsystems are supported");
             }
             final int dot = key.indexOf('.', SUBSYSTEMS.length());
             if (dot < 0) {

@@ -46,7 +46,7 @@ final class NodelistReader {
                 rings.computeIfAbsent(key.substring(PREFIX.length(), dot), number -> new String[LINKS_MAX]);
             final int link = ringNumber(key.substring(dot + 1));
             if (link >= LINKS_MAX) {
-                throw file.refuse(key, "the highest link is " + (LINKS_MAX - 1));
+                throw file.refuse(key, "the highest link number is " + (LINKS_MAX - 1));
             }
             if (link >= 0) {
                 addresses[link] = file.keys().getString(key);
@@ -90,7 +90,7 @@ final class NodelistReader {
                 addresses[link] = ipVersion.choose(host.resolve(ringAddresses[link]));
                 if (addresses[link] == null) {
                     throw file.refuse(prefix + "ring" + link + "_addr", '"' + ringAddresses[link]
-                        + "\" is no address and no name with an address of the wanted ip_version, " + ipVersion.word());
+                        + "\" cannot be resolved to an address for ip_version " + ipVersion.word());
                 }
             }
         }
@@ -105,17 +105,17 @@ final class NodelistReader {
         final long configured = file.keys().getU32(key, 0);
         if (transport == TransportKind.KNET) {
             if (configured == 0) {
-                throw file.refuse(key, "knet needs an explicit node id");
+                throw file.refuse(key, "knet requires an explicit node id");
             }
             if (configured > KNET_NODE_ID_MAX) {
-                throw file.refuse(key, "knet takes node ids up to " + KNET_NODE_ID_MAX + ", but this is " + configured);
+                throw file.refuse(key, "knet supports node ids up to " + KNET_NODE_ID_MAX + ", but this is " + configured);
             }
         }
         if (configured != 0 || address == null) {
             return (int)configured;
         }
         if (!(address instanceof Inet4Address)) {
-            throw file.refuse(key, "a node with an IPv6 address needs an explicit node id");
+            throw file.refuse(key, "a node with an IPv6 address requires an explicit node id");
         }
         int made = ByteBuffer.wrap(address.getAddress()).getInt();
         if ("yes".equals(file.keys().getString("totem.clear_node_high_bit"))) {

@@ -29,7 +29,7 @@ final class SystemHostNames implements HostNames {
         try {
             return Interfaces.getifaddrs().stream().map(Interfaces.InterfaceAddress::address).toList();
         } catch (final LinuxException e) {
-            LOG.error("the addresses of this host are not known: {}", e.getMessage());
+            LOG.error("Cannot list the addresses of this host: {}", e.getMessage());
             return List.of();
         }
     }

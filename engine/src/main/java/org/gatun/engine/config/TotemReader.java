@@ -74,7 +74,7 @@ public final class TotemReader {
         final CryptoSettings crypto = CryptoReader.read(file);
         final String linkMode = linkMode();
         if (keys.get("totem.nodeid") != null) {
-            warnings.add("totem.nodeid is ignored: the node id is that of the nodelist, or made from the address.");
+            warnings.add("Ignoring totem.nodeid: the node id comes from the nodelist or is derived from the address.");
         }
 
         final NodelistReader nodelist = new NodelistReader(file, transport, ipVersion, host);
@@ -86,7 +86,7 @@ public final class TotemReader {
         }
         if (numbers.isEmpty()) {
             throw file.refuse("nodelist.node.0.ring0_addr",
-                "no link is defined: neither a nodelist with addresses nor an interface");
+                "no link is configured: add a nodelist with addresses or an interface section");
         }
         final NodeEntry local = local(nodelist, nodes);
 
@@ -123,7 +123,7 @@ public final class TotemReader {
 
     /** What only libknet has. */
     private void checkJavaKnet(final List<LinkSettings> links) throws ConfigurationException {
-        final String advice = " works with gatun.knet_implementation: libknet only";
+        final String advice = " requires gatun.knet_implementation: libknet";
         for (final LinkSettings link : links) {
             if (link.knetSctp()) {
                 throw file.refuse("totem.interface." + link.link() + ".knet_transport", "sctp" + advice);
@@ -136,15 +136,15 @@ public final class TotemReader {
             final NodeEntry found = nodelist.findLocal(nodes);
             if (found == null) {
                 throw file.refuse("nodelist",
-                    "no node of the nodelist is this host, neither by name (" + host.nodeName()
-                    + ") nor by an address of its interfaces");
+                    "no node in the nodelist matches this host's name (" + host.nodeName()
+                    + ") or any of its interface addresses");
             }
             return found;
         }
         final NodeEntry same = nodelist.takeLocal(nodes, self);
         if (same == null) {
             throw file.refuse("nodelist", "this node, " + Integer.toUnsignedString(self) + ", is missing"
-                + (before == null ? "" : ": end the engine of a node that shall leave the cluster"));
+                + (before == null ? "" : ": to remove a node from the cluster, stop its engine"));
         }
         return same;
     }
@@ -181,7 +181,7 @@ public final class TotemReader {
     private int netMtu(final TransportKind transport) throws ConfigurationException {
         final long configured = file.keys().getU32("totem.netmtu", 0);
         if (configured != 0 && (configured < NET_MTU_MIN || configured > NET_MTU_MAX)) {
-            throw file.refuse("totem.netmtu", "must be in " + NET_MTU_MIN + ".." + NET_MTU_MAX
+            throw file.refuse("totem.netmtu", "must be in the range " + NET_MTU_MIN + ".." + NET_MTU_MAX
                 + " bytes, but is " + configured);
         }
         return configured == 0 ? transport.defaultMtu() : (int)configured;
@@ -203,7 +203,7 @@ public final class TotemReader {
 
     private void checkNodes(final List<NodeEntry> nodes, final List<Integer> links) throws ConfigurationException {
         if (nodes.size() > NODES_MAX) {
-            throw file.refuse("nodelist", "has " + nodes.size() + " nodes, but a ring has at most " + NODES_MAX);
+            throw file.refuse("nodelist", "has " + nodes.size() + " nodes, but a ring supports at most " + NODES_MAX);
         }
         if (links.size() > 1) {
             checkLinksOfNodes(nodes, links);
@@ -259,7 +259,7 @@ public final class TotemReader {
                 first = address;
             } else if (first instanceof Inet4Address != address instanceof Inet4Address) {
                 throw file.refuse(nodeKey(node, "ring" + link + "_addr"), AddressText.of(address)
-                    + " is of another address family than " + AddressText.of(first) + " on link " + link);
+                    + " has a different address family than " + AddressText.of(first) + " on link " + link);
             }
         }
     }
@@ -276,24 +276,24 @@ public final class TotemReader {
             return;
         }
         if (links.size() > 1) {
-            throw file.refuse("totem.transport", transport.word() + " has one link, but "
+            throw file.refuse("totem.transport", transport.word() + " supports only one link, but "
                 + links.size() + " are configured");
         }
         if (crypto.isEnabled()) {
-            throw file.refuse("totem.transport", transport.word() + " has no crypto; knet has");
+            throw file.refuse("totem.transport", transport.word() + " does not support encryption or authentication; use knet");
         }
         final int link = links.getFirst().link();
         if (link != 0) {
             // The C engine takes it, and finds no other node.
             throw file.refuse(nodeKey(local, "ring" + link + "_addr"),
-                transport.word() + " uses link 0 alone, whose address is ring0_addr");
+                transport.word() + " uses only link 0, which is configured with ring0_addr");
         }
         // The C engine finds these two out by ending when the ring starts.
         if (links.getFirst().bindAddress() == null) {
-            throw file.refuse(nodeKey(local, "ring0_addr"), "is missing: it is this host's");
+            throw file.refuse(nodeKey(local, "ring0_addr"), "is required for the local node");
         }
         if (local.nodeId() == 0) {
-            throw file.refuse(nodeKey(local, "nodeid"), "is missing: it is this host's");
+            throw file.refuse(nodeKey(local, "nodeid"), "is required for the local node");
         }
     }
 

@@ -102,7 +102,7 @@ public final class TotemTunables {
                 + " ms, but is " + value + " ms");
         }
         if (number == TotemNumber.TOKEN_WARNING && value > 100) {
-            return new Problem("totem.token_warning", "must be 0 (off) to 100 per cent, but is " + value);
+            return new Problem("totem.token_warning", "must be 0 (off) to 100 percent, but is " + value);
         }
         if (number == TotemNumber.CONSENSUS && value < value(TotemNumber.JOIN)) {
             return new Problem("totem.consensus", "must not be below join (" + value(TotemNumber.JOIN)

@@ -52,7 +52,7 @@ final class BackgroundThread implements Background, Agent {
             try {
                 next = work.get();
             } catch (final RuntimeException | Error e) {
-                LOG.error("Work in the background failed", e);
+                LOG.error("Background task failed", e);
             }
             returned.add(next);
             wake.run();
@@ -66,7 +66,7 @@ final class BackgroundThread implements Background, Agent {
                 work.run();
             } catch (final RuntimeException | Error e) {
                 // With it the thread would end.
-                LOG.error("Work in the background failed", e);
+                LOG.error("Background task failed", e);
             }
         });
     }

@@ -74,7 +74,7 @@ final class BlackBox {
                     isRecordingDumped.set(false);
                 });
             } catch (final OutOfMemoryError e) {
-                LOG.error("The recording of the Java VM is not written: {}", e.getMessage());
+                LOG.error("Cannot write the flight recording: {}", e.getMessage());
                 isRecordingDumped.set(false);
             }
         }
@@ -116,7 +116,7 @@ final class BlackBox {
             Files.createSymbolicLink(link, file);
         } catch (final FileAlreadyExistsException e) {
             // Another thread has just dumped, too.
-            LOG.debug("{} is new already", link);
+            LOG.debug("{} was already updated", link);
         } catch (final IOException e) {
             LOG.error("Can't create symlink to '{}' for corosync blackbox file '{}': {}", file, link, e.toString());
         }

@@ -28,7 +28,7 @@ final class ClientLines {
         final RepeatLimit limit = limit(uid, nowNs);
         if (limit.permits(nowNs)) {
             final long left = limit.takeSuppressed();
-            line.accept(left == 0 ? "" : " (" + left + " more such lines of this user were left out)");
+            line.accept(left == 0 ? "" : " (" + left + " similar messages for this user suppressed)");
         }
     }
 

@@ -52,7 +52,7 @@ final class DaemonProcess implements EngineProcess {
         lastLines = threads.apply("last-lines");
         hangs.start();
         if (systemd.uselessName() != null) {
-            LOG.warn("NOTIFY_SOCKET is the name of no socket, so systemd is told nothing: {}", systemd.uselessName());
+            LOG.warn("systemd notifications are disabled because NOTIFY_SOCKET is not a valid socket name: {}", systemd.uselessName());
         }
     }
 

@@ -106,7 +106,7 @@ final class DedicatedRing implements Executor {
                 failure = e;
                 onFailure.run();
             } catch (final Error e) {
-                failure = new IllegalStateException("on the ring's thread: " + e, e);
+                failure = new IllegalStateException("ring thread failed: " + e, e);
                 onFailure.run();
             }
         });
@@ -115,13 +115,13 @@ final class DedicatedRing implements Executor {
         } catch (final ExecutionException e) {
             throw thrown(e);
         } catch (final InterruptedException e) {
-            throw new IllegalStateException("nobody interrupts the services' thread", e);
+            throw new IllegalStateException("the service thread was interrupted unexpectedly", e);
         }
     }
 
     private static RuntimeException thrown(final ExecutionException e) {
         return e.getCause() instanceof final RuntimeException refused ? refused
-            : new IllegalStateException("on the ring's thread: " + e.getCause().getMessage(), e.getCause());
+            : new IllegalStateException("ring thread failed: " + e.getCause().getMessage(), e.getCause());
     }
 
     /**
@@ -142,7 +142,7 @@ final class DedicatedRing implements Executor {
             } catch (final ExecutionException e) {
                 throw thrown(e);
             } catch (final InterruptedException e) {
-                throw new IllegalStateException("nobody interrupts the services' thread", e);
+                throw new IllegalStateException("the service thread was interrupted unexpectedly", e);
             }
         }
     }
@@ -163,7 +163,7 @@ final class DedicatedRing implements Executor {
         try {
             thread.join();
         } catch (final InterruptedException e) {
-            throw new IllegalStateException("nobody interrupts the services' thread", e);
+            throw new IllegalStateException("the service thread was interrupted unexpectedly", e);
         }
     }
 

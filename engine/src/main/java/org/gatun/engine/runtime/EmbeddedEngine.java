@@ -88,7 +88,7 @@ public final class EmbeddedEngine implements AutoCloseable {
                 started.complete(new Started(engine, endpoint));
                 final int status = engine.run();
                 if (status != 0) {
-                    failure = new IllegalStateException("the engine was ended: " + engine.exitReason());
+                    failure = new IllegalStateException("the engine was stopped: " + engine.exitReason());
                 }
             } catch (final IpcException | RuntimeException | Error e) {
                 failure = e;
@@ -96,7 +96,7 @@ public final class EmbeddedEngine implements AutoCloseable {
             if (failure == null) {
                 ended.complete(null);
             } else if (!started.completeExceptionally(failure)) {
-                LOG.error("The engine of node {} has ended",
+                LOG.error("The embedded engine of node {} has terminated",
                     Integer.toUnsignedString(configuration.totem().localNode().nodeId()), failure);
                 ended.completeExceptionally(failure);
             }
@@ -137,7 +137,7 @@ public final class EmbeddedEngine implements AutoCloseable {
     /** Leaves the ring and waits until everything is released. A second call only waits. */
     @Override
     public void close() {
-        engine.requestStop("its program");
+        engine.requestStop("the host application");
         boolean isInterrupted = false;
         while (thread.isAlive() && thread != Thread.currentThread()) {
             try {

@@ -173,7 +173,7 @@ final class Engine implements EngineControl {
         final int processors = Runtime.getRuntime().availableProcessors();
         idle = gatun.idleOn(processors);
         if (idle != gatun.idle()) {
-            LOG.warn("gatun.idle_strategy is not used, as it needs more processors than the {} that the engine has",
+            LOG.warn("Ignoring gatun.idle_strategy: it needs more CPUs than the {} available to the engine",
                 processors);
         }
         loop = new AgentLoop(waiter, idle, doorbell, turns, agents.toArray(Agent[]::new));

@@ -104,11 +104,11 @@ final class FileRingIdStore implements RingIdStore {
             if (sequence >= 0) {
                 return sequence;
             }
-            LOG.warn("{} holds no ring sequence, so they begin anew: {}", file, Long.toHexString(sequence));
+            LOG.warn("{} contains an invalid ring sequence number, resetting it to 0: {}", file, Long.toHexString(sequence));
         } catch (final NoSuchFileException e) {
-            LOG.debug("{} is not there yet", file);
+            LOG.debug("{} does not exist yet", file);
         } catch (final IOException e) {
-            LOG.error("Can't read {}, so ring sequences begin anew: {}", file, FileErrors.reason(e));
+            LOG.error("Can't read {}, resetting the ring sequence number to 0: {}", file, FileErrors.reason(e));
         }
         return 0;
     }
@@ -146,14 +146,13 @@ final class FileRingIdStore implements RingIdStore {
         } catch (final IOException e) {
             if (!failing) {
                 failing = true;
-                LOG.error("Can't write {}: {}. The ring goes on without it. Give the state directory room or mend its disk; the engine"
-                    + " tries again every {} s", file, FileErrors.reason(e), RETRY_S);
+                LOG.error("Can't write {}: {}. Continuing without saving the ring sequence number. Free up space in the state directory or repair its disk; retrying every {} s", file, FileErrors.reason(e), RETRY_S);
             }
             return false;
         }
         if (failing) {
             failing = false;
-            LOG.info(LogMarkers.NOTICE, "{} is written again", file);
+            LOG.info(LogMarkers.NOTICE, "Ring sequence file {} is writable again", file);
         }
         return true;
     }

@@ -38,7 +38,7 @@ public final class Gatund {
         } catch (final RuntimeException | Error e) {
             final StringWriter trace = new StringWriter();
             e.printStackTrace(new PrintWriter(trace));
-            errors.tell("The engine ends for an error of its own: " + trace);
+            errors.tell("The engine is exiting because of an internal error: " + trace);
             status = EXIT_FATAL;
         }
         System.exit(status);
@@ -93,7 +93,7 @@ public final class Gatund {
             }
             return runEngine(configuration);
         } catch (final IOException e) {
-            LOG.error("Cannot take the lock file {}: {}", configuration.engine().gatun().pidFile(), e.getMessage());
+            LOG.error("Cannot acquire the lock file {}: {}", configuration.engine().gatun().pidFile(), e.getMessage());
             return EXIT_LOCK_FILE;
         }
     }
@@ -112,7 +112,7 @@ public final class Gatund {
             LOG.error("The engine cannot start: {}", e.getMessage());
             return EXIT_FATAL;
         } catch (final RuntimeException | Error e) {
-            LOG.error("The engine cannot start for an error of its own", e);
+            LOG.error("The engine cannot start because of an internal error, exiting", e);
             return EXIT_FATAL;
         }
         final Runnable stop = () -> engine.requestStop("a signal");
@@ -132,7 +132,7 @@ public final class Gatund {
             LOG.error("{}", e.getMessage());
             return EXIT_FATAL;
         } catch (final RuntimeException | Error e) {
-            LOG.error("The engine ends for an error of its own", e);
+            LOG.error("The engine is exiting because of an internal error", e);
             process.dumpAtEnd();
             return EXIT_FATAL;
         }

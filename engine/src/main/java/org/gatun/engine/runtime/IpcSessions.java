@@ -59,9 +59,9 @@ final class IpcSessions implements ClientSessions {
         try {
             services[serviceId] = server.open(socketName, new Handler(serviceId));
         } catch (final IpcException e) {
-            throw new ServiceStartException("can't open the local socket of a service: name="
+            throw new ServiceStartException("cannot open the IPC socket of a service: name="
                 + socketName + ", " + e.getMessage()
-                + (e.errno() == Errno.EADDRINUSE ? ": another engine runs on this host" : ""));
+                + (e.errno() == Errno.EADDRINUSE ? ": another engine is running on this host" : ""));
         }
     }
 
@@ -82,13 +82,13 @@ final class IpcSessions implements ClientSessions {
         @Override
         public void dropped(final IpcConnection connection, final String reason) {
             dropped.write(connection.uid(),
-                more -> LOG.error("connection of pid {} to {} ended: {}{}", connection.pid(),
+                more -> LOG.error("Disconnected client with pid {} from service {}: {}{}", connection.pid(),
                 connection.service().name(), reason, more));
         }
 
         @Override
         public void failed(final String service, final int uid, final String reason) {
-            failed.write(uid, more -> LOG.error("a client could not connect to {}: {}{}", service, reason, more));
+            failed.write(uid, more -> LOG.error("A client could not connect to service {}: {}{}", service, reason, more));
         }
 
         @Override

@@ -131,7 +131,7 @@ final class LiveConfiguration {
                 });
             } catch (final RuntimeException | Error e) {
                 // Whoever waits must hear of it, and those behind have their turn.
-                LOG.error("An error of the engine's own while it read the configuration", e);
+                LOG.error("Internal error while reading the configuration", e);
                 return () -> end(() -> {
                     throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION, e.toString());
                 });
@@ -232,7 +232,7 @@ final class LiveConfiguration {
 
     private void complain(final String refusal) {
         if (refusals.permits(System.nanoTime())) {
-            LOG.error("A key was changed to what cannot be used, so the values in force stay: {} ({} more since the last such line)", refusal,
+            LOG.error("Ignoring invalid configuration change: {} ({} similar messages suppressed)", refusal,
                 refusals.takeSuppressed());
         }
     }

@@ -90,7 +90,7 @@ final class Poller implements Waiter {
         final int ready = timeoutNs <= 0 ? Epoll.epollWait(epollFd, events, 0) : sleep(timeoutNs);
         if (ready < 0 && ready != -Errno.EINTR) {
             if (failures.permits(System.nanoTime())) {
-                LOG.error("Cannot wait for the network and clients: {}", Errno.describe("epoll_wait", ready));
+                LOG.error("Polling for network and client events failed: {}", Errno.describe("epoll_wait", ready));
             }
             LockSupport.parkNanos(PAUSE_AFTER_FAILURE_NS);
         }
@@ -104,7 +104,7 @@ final class Poller implements Waiter {
             if (ready != -Errno.ENOSYS && ready != -Errno.EPERM) {
                 return ready;
             }
-            LOG.info("This host has no epoll_pwait2, which Linux 5.11 brought: each wait takes two calls");
+            LOG.info("epoll_pwait2 is not available (requires Linux 5.11): each poll uses two system calls");
             waitsInTwoCalls = true;
         }
         // The older call counts in milliseconds, and timers are finer than that.

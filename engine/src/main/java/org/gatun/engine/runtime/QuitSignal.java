@@ -32,7 +32,7 @@ final class QuitSignal {
         final int quits = Signals.quitEvents();
         poller.owner(owner, (data, events, nowNs) -> {
             if (isToolAttaching()) {
-                LOG.warn("A tool of the JDK cannot attach: the socket of this process has gone from /tmp");
+                LOG.warn("A JDK tool cannot attach: the JVM's attach socket was removed from /tmp");
             } else {
                 stop.run();
             }
@@ -40,7 +40,7 @@ final class QuitSignal {
         final int result = quits < 0 ? quits : Epoll.epollCtl(poller.descriptor(), Epoll.EPOLL_CTL_ADD, quits,
             Epoll.EPOLLIN | Epoll.EPOLLET, (long)owner << Poller.OWNER_SHIFT);
         if (result < 0) {
-            LOG.info("SIGQUIT does not end this engine: {}", Errno.describe("descriptor " + Signals.SIGQUIT, result));
+            LOG.info("Cannot watch for SIGQUIT, so that signal will not stop the engine: {}", Errno.describe("descriptor " + Signals.SIGQUIT, result));
         }
     }
 

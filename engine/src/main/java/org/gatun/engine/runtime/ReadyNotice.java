@@ -37,7 +37,7 @@ final class ReadyNotice implements Agent {
         final int result = systemd.getAsInt();
         due = result < 0;
         if (due && !repeated) {
-            LOG.warn("systemd does not take yet that this node is ready: {}", Errno.describe("sendto", result));
+            LOG.warn("Cannot notify systemd that the engine is ready, will retry: {}", Errno.describe("sendto", result));
         }
         repeated = due;
         againNs = nowNs + AGAIN_NS;

@@ -28,7 +28,7 @@ final class Releases implements AutoCloseable {
                 releases.pop().run();
             } catch (final RuntimeException | Error e) {
                 // The others are given back all the same.
-                LOG.error("Something of the engine cannot be released", e);
+                LOG.error("Failed to close an engine resource", e);
             }
         }
     }

@@ -73,7 +73,7 @@ final class RingEvents {
 
     @Name("org.gatun.TokenLost")
     @Label("Token Lost")
-    @Description("No token came for its timeout, so that the ring looks for its members anew")
+    @Description("The token timeout expired, so the node starts forming a new ring")
     @Category(CATEGORY)
     @StackTrace(false)
     private static final class TokenLost extends Event {
@@ -91,7 +91,7 @@ final class RingEvents {
 
     @Name("org.gatun.MessagesMissing")
     @Label("Messages Missing")
-    @Description("The token asked for messages to be sent again")
+    @Description("The token carried retransmit requests")
     @Category(CATEGORY)
     @StackTrace(false)
     private static final class MessagesMissing extends Event {
@@ -108,7 +108,7 @@ final class RingEvents {
 
     @Name("org.gatun.EnginePaused")
     @Label("Engine Paused")
-    @Description("The engine did not run for most of a token timeout")
+    @Description("The engine was not scheduled for most of a token timeout")
     @Category(CATEGORY)
     @StackTrace(false)
     private static final class EnginePaused extends Event {

@@ -130,9 +130,9 @@ final class RingLog implements RingTrace {
     public void linksMissing(final String pairs, final String companions) {
         history.linksMissing(pairs);
         if (pairs.isEmpty()) {
-            LOG.info(LogMarkers.NOTICE, "No link between running nodes is dead or lossy any more.");
+            LOG.info(LogMarkers.NOTICE, "Full connectivity restored: no link between running nodes is down or lossy.");
         } else {
-            LOG.warn("Links between running nodes are dead or lossy: {}. The best ring for this node is {}.", pairs,
+            LOG.warn("Partial connectivity: links between running nodes are down or lossy: {}. The best fully connected ring for this node is {}.", pairs,
                 companions);
         }
     }
@@ -154,7 +154,7 @@ final class RingLog implements RingTrace {
         badFrames++;
         // One line for each doubling: a flood of garbage must not become a flood of lines.
         if (Long.bitCount(badFrames) == 1) {
-            LOG.warn("Message received has bad magic number, version or type... ignoring. length={}, so far={}", length,
+            LOG.warn("Message received has bad magic number, version or type... ignoring. length={}, total={}", length,
                 badFrames);
         }
     }

@@ -65,7 +65,7 @@ final class Scheduling {
                 }
             });
         } catch (final IOException | UncheckedIOException e) {
-            LOG.warn("Could not lock the code of the process: {}", e.getMessage());
+            LOG.warn("Could not lock the process's code in memory: {}", e.getMessage());
         }
     }
 
@@ -133,7 +133,7 @@ final class Scheduling {
         } catch (final NoSuchFileException e) {
             return false;
         } catch (final IOException e) {
-            LOG.warn("Could not move to the root control group: {}", e.getMessage());
+            LOG.warn("Could not move to the root cgroup: {}", e.getMessage());
             return false;
         }
     }
@@ -154,7 +154,7 @@ final class Scheduling {
                 }
             }
         } catch (final IOException | DirectoryIteratorException e) {
-            LOG.warn("Could not raise the priority of the VM's threads: {}", e.getMessage());
+            LOG.warn("Could not raise the priority of the JVM's threads: {}", e.getMessage());
         }
     }
 

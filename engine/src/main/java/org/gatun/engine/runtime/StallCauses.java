@@ -60,15 +60,15 @@ final class StallCauses {
         final long collectedMs = before.collectedMs - last.collectedMs;
         final long faults = before.faults - last.faults;
         if (stolenMs > enough) {
-            return "The host of this virtual machine gave it no processor for " + stolenMs + " ms.";
+            return "The hypervisor withheld the CPU from this virtual machine (steal time) for " + stolenMs + " ms.";
         } else if (collectedMs > enough) {
-            return "The Java VM collected garbage for " + collectedMs + " ms.";
+            return "JVM garbage collection took " + collectedMs + " ms.";
         } else if (waitedMs > enough) {
-            return "Other programs had the processors for " + waitedMs + " ms.";
+            return "Other processes occupied the CPUs for " + waitedMs + " ms.";
         } else if (faults > 0) {
-            return "It waited for memory that was on disk, " + faults + " times.";
+            return "The process waited for " + faults + " major page faults.";
         }
-        return "It was stopped, or the whole machine stood still.";
+        return "The process was stopped, or the whole machine was paused.";
     }
 
     private Counts count() {

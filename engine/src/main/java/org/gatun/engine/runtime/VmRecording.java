@@ -28,7 +28,7 @@ final class VmRecording {
             recording.start();
             return new VmRecording(recording);
         } catch (final IOException | ParseException | IllegalStateException e) {
-            LOG.error("gatun.flight_recorder: the Java VM does not record: {}", e.toString());
+            LOG.error("gatun.flight_recorder: cannot start the flight recording: {}", e.toString());
             return null;
         }
     }

@@ -94,7 +94,7 @@ public final class ServiceManager implements GroupListener {
     public void load(final Service service) {
         final int id = service.id();
         if (services[id] != null) {
-            throw new ServiceStartException("service id is taken: id=" + id + ", by=" + services[id].name());
+            throw new ServiceStartException("service id is already in use: id=" + id + ", by=" + services[id].name());
         }
         services[id] = service;
         makeKeys(service);
@@ -160,7 +160,7 @@ public final class ServiceManager implements GroupListener {
             return;
         }
         if (foreignOrder) {
-            discarded(nodeId, "it has another byte order");
+            discarded(nodeId, "the sender uses a different byte order");
         } else if (group == GroupName.SYNC) {
             synchroniser.onMessage(nodeId, message, offset, length);
         } else {
@@ -220,7 +220,7 @@ public final class ServiceManager implements GroupListener {
 
     private void discarded(final int nodeId, final String why) {
         if (discards.permits(timers.nowNs())) {
-            LOGGER.warn("discarded message of node {}: {} ({} before it)", Integer.toUnsignedString(nodeId),
+            LOGGER.warn("Discarded message from node {}: {} ({} similar messages suppressed)", Integer.toUnsignedString(nodeId),
                 why, discards.takeSuppressed());
         }
     }

@@ -86,7 +86,7 @@ public final class ExitNotice {
             try {
                 digest.digest(buffer, 0, LENGTH);
             } catch (final DigestException e) {
-                throw new IllegalStateException("a notice is longer than its hash", e);
+                throw new IllegalStateException("the exit notice is longer than its hash", e);
             }
             System.arraycopy(buffer, 0, commitment, 0, COMMITMENT_LENGTH);
             return commitment;

@@ -8,6 +8,6 @@ public final class RingFault extends Error {
     private static final long serialVersionUID = 1;
 
     public RingFault(final RuntimeException cause) {
-        super("the ring's state is broken: " + cause, cause);
+        super("the ring state is inconsistent: " + cause, cause);
     }
 }

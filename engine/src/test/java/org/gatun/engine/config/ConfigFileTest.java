@@ -80,7 +80,7 @@ class ConfigFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        foo                                         | 1 | neither the start
+        foo                                         | 1 | not a section start
         totem {/version: 2                          | 2 | Closing brace is missing
         totem {/} x                                 | 2 | must stand alone
         }                                           | 1 | without an open section
@@ -100,12 +100,12 @@ class ConfigFileTest {
         totem {/ip_version: ipv7/}                  | 2 | ipv4, ipv6, ipv4-6, ipv6-4
         totem {/crypto_cipher: des/}                | 2 | one of none, aes256
         totem {/knet_compression_model: none/}      | 2 | one of zlib
-        totem {/interface {/member {/foo: bar/}/}/} | 4 | memberaddr only
+        totem {/interface {/member {/foo: bar/}/}/} | 4 | only the key memberaddr
         logging {/logger_subsys {/debug: on/}/}     | 4 | has no key subsys
         logging {/logging_daemon {/subsys: X/}/}    | 4 | has no key name
         uidgid {/uid: nobody-such/}                 | 2 | No such user: "nobody-such"
         uidgid {/gid: -1/}                          | 2 | No such group
-        uidgid {/foo: root/}                        | 2 | uid and gid only
+        uidgid {/foo: root/}                        | 2 | only the keys uid and gid
         system {/sched_rr: maybe/}                  | 2 | one of yes, no
         """)
     void shouldSayFileLineAndReasonWhenTextIsWrong(final String text, final int line, final String reason) {
@@ -203,6 +203,6 @@ class ConfigFileTest {
 
         final ConfigurationException refusal = assertThrows(ConfigurationException.class, () -> ConfigFile.read(file));
 
-        assertTrue(refusal.getMessage().contains("more than 16777216 bytes"), refusal::getMessage);
+        assertTrue(refusal.getMessage().contains("larger than 16777216 bytes"), refusal::getMessage);
     }
 }

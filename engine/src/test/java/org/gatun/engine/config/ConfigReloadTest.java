@@ -149,7 +149,7 @@ class ConfigReloadTest {
     @Test
     void shouldRefuseUdpuWithoutLinkZero() throws IOException {
         write("transport: udpu", nodes(3).replace("ring0", "ring1"));
-        assertTrue(refusal().contains("nodelist.node.0.ring1_addr: udpu uses link 0 alone"));
+        assertTrue(refusal().contains("nodelist.node.0.ring1_addr: udpu uses only link 0"));
         assertEquals(List.of(), events);
     }
 
@@ -201,7 +201,7 @@ class ConfigReloadTest {
     void shouldRefuseToTakeTheLastLinkAway() throws IOException, ConfigurationException {
         start("transport: knet", nodes(1));
         write("transport: knet/interface {/knet_link_priority: 2/}", nodes(1).replace("ring0_addr: 127.0.0.1\n", ""));
-        assertTrue(refusal().contains("New config has no address of this node"));
+        assertTrue(refusal().contains("New config has no address for this node"));
         write("transport: knet", nodes(1).replace("ring0_addr", "ring1_addr"));
         assertEquals(List.of(1), inForceAfter().totem().links().stream().map(LinkSettings::link).toList());
     }

@@ -77,7 +77,7 @@ class SettingsTest {
             file.keys().put(more, Value.ofString(""));
             final ConfigurationException e = assertThrows(ConfigurationException.class, () -> LoggingReader.read(file));
             assertEquals(ConfigurationException.EXIT_LOGGING, e.exitStatus());
-            assertTrue(e.getMessage().endsWith("there is room for 32 subsystems only"), e.getMessage());
+            assertTrue(e.getMessage().endsWith("at most 32 subsystems are supported"), e.getMessage());
             file.keys().delete(more);
         }
         assertThrows(ConfigurationException.class, () -> logging("logger_subsys {/subsys: " + "x".repeat(64) + "/}"));

@@ -118,20 +118,20 @@ class TotemReaderTest {
         transport: udpu/netmtu: 100                 | :4: totem.netmtu: | 200..65536
         transport: udpu/interface {/ttl: 2/}        | :5: totem.interface.0.ttl: | udp
         transport: udpu/interface {/knet_link_priority: 2/} | :5: totem.interface.0.knet_link_priority: | knet
-        transport: udpu/interface {/linknumber: 8/ttl: 2/} | :6: totem.interface.8.ttl: | highest link is 7
+        transport: udpu/interface {/linknumber: 8/ttl: 2/} | :6: totem.interface.8.ttl: | highest link number is 7
         transport: udpu/interface {/linknumber: 1/mcastport: 9/} | nodelist.node.0.name: | every node needs a name
         transport: udpu/crypto_cipher: aes256       | :4: totem.crypto_cipher: | crypto_hash
         transport: udpu/crypto_hash: sha256/keyfile: nonexistent | totem.keyfile: | No such file
         transport: udpu/crypto_hash: sha256/key: abc | :5: totem.key: | has 3
         transport: udpu/link_mode: fast             | :4: totem.link_mode: | passive, active or rr
         transport: udpu/ip_version: ipv6            | nodelist.node.0.ring0_addr: | ipv6
-        interface {/knet_pong_count: 5000/}         | :4: totem.interface.0.knet_pong_count: | between two pings
+        interface {/knet_pong_count: 5000/}         | :4: totem.interface.0.knet_pong_count: | makes the ping interval 0
         interface {/knet_transport: tcp/}           | :4: totem.interface.0.knet_transport: | udp or sctp
         transport: udpu/interface {/mcastport: 1/}  | :5: totem.interface.0.mcastport: | at least 2
         transport: udp                              | totem.interface.0.mcastaddr: | cluster_name
         transport: udp/interface {/mcastaddr: 10.1.1.1/} | :5: totem.interface.0.mcastaddr: | not a multicast
         transport: udp/ip_version: ipv6-4/interface {/mcastaddr: ff15::1/} | :6: totem.interface.0.mcastaddr: | family
-        transport: udp/interface {/mcastaddr: x/}   | :5: totem.interface.0.mcastaddr: | no address
+        transport: udp/interface {/mcastaddr: x/}   | :5: totem.interface.0.mcastaddr: | not a valid address
         """)
     void shouldNameKeyAndLineWhenValueIsRefused(final String totem, final String where, final String problem) {
         final ConfigurationException e = assertThrows(ConfigurationException.class, () -> read(totem, LOCAL));
@@ -144,13 +144,13 @@ class TotemReaderTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1 | nodeid: 1/ring0_addr: 127.0.0.2 | node id 1 appears twice
-        transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1 | nodeid: 2/ring0_addr: nosuch    | "nosuch" is no address
-        transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1 | nodeid: 2/ring0_addr: ::2       | another address family
-        transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1 | nodeid: 2/ring8_addr: ::2       | highest link is 7
-        transport: udpu | nodeid: 1/ring0_addr: 127.0.0.8 | nodeid: 2/ring0_addr: 127.0.0.9 | no node of the nodelist is this host
-        transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1/ring1_addr: 127.0.0.2/name: a | ring0_addr: 127.0.0.2/ring1_addr: 127.0.0.2/name: b | has one link, but 2
-        transport: udpu | nodeid: 1/ring1_addr: 127.0.0.1/name: host | nodeid: 2/ring1_addr: 127.0.0.2 | ring1_addr: udpu uses link 0 alone
-        transport: udp/cluster_name: x | nodeid: 1/ring1_addr: 127.0.0.1/name: host | nodeid: 2/ring1_addr: 127.0.0.2 | ring1_addr: udp uses link 0 alone
+        transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1 | nodeid: 2/ring0_addr: nosuch    | "nosuch" cannot be resolved
+        transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1 | nodeid: 2/ring0_addr: ::2       | different address family
+        transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1 | nodeid: 2/ring8_addr: ::2       | highest link number is 7
+        transport: udpu | nodeid: 1/ring0_addr: 127.0.0.8 | nodeid: 2/ring0_addr: 127.0.0.9 | no node in the nodelist matches this host
+        transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1/ring1_addr: 127.0.0.2/name: a | ring0_addr: 127.0.0.2/ring1_addr: 127.0.0.2/name: b | supports only one link, but 2
+        transport: udpu | nodeid: 1/ring1_addr: 127.0.0.1/name: host | nodeid: 2/ring1_addr: 127.0.0.2 | ring1_addr: udpu uses only link 0
+        transport: udp/cluster_name: x | nodeid: 1/ring1_addr: 127.0.0.1/name: host | nodeid: 2/ring1_addr: 127.0.0.2 | ring1_addr: udp uses only link 0
         transport: udpu | ring0_addr: ::1                 | ring0_addr: ::2                 | explicit node id
         transport: knet | ring0_addr: 127.0.0.1           | nodeid: 2/ring0_addr: 127.0.0.9 | explicit node id
         transport: knet | nodeid: 65536/ring0_addr: 127.0.0.1 | nodeid: 2/ring0_addr: 127.0.0.9 | up to 65535

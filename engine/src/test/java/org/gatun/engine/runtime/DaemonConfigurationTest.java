@@ -147,6 +147,6 @@ class DaemonConfigurationTest {
         final Process engine = builder.start();
         final String output = new String(engine.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(8, engine.waitFor(), output);
-        assertTrue(log().matches("(?s).*corosync\\.conf:21: gatun\\.pid_file: is not a path here: .*"), log());
+        assertTrue(log().matches("(?s).*corosync\\.conf:21: gatun\\.pid_file: is not a valid path: .*"), log());
     }
 }

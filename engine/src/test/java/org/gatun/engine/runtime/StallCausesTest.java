@@ -33,21 +33,21 @@ final class StallCausesTest {
     @Test
     void shouldTellWhoHadTheProcessors() throws IOException {
         write(6900, 710, 3);
-        assertEquals("Other programs had the processors for 1900 ms.", causes.explain(2000));
+        assertEquals("Other processes occupied the CPUs for 1900 ms.", causes.explain(2000));
         write(8900, 900, 3);
-        assertEquals("The host of this virtual machine gave it no processor for 1900 ms.", causes.explain(2000));
+        assertEquals("The hypervisor withheld the CPU from this virtual machine (steal time) for 1900 ms.", causes.explain(2000));
     }
 
     @Test
     void shouldTellOfMemoryOnDisk() throws IOException {
         write(5100, 700, 45);
-        assertEquals("It waited for memory that was on disk, 42 times.", causes.explain(2000));
+        assertEquals("The process waited for 42 major page faults.", causes.explain(2000));
     }
 
     @Test
     void shouldTellWhenNothingElseExplainsIt() throws IOException {
-        assertEquals("It was stopped, or the whole machine stood still.", causes.explain(2000));
+        assertEquals("The process was stopped, or the whole machine was paused.", causes.explain(2000));
         Files.delete(proc.resolve("thread/schedstat"));
-        assertEquals("It was stopped, or the whole machine stood still.", causes.explain(2000));
+        assertEquals("The process was stopped, or the whole machine was paused.", causes.explain(2000));
     }
 }

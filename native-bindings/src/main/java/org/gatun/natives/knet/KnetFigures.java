@@ -46,7 +46,7 @@ public final class KnetFigures {
             case ValueLayout.OfByte b -> Byte.toUnsignedLong(segment.get(b, offset));
             case ValueLayout.OfInt i -> Integer.toUnsignedLong(segment.get(i, offset));
             case ValueLayout.OfLong l -> segment.get(l, offset);
-            default -> throw new IllegalArgumentException("no number: field=" + name);
+            default -> throw new IllegalArgumentException("not a numeric field: field=" + name);
         };
     }
 

@@ -36,7 +36,7 @@ final class Downcalls {
         } catch (final ClassNotFoundException e) {
             return null;
         } catch (final ReflectiveOperationException e) {
-            throw new LinkageError("the tests' interceptor cannot be made", e);
+            throw new LinkageError("cannot create the test interceptor", e);
         }
     }
 }

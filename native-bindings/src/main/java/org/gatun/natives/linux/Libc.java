@@ -74,7 +74,7 @@ final class Libc {
      */
     static long address(final MemorySegment segment, final long offset, final long length) {
         if (!segment.isNative()) {
-            throw new IllegalArgumentException("a native segment is needed: segment=" + segment);
+            throw new IllegalArgumentException("a native segment is required: segment=" + segment);
         }
         if (!segment.scope().isAlive()) {
             throw new IllegalStateException("the segment is closed: segment=" + segment);

@@ -100,7 +100,7 @@ public final class SocketAddresses {
                 bytes = new byte[16];
                 MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset + IN6_ADDRESS_OFFSET, bytes, 0, 16);
             }
-            default -> throw new IllegalArgumentException("no ip address: family=" + family(segment, offset));
+            default -> throw new IllegalArgumentException("not an IP address: family=" + family(segment, offset));
         }
         try {
             return InetAddress.getByAddress(bytes);

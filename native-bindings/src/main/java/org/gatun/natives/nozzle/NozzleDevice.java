@@ -104,7 +104,7 @@ public final class NozzleDevice implements AutoCloseable {
     public int setMac(final String mac) {
         if (!mac.matches(MAC)) {
             // libnozzle would crash.
-            throw new IllegalArgumentException("no hardware address: mac=" + mac);
+            throw new IllegalArgumentException("not a MAC address: mac=" + mac);
         }
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment text = scratch.allocateFrom(mac);

@@ -15,21 +15,21 @@ import org.gatun.tools.observe.EngineState;
  * those with the names that ClusterLabs' ha_cluster_exporter gives them. One thread.
  */
 final class EngineMetrics {
-    private static final Family UP = Family.gauge("corosync_up", "", "1 = the engine of this host answers");
+    private static final Family UP = Family.gauge("corosync_up", "", "1 if the engine on this host responds");
     private static final Family MEMBER =
-        Family.gauge("corosync_member", "", "1 = the node is a member of this node's ring", "node_id", "node");
+        Family.gauge("corosync_member", "", "1 if the node is a member of this node's ring", "node_id", "node");
     private static final Family TOKEN_TIMEOUT =
-        Family.gauge("corosync_token_timeout_seconds", "seconds", "How long a ring waits for its token");
+        Family.gauge("corosync_token_timeout_seconds", "seconds", "Effective token timeout");
     private static final Family QUORATE =
-        Family.gauge("ha_cluster_corosync_quorate", "", "1 = this node's part of the cluster has quorum");
+        Family.gauge("ha_cluster_corosync_quorate", "", "1 if this node's partition has quorum");
     private static final Family VOTES = Family.gauge("ha_cluster_corosync_quorum_votes", "",
-        "Votes: those expected, those present, and how many make quorum", "type");
+        "Expected votes, total votes present, and votes required for quorum", "type");
     private static final Family MEMBER_VOTES =
         Family.gauge("ha_cluster_corosync_member_votes", "", "Votes of each member", "node_id", "node", "local");
     private static final Family RINGS = Family.gauge("ha_cluster_corosync_rings", "",
-        "1 = all nodes answer over the link, which was once called a ring", "ring_id", "node_id", "number", "address");
+        "1 if all nodes are reachable over the link (formerly called a ring)", "ring_id", "node_id", "number", "address");
     private static final Family RING_ERRORS =
-        Family.gauge("ha_cluster_corosync_ring_errors", "", "Links over which some node does not answer");
+        Family.gauge("ha_cluster_corosync_ring_errors", "", "Links over which at least one node is unreachable");
 
     /** Those that are made of no single key. */
     static final List<Family> OWN =

@@ -18,7 +18,7 @@ class ExplainToolTest {
     @Test
     void shouldTellWhatTheDocsTell() throws IOException {
         final String docs = Files.readString(DOCS);
-        assertEquals(ExplainTool.markdown(), docs.substring(docs.indexOf("## Members of the ring")));
+        assertEquals(ExplainTool.markdown(), docs.substring(docs.indexOf("## Ring membership")));
     }
 
     @ParameterizedTest

@@ -105,8 +105,7 @@ class ConfigurationCheckTest {
         final Path c = write("c", "token: 4000", nodes(1, 2, 3) + "logging {\ndebug: on\n}\n");
         final List<String> findings = compared(a, b, c);
         assertTrue(findings.contains(
-            "ERROR node 3: name n3, ring0_addr 10.0.0.3, ring1_addr 10.0.1.3 in a/corosync.conf:19, c/corosync.conf:19;"
-            + " unset in b/corosync.conf: a node that others do not list, or list otherwise, is not heard by them"),
+            "ERROR node 3: name n3, ring0_addr 10.0.0.3, ring1_addr 10.0.1.3 in a/corosync.conf:19, c/corosync.conf:19; unset in b/corosync.conf: nodes ignore a peer that is missing from their nodelist or is listed differently"),
             findings::toString);
         assertTrue(findings.stream()
             .anyMatch(text ->
@@ -135,8 +134,7 @@ class ConfigurationCheckTest {
         assertTrue(findings.getFirst()
             .matches("ERROR totem.key: sha256 \\p{XDigit}{16} in a/authkey, b/authkey; sha256 \\p{XDigit}{16} in c/corosync.conf:4: .*"), findings::toString);
         assertTrue(compared(a, write("d", "", nodes(1, 2)))
-            .contains("ERROR totem.crypto_cipher: aes256 in a/corosync.conf:3; none in d/corosync.conf: "
-            + "nodes that differ here do not understand each other, and form no ring"));
+            .contains("ERROR totem.crypto_cipher: aes256 in a/corosync.conf:3; none in d/corosync.conf: nodes with different values cannot communicate and do not form a ring"));
         assertTrue(compared(b, directory.resolve("d")).getFirst()
             .startsWith("ERROR totem.crypto_cipher: aes256 in b/corosync.conf:3; none in d/"));
         Files.delete(b.resolveSibling("authkey"));

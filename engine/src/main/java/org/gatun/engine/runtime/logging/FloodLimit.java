@@ -44,7 +44,7 @@ final class FloodLimit implements LogOutput.Sink {
         if (limit.permits(System.nanoTime())) {
             final long left = limit.takeSuppressed();
             if (left > 0) {
-                LOG.warn("{} more lines like this were left out of {}: {}", left, name, kind);
+                LOG.warn("Suppressed {} similar messages in {}: {}", left, name, kind);
             }
             sink.write(line);
         }

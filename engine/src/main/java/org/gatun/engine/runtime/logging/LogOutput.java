@@ -33,7 +33,7 @@ final class LogOutput {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
-    private static final String LOST = "{} lines for {} were lost: it took them too slowly, or not at all";
+    private static final String LOST = "Dropped {} log messages for {}: the output was too slow or not writable";
     private static final int LINES_MAX = 8192;
     private static final long COMPLAINT_INTERVAL_NS = 10_000_000_000L;
 
@@ -179,7 +179,7 @@ final class LogOutput {
     private void complain(final String reason) {
         if (!failing && failures.permits(System.nanoTime())) {
             failing = true;
-            LOG.error("Can't write to {}: {}. Its lines are lost until that is mended", name, reason);
+            LOG.error("Can't write to {}: {}. Messages for this output will be dropped until it is writable again", name, reason);
         }
     }
 }

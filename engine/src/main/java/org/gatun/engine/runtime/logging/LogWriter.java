@@ -100,7 +100,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
             } else if (files.size() + leaving.size() < FILES_MAX) {
                 files.put(name, limited("log file " + name, new LogFile(name)));
             } else {
-                LOG.error("Log file {} is not used, and its lines are lost: {} that are out of use hang", name,
+                LOG.error("Cannot open log file {}: {} previous log files are still blocked on I/O. Messages for this file will be dropped", name,
                     leaving.size());
             }
         }

@@ -121,7 +121,7 @@ public final class LoggingSystem implements AutoCloseable {
         } catch (final ExecutionException e) {
             throw new IOException(e.getCause().getMessage(), e.getCause());
         } catch (final TimeoutException e) {
-            throw new IOException("not written within " + DUMP_S + " s", e);
+            throw new IOException("write timed out after " + DUMP_S + " s", e);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -121,7 +121,7 @@ public final class DeliverySeam implements PacketListener {
                 }
                 case SYNCHRONISATION -> listener.onSynchronisation(true);
                 case TOKEN_SENT -> listener.onTokenSent();
-                default -> throw new IllegalStateException("not a report: kind=" + event.kind);
+                default -> throw new IllegalStateException("unexpected event: kind=" + event.kind);
             }
             seam.take(event);
             count++;

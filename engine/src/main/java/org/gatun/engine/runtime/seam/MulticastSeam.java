@@ -188,7 +188,7 @@ public final class MulticastSeam implements Groups {
                 }
                 case TOKEN_CALLBACK -> target.requestTokenCallback();
                 case FORCE_GATHER -> target.forceGather();
-                default -> throw new IllegalStateException("not a command: kind=" + event.kind);
+                default -> throw new IllegalStateException("unexpected command: kind=" + event.kind);
             }
             lane.take(event);
             count++;
@@ -220,7 +220,7 @@ public final class MulticastSeam implements Groups {
     private void command(final Seam lane, final Kind kind) {
         final SeamEvent event = lane.tryClaim(kind, 0);
         if (event == null) {
-            throw new IllegalStateException("no slot left for a command: kind=" + kind);
+            throw new IllegalStateException("the command queue is full: kind=" + kind);
         }
         event.configuration = configurations;
         lane.publish();

@@ -195,7 +195,7 @@ public final class CfgService extends Service {
         switch (Marshal.getInt(exec, offset + CfgExec.CRYPTO_PHASE)) {
             case CfgExec.PHASE_ACTIVATE -> cryptoChange.loaded(nodeId);
             case CfgExec.PHASE_CLEAN_UP -> cryptoChange.changed(nodeId);
-            default -> LOGGER.warn("unknown phase of a change of crypto settings");
+            default -> LOGGER.warn("Ignoring crypto reconfiguration message with an unknown phase");
         }
     }
 

@@ -112,8 +112,7 @@ final class CryptoChange {
             timer.start(PATIENCE_NS);
             if (!warned) {
                 warned = true;
-                LOGGER.warn("The old crypto settings stay in use, as not every node has loaded the new ones: correct the configuration and"
-                    + " the key of the others and reload again: missing={}",
+                LOGGER.warn("Keeping the old crypto settings because not every node has loaded the new ones. Fix the configuration and key on those nodes and reload again: missing={}",
                     members.get().stream().filter(node -> !loaded.contains(node))
                     .map(Integer::toUnsignedString).sorted().toList());
             }

@@ -215,7 +215,7 @@ final class CmapLibrary {
         try {
             track.track().close();
         } catch (final Exception e) {
-            throw new IllegalStateException("a track does not end", e);
+            throw new IllegalStateException("cannot close a cmap tracker", e);
         }
     }
 

@@ -95,7 +95,7 @@ final class ConfigVersion {
         for (int i = 0; i < count && item + ITEM_VALUE <= length; i++) {
             final long valueLength = Marshal.getLong(segment, offset + item + ITEM_LENGTH);
             if (valueLength < 0 || valueLength > length - item - ITEM_VALUE) {
-                LOGGER.warn("message of node {} has an item that is too long", Integer.toUnsignedString(nodeId));
+                LOGGER.warn("cmap sync message from node {} contains an item that is too long", Integer.toUnsignedString(nodeId));
                 return;
             }
             if (KEY.equals(Marshal.getName(segment, offset + item))) {

@@ -123,7 +123,7 @@ final class TrackEvents {
         int left = waiting.size();
         for (int i = 0; left > LIMIT / 2; i++) {
             final ClientSession session = greediest.get(i);
-            LOG.warn("The connection of process {} of user {} ends: it tracks more changes than it can be told of",
+            LOG.warn("Disconnecting client with pid {} and uid {}: too many cmap change notifications are queued for it",
                 session.pid(), session.uid());
             left -= shares.get(session);
             ended.add(session);

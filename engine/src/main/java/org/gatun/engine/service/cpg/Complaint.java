@@ -19,7 +19,7 @@ final class Complaint {
     /** @param format has room for two values */
     Complaint(final Timers timers, final String format) {
         this.timers = timers;
-        this.format = format + " ({} more since the last such line)";
+        this.format = format + " ({} similar messages suppressed)";
     }
 
     void log(final long first, final long second) {

@@ -35,9 +35,9 @@ final class CpgDelivery {
         this.notifier = notifier;
         this.exchange = exchange;
         this.times = times;
-        wrongLength = new Complaint(timers, "discarded message of node {}: wrong length {}");
+        wrongLength = new Complaint(timers, "Discarded CPG message from node {}: invalid length {}");
         unknownSender = new Complaint(timers,
-            "discarded message of node {}, which has no process in the group that node {} knows of");
+            "Discarded CPG message from node {}: the sender is not a group member according to node {}");
     }
 
     void onJoin(final int nodeId, final MemorySegment message, final long offset, final int length) {

@@ -39,13 +39,13 @@ final class CpgLibrary {
         this.iterations = iterations;
         final Timers timers = context.timers();
         notJoined = new Complaint(timers,
-            "a client is not joined to the group that it multicasts to: pid={}, length={}");
-        wrongLength = new Complaint(timers, "multicast of a client has a wrong length: pid={}, length={}");
-        noRoom = new Complaint(timers, "multicast of a client is lost, the send queue is full: pid={}, length={}");
+            "Dropped a multicast from a client that has not joined the group: pid={}, length={}");
+        wrongLength = new Complaint(timers, "Dropped a client multicast with an invalid length: pid={}, length={}");
+        noRoom = new Complaint(timers, "Dropped a client multicast because the send queue is full: pid={}, length={}");
         bufferRefused =
-            new Complaint(timers, "cannot take the file that a client shares for its messages: pid={}, errno={}");
+            new Complaint(timers, "Cannot map a client's zero-copy buffer: pid={}, errno={}");
         bufferCut = new Complaint(timers,
-            "a client has cut the file short that it shares for its messages: pid={}, uid={}");
+            "A client truncated the file of its zero-copy buffer: pid={}, uid={}");
     }
 
     void join(final ClientSession session, final MemorySegment request, final long offset) {

@@ -112,7 +112,7 @@ final class Notifier {
         final int joinedCount = putRecords(position, joined, joinReason);
         position += joinedCount * CpgMessages.RECORD_LENGTH;
         if (group.processes().size() > LIST_MAX || left.size() > leftCount || joined.size() > joinedCount) {
-            LOGGER.warn("group has more processes than a client can take: reported the first {}", LIST_MAX);
+            LOGGER.warn("Process group has too many members for one client notification: reporting only the first {}", LIST_MAX);
         }
         ResponseHeader.put(configuration, 0, CpgMessages.CONFIGURATION_EVENT, position, CsError.OK);
         MemorySegment.copy(group.nameField(), 0, configuration, CpgMessages.EVENT_GROUP, Marshal.CPG_NAME_LENGTH);

@@ -100,7 +100,7 @@ final class ProcessExchange {
         if (length < CpgExec.LEFT_NODES) {
             return;
         }
-        LOGGER.debug("got down list: node={}, oldMembers={}, left={}", Integer.toUnsignedString(nodeId),
+        LOGGER.debug("Received downlist: node={}, oldMembers={}, left={}", Integer.toUnsignedString(nodeId),
             Marshal.getInt(message, offset + CpgExec.OLD_MEMBERS),
             Marshal.getInt(message, offset + CpgExec.LEFT_COUNT));
         // What the node announced in a synchronisation that broke off may arrive after the next one has begun.

@@ -77,7 +77,7 @@ public final class PloadService extends Service {
         }
         final int bytes = Marshal.getInt(message, offset + PloadExec.START_SIZE);
         if (Integer.compareUnsigned(bytes, SIZE_MAX) > 0) {
-            LOGGER.warn("The test load of node {} was refused: size={}, limit={}", Integer.toUnsignedString(nodeId),
+            LOGGER.warn("Rejected the pload request from node {}: size={}, limit={}", Integer.toUnsignedString(nodeId),
                 Integer.toUnsignedString(bytes), SIZE_MAX);
             return;
         }
@@ -113,7 +113,7 @@ public final class PloadService extends Service {
         if (delivered == wanted) {
             report((System.nanoTime() - firstNs) / NANOS);
             LOGGER.warn("Stopping corosync the hard way");
-            context.control().exitNow(EXIT_STATUS, "a load test is over");
+            context.control().exitNow(EXIT_STATUS, "the pload test has finished");
         }
     }
 

@@ -92,7 +92,7 @@ public final class Synchroniser {
         switch (RequestHeader.id(segment, offset)) {
             case SyncMessages.SERVICE_BUILD -> onServiceBuild(nodeId, segment, offset, length);
             case SyncMessages.BARRIER -> onBarrier(nodeId);
-            default -> LOGGER.warn("discarded unknown message of node {}", Integer.toUnsignedString(nodeId));
+            default -> LOGGER.warn("Discarded unknown sync message from node {}", Integer.toUnsignedString(nodeId));
         }
     }
 
@@ -145,7 +145,7 @@ public final class Synchroniser {
         }
         final int count = SyncMessages.count(segment, offset);
         if (count < 0 || count > SyncMessages.SERVICES_MAX) {
-            LOGGER.warn("service list of node {} is wrong: count={}", Integer.toUnsignedString(nodeId), count);
+            LOGGER.warn("Invalid service list from node {}: count={}", Integer.toUnsignedString(nodeId), count);
             return;
         }
         for (int i = 0; i < count; i++) {

@@ -44,7 +44,7 @@ final class TrackingFile {
                 return ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getInt();
             }
         } catch (final IOException e) {
-            LOGGER.error("Can't read {}, so expected votes are tracked anew: {}", file, FileErrors.reason(e));
+            LOGGER.error("Can't read {}, resetting expected votes tracking: {}", file, FileErrors.reason(e));
         }
         write(0);
         return 0;
@@ -67,8 +67,7 @@ final class TrackingFile {
             channel.write(bytes);
         } catch (final IOException e) {
             LOGGER.error(
-                "Can't write {}: {}. The engine's next life will not know of {} expected votes; give the state directory room or"
-                + " mend its disk", file, FileErrors.reason(e), votes);
+                "Can't write {}: {}. The value of {} expected votes will be lost when the engine restarts. Free up space in the state directory or repair its disk", file, FileErrors.reason(e), votes);
         }
     }
 }

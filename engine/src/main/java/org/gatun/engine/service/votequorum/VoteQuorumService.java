@@ -146,7 +146,7 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
             onDeviceInfo(from, votes);
         } else if (id != from) {
             // It would be a member for ever, as no change of the membership takes it away.
-            LOGGER.warn("node {} tells the votes of node {}, which only that node may", Integer.toUnsignedString(from),
+            LOGGER.warn("Ignoring vote information that node {} sent for node {}: a node may report only its own votes", Integer.toUnsignedString(from),
                 Integer.toUnsignedString(id));
         } else {
             onNodeInfo(id, votes, expected, flags);
@@ -169,7 +169,7 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
         if (isNew) {
             node = count.create(id);
             if (node == null) {
-                LOGGER.warn("node {} is one too many to have votes", Integer.toUnsignedString(id));
+                LOGGER.warn("Ignoring the votes of node {}: the votequorum node table is full", Integer.toUnsignedString(id));
                 return;
             }
         }
@@ -237,7 +237,7 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
                     Integer.toUnsignedString(from));
                 count.recalculate(false, false);
             }
-            default -> LOGGER.warn("reconfigure message of node {} with an unknown parameter",
+            default -> LOGGER.warn("Ignoring votequorum reconfigure message from node {}: unknown parameter",
                 Integer.toUnsignedString(from));
         }
     }

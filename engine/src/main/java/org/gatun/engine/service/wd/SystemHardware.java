@@ -43,7 +43,7 @@ final class SystemHardware implements Hardware {
     }
 
     private static void end(final String what, final int command) {
-        LOGGER.error("could not {} the machine: {}", what, Errno.describe("reboot", Machine.reboot(command)));
+        LOGGER.error("Could not {} the machine: {}", what, Errno.describe("reboot", Machine.reboot(command)));
     }
 
     /** Lives as long as the process: a watchdog that is closed without a word resets the machine. */

@@ -58,7 +58,7 @@ final class WatchedResource {
         final Value period = config.get(path + "poll_period");
         if (period == null || period.type() != ValueType.U64) {
             if (config.set(path + "poll_period", Value.ofU64(periodMs)) != CsError.OK) {
-                LOGGER.warn("resource {} is not watched: its name leaves no room for the key poll_period.", name);
+                LOGGER.warn("resource {} is not monitored: its name is too long to form the poll_period key.", name);
                 return false;
             }
         } else if (state.isPeriod(period.asLong())) {

@@ -153,7 +153,7 @@ final class Packer {
     private void emit(final int fragmented, final MemorySegment more, final long offset, final int length) {
         final long payload = ring.claim();
         if (payload < 0) {
-            throw new IllegalStateException("send queue is full although room was checked: available="
+            throw new IllegalStateException("send queue is full although its capacity was checked: available="
                 + ring.available());
         }
         final MemorySegment s = ring.sendSegment();

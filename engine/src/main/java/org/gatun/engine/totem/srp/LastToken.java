@@ -29,7 +29,7 @@ final class LastToken {
      */
     void enter(final TokenState next) {
         if (!state.leadsTo(next)) {
-            throw new IllegalStateException("no such token transition: from=" + state + ", to=" + next);
+            throw new IllegalStateException("illegal token state transition: from=" + state + ", to=" + next);
         }
         state = next;
     }

@@ -183,7 +183,7 @@ final class Ring {
     /** The only place where the state changes: checked, counted and traced. {@code reason} is null but for gather. */
     void enter(final RingState next, final GatherReason reason) {
         if (!state.leadsTo(next)) {
-            throw new IllegalStateException("no such transition: from=" + state + ", to=" + next);
+            throw new IllegalStateException("illegal state transition: from=" + state + ", to=" + next);
         }
         state = next;
         switch (next) {

@@ -224,7 +224,7 @@ public final class SingleRing implements TokenHolder {
             case RingTimers.SEND_JOIN -> membership.sendJoinNow(nowNs);
             case RingTimers.PROBE -> membership.onProbeTimer(nowNs);
             case RingTimers.PAUSE -> ring.standstill.onTick(nowNs);
-            default -> throw new IllegalStateException("no such timer: timer=" + timer);
+            default -> throw new IllegalStateException("unknown timer: timer=" + timer);
         }
     }
 

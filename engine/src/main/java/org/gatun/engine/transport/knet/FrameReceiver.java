@@ -92,7 +92,7 @@ final class FrameReceiver {
             if (opened < 0) {
                 tellUnopened(source, nowNs);
             } else if (peer != null && KnetFrame.type(frame) != KnetFrame.DATA && rejectedTold.permits(nowNs)) {
-                LOG.warn("rx: Packet rejected from {} ({} more since the last such line)", sender(source),
+                LOG.warn("rx: Packet rejected from {} ({} similar messages suppressed)", sender(source),
                     rejectedTold.takeSuppressed());
             }
             return;
@@ -124,7 +124,7 @@ final class FrameReceiver {
         if (unopened >= UNOPENED && unopenedTold.permits(nowNs)) {
             // In libknet's words, which administrators look for.
             LOG.error("crypto: Digest does not match. Check crypto key and configuration.");
-            LOG.error("rx: Unable to decrypt packet from {} ({} packets of late)", sender(source), unopened);
+            LOG.error("rx: Unable to decrypt packet from {} ({} packets since the last report)", sender(source), unopened);
             unopened = 0;
         }
     }

@@ -41,10 +41,10 @@ public final class JavaCrypto implements CryptoLibrary {
         try {
             final int done = cipher.update(from, 0, length, to, 0);
             if (done != length) {
-                throw new IllegalStateException("the cipher keeps bytes back: length=" + length + ", done=" + done);
+                throw new IllegalStateException("the cipher returned fewer bytes than expected: length=" + length + ", done=" + done);
             }
         } catch (final ShortBufferException e) {
-            throw new IllegalStateException("all rooms take the longest datagram", e);
+            throw new IllegalStateException("the buffers must fit the largest datagram", e);
         }
     }
 
@@ -105,7 +105,7 @@ public final class JavaCrypto implements CryptoLibrary {
                 digest.update(hash, 0, length);
                 digest.digest(hash, 0, length);
             } catch (final DigestException e) {
-                throw new IllegalStateException("the room for a hash is as long as the digest says", e);
+                throw new IllegalStateException("the buffer must fit the digest", e);
             }
         }
     }

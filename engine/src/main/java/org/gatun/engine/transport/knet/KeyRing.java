@@ -86,7 +86,7 @@ final class KeyRing implements Sealing {
         try {
             next = ready != null && wanted.isSameAs(ready.settings()) ? ready.crypto() : of(wanted);
         } catch (final GeneralSecurityException e) {
-            LOG.error("Frames cannot be sealed as totem.crypto_cipher and totem.crypto_hash say: {}", e.getMessage());
+            LOG.error("Cannot initialize the configured totem.crypto_cipher and totem.crypto_hash: {}", e.getMessage());
             return Load.REFUSED;
         }
         if (sealsWithNewest) {

@@ -86,7 +86,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     /** Returns the exception for a crypto provider that is missing or lacks an algorithm. */
     public static TransportFailedException cryptoUnavailable(final GeneralSecurityException cause) {
         return new TransportFailedException(
-            "frames cannot be sealed as totem.crypto_cipher and totem.crypto_hash say: " + cause.getMessage());
+            "cannot initialize the configured totem.crypto_cipher and totem.crypto_hash: " + cause.getMessage());
     }
 
     /** Opens the links. The first {@link #doWork} reports to the ring that the interface is up. */

@@ -46,7 +46,7 @@ final class Xz {
     static InputStream opening(final byte[] from, final int length) throws IOException {
         final int header = length <= BLOCK + 1 ? 0 : ((from[BLOCK] & 0xff) + 1) * Integer.BYTES;
         if (header <= Integer.BYTES || BLOCK + header > length || (from[BLOCK + 1] & MORE_FILTERS) != 0) {
-            throw new CorruptedInputException("no block with a single filter");
+            throw new CorruptedInputException("expected an xz block with a single filter");
         }
         checkChunks(from, BLOCK + header, length);
         return new LZMA2InputStream(new ByteArrayInputStream(from, BLOCK + header, length - BLOCK - header),
@@ -70,7 +70,7 @@ final class Xz {
         while (at + 4 < end && from[at] != 0) {
             final int control = from[at] & 0xff;
             if (control >= RESET && isBegun) {
-                throw new CorruptedInputException("a second beginning");
+                throw new CorruptedInputException("unexpected second LZMA2 reset");
             }
             isBegun |= control >= RESET;
             final int size = control >= COMPRESSED ? at + 3 : at + 1;

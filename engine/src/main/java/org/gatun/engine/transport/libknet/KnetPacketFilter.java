@@ -147,7 +147,7 @@ final class KnetPacketFilter {
                 }
             }
         } catch (final IOException e) {
-            LOG.warn("Cannot look for the sockets of links: {}", e.getMessage());
+            LOG.warn("Cannot find the link sockets to set their packet filter: {}", e.getMessage());
         }
     }
 

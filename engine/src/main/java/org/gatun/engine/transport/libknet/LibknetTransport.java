@@ -268,7 +268,7 @@ public final class LibknetTransport implements RingTransport {
             throw new TransportFailedException("knet_handle_new failed: " + Errno.strerror(e.errno()) + " (" + e.errno()
                 + ")");
         } catch (final UnsatisfiedLinkError e) {
-            throw new TransportFailedException("transport: knet needs a library: " + e.getMessage());
+            throw new TransportFailedException("transport: knet cannot load a required library: " + e.getMessage());
         }
     }
 
@@ -280,11 +280,10 @@ public final class LibknetTransport implements RingTransport {
                 throw e;
             }
             if (!fallbackAllowed) {
-                LOG.error("The process may not have socket buffers as large as knet wants: raise net.core.rmem_max and net.core.wmem_max,"
-                    + " or set system.allow_knet_handle_fallback to yes");
+                LOG.error("Cannot get the socket buffer size that knet requires: raise net.core.rmem_max and net.core.wmem_max, or set system.allow_knet_handle_fallback to yes");
                 throw e;
             }
-            LOG.warn("knet_handle_new failed with large socket buffers, trying without");
+            LOG.warn("knet_handle_new failed with large socket buffers, retrying without them");
             return KnetHandle.open(nodeId, log.descriptor(), KnetLog.DEBUG, false, routing);
         }
     }
@@ -337,7 +336,7 @@ public final class LibknetTransport implements RingTransport {
         }
         final Throwable failure = knet.failure();
         if (failure != null) {
-            LOG.error("A call from libknet failed", failure);
+            LOG.error("A libknet callback failed", failure);
         }
     }
 

@@ -235,7 +235,7 @@ public abstract class SocketTransport implements RingTransport {
     public final boolean addMember(final UdpMember member) {
         if (UdpTransportParameters.isIpv6(member.address()) != UdpTransportParameters.isIpv6(
             parameters.bindAddress())) {
-            throw new IllegalArgumentException("address family differs from the bind address's: nodeid="
+            throw new IllegalArgumentException("address family differs from that of the bind address: nodeid="
                 + member.nodeId()
                 + ", address=" + AddressText.of(member.address()));
         }
@@ -470,7 +470,7 @@ public abstract class SocketTransport implements RingTransport {
         } catch (final LinuxException e) {
             // For want of memory or descriptors: things stay as they are until the next check.
             if (complaints.permits(nowNs)) {
-                LOG.warn("the network interfaces cannot be checked now: {}", e.getMessage());
+                LOG.warn("Cannot check the network interfaces, will retry: {}", e.getMessage());
             }
             arm(nowNs + downcheckNs);
             return;
@@ -521,11 +521,11 @@ public abstract class SocketTransport implements RingTransport {
     private void retryBind(final InetAddress address, final int error, final long nowNs) {
         bindFailures++;
         if (bindFailures > BIND_RETRIES && state == State.NONE) {
-            throw new TransportFailedException("the ring's sockets cannot be opened: address=" + AddressText.of(address)
+            throw new TransportFailedException("cannot open the ring sockets: address=" + AddressText.of(address)
                 + ", port=" + port + ", " + Errno.describe("bind", error));
         }
         if (complaints.permits(nowNs)) {
-            LOG.warn("the ring's sockets cannot be opened yet: address={}, port={}, attempt={}, {}",
+            LOG.warn("Cannot open the ring sockets, will retry: address={}, port={}, attempt={}, {}",
                 AddressText.of(address), port, bindFailures, Errno.describe("bind", error));
         }
         arm(nowNs + Math.min(bindFailures, BIND_RETRIES) * BIND_RETRY_NS);

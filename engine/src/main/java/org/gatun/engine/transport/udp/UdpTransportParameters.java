@@ -52,13 +52,13 @@ public record UdpTransportParameters(
         check(ttl >= 0 && ttl <= 255, "ttl out of range 0..255: ttl=" + ttl);
         check(members.size() <= MemberTable.MEMBERS_MAX, "too many members: members=" + members.size());
         for (final UdpMember member : members) {
-            check(sameFamily(member.address(), bindAddress), "address family differs from the bind address's: nodeid="
+            check(sameFamily(member.address(), bindAddress), "address family differs from that of the bind address: nodeid="
                 + member.nodeId() + ", address=" + AddressText.of(member.address()));
         }
         if (mode == Mode.MULTICAST) {
             Objects.requireNonNull(multicastAddress);
             check(multicastAddress.isMulticastAddress() && sameFamily(multicastAddress, bindAddress),
-                "no multicast address of the bind address's family: mcastaddr=" + AddressText.of(multicastAddress));
+                "not a multicast address of the bind address's family: mcastaddr=" + AddressText.of(multicastAddress));
         }
         check(mode != Mode.BROADCAST || !isIpv6(bindAddress), "broadcast needs IPv4: bindnetaddr="
             + AddressText.of(bindAddress));

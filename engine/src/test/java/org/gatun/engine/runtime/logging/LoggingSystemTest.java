@@ -256,14 +256,13 @@ class LoggingSystemTest {
         CPG.info("first");
         CPG.info("second");
         logging.flush();
-        assertEquals("error   [MAIN  ] Can't write to log file " + log + ": Is a directory. Its lines are lost until"
-            + " that is mended\ninfo    [CPG   ] first\ninfo    [CPG   ] second\n", written());
+        assertEquals("error   [MAIN  ] Can't write to log file " + log + ": Is a directory. Messages for this output will be dropped until it is writable again\ninfo    [CPG   ] first\ninfo    [CPG   ] second\n", written());
         Files.delete(log);
         CPG.info("third");
         logging.flush();
         assertTrue(Files.readString(log).contains("third"));
-        assertTrue(written().endsWith("third\nwarning [MAIN  ] 3 lines for log file " + log
-            + " were lost: it took them too slowly, or not at all\n"), written());
+        assertTrue(written().endsWith("third\nwarning [MAIN  ] Dropped 3 log messages for log file " + log
+            + ": the output was too slow or not writable\n"), written());
     }
 
     /** Neither who logs, nor a change of the settings, nor the other outputs. */
@@ -294,7 +293,7 @@ class LoggingSystemTest {
         reader.release(Integer.MAX_VALUE);
         logging.flush();
         logging.flush();
-        assertEquals(1, syslog.stream().filter(line -> line.matches(".* \\d+ lines for standard error were lost: .*"))
+        assertEquals(1, syslog.stream().filter(line -> line.matches(".* Dropped \\d+ log messages for standard error: .*"))
             .count());
     }
 
@@ -382,7 +381,7 @@ class LoggingSystemTest {
         }
         assertTrue(hanging() <= 65, () -> "threads: " + hanging());
         // One of them may be about to hang.
-        assertTrue(written().matches("(?s).* is not used, and its lines are lost: 6[45] that are out of use hang.*"),
+        assertTrue(written().matches("(?s).*: 6[45] previous log files are still blocked on I/O.*"),
             written());
         final List<RandomAccessFile> readers = new ArrayList<>();
         for (final String pipe : pipes) {

@@ -26,7 +26,7 @@ final class AvailableCrypto implements CryptoLibrary {
         try {
             return CryptoProviders.openssl().hash(name, key);
         } catch (final GeneralSecurityException e) {
-            LOG.info("Frames are sealed by the Java runtime, which is slower: {}", e.getMessage());
+            LOG.info("Falling back to the JDK's slower crypto provider: {}", e.getMessage());
             return java.hash(name, key);
         }
     }

@@ -73,7 +73,7 @@ public final class KnetTransport implements RingTransport {
     @Override
     public void reconfigure(final TotemSettings settings) {
         if (lacks(settings)) {
-            LOG.warn("Links over sctp need libknet, which this engine uses from its next start on");
+            LOG.warn("SCTP links require libknet, which this engine will use after a restart");
         }
         protocol.reconfigure(settings);
         configureHost(settings);
@@ -82,7 +82,7 @@ public final class KnetTransport implements RingTransport {
     private void configureHost(final TotemSettings settings) {
         for (final LinkSettings link : settings.links()) {
             if (link.bindAddress() != null && UdpSockets.isElsewhere(link.bindAddress())) {
-                LOG.warn("link {}: this host does not have its address, so no node reaches it there: address={}",
+                LOG.warn("link {} is unreachable because its address is not assigned to any local interface: address={}",
                     link.link(), AddressText.of(link.bindAddress()));
             }
         }

@@ -67,7 +67,7 @@ final class UdpNetwork implements DatagramNetwork {
         }
         if (receiveBufferBytes < UdpPort.BUFFER && !smallBufferLogged) {
             smallBufferLogged = true;
-            LOG.warn("Long messages are sent more slowly, as this process may have small socket buffers only: bytes={}, wanted={}",
+            LOG.warn("Socket buffers are smaller than requested, so large messages will be sent more slowly: bytes={}, requested={}",
                 receiveBufferBytes, UdpPort.BUFFER);
         }
     }

@@ -71,7 +71,7 @@ final class UdpPort implements DatagramPort {
             closeSocket();
             if (!failureLogged) {
                 failureLogged = true;
-                LOG.error("link {} cannot be used yet: {}: address={}, port={}", link.link(),
+                LOG.error("Cannot open the socket of link {}, will retry: {}: address={}, port={}", link.link(),
                     Errno.describe("bind", rc), AddressText.of(link.bindAddress()), link.port());
             }
         }
