@@ -9,16 +9,16 @@ import picocli.CommandLine.Option;
  * {@code bin/chaos}: run after run of {@link HostChaos} for some minutes, each with the next seed, or one run of a
  * given seed.
  */
-@Command(name = "chaos", description = "Rings of C corosync and Gatun on test hosts, with faults; needs root.",
+@Command(name = "chaos", description = "Injects faults into rings of C corosync and Gatun on test hosts; needs root.",
     mixinStandardHelpOptions = true, subcommands = CompareCommand.class)
 public final class ChaosRuns implements Runnable {
-    @Option(names = "--minutes", paramLabel = "N", description = "how long; without it one run")
+    @Option(names = "--minutes", paramLabel = "N", description = "run consecutive seeds for N minutes; by default a single run")
     private int minutes;
 
-    @Option(names = "--seed", paramLabel = "N", description = "of the first run; by default from the time")
+    @Option(names = "--seed", paramLabel = "N", description = "the first seed; by default derived from the clock")
     private long seed = System.currentTimeMillis() / 1000;
 
-    @Option(names = "--steps", paramLabel = "N", description = "faults of a run: ${DEFAULT-VALUE}")
+    @Option(names = "--steps", paramLabel = "N", description = "the number of faults per run: ${DEFAULT-VALUE}")
     private int steps = 30;
 
     @Option(names = "--debug", description = "engines log at debug level")

@@ -22,7 +22,7 @@ final class CompareCommand implements Callable<Integer> {
     /** The three rings of the largest configuration. They keep about half a CPU busy. */
     private static final int ENGINES_PER_JOB = 15;
 
-    @Option(names = "--seed", paramLabel = "N", description = "the first seed; by default from the time")
+    @Option(names = "--seed", paramLabel = "N", description = "the first seed; by default derived from the clock")
     private long seed = System.currentTimeMillis() / 1000;
 
     @Option(names = "--seeds", paramLabel = "K", description = "the number of seeds: ${DEFAULT-VALUE}")

@@ -10,13 +10,13 @@ import picocli.CommandLine.Option;
 
 /** {@code bin/faults}. */
 @Command(name = "faults", mixinStandardHelpOptions = true,
-    description = "Lets each call into C of an engine fail or take long, one after the other; needs root.")
+    description = "Makes each native call of the engine fail or stall, one at a time; needs root.")
 public final class FaultCommand implements Runnable {
     @Option(names = "--seconds", paramLabel = "N",
-        description = "at most so long; by default until each fault has happened")
+        description = "time limit; by default runs until every fault has been injected")
     private long seconds = Integer.MAX_VALUE;
 
-    @Option(names = "--only", paramLabel = "REGEX", description = "only faults whose names have this")
+    @Option(names = "--only", paramLabel = "REGEX", description = "only faults whose names match")
     private String only = "";
 
     @Option(names = "--transport", paramLabel = "NAME",
@@ -24,7 +24,7 @@ public final class FaultCommand implements Runnable {
     private Transport transport = Transport.UDPU_IPV4;
 
     @Option(names = "--mix", paramLabel = "LETTERS",
-        description = "the three engines: GCC, or DCC with a thread for the ring")
+        description = "the three engines: GCC, or DCC with a dedicated ring thread")
     private String mix = "GCC";
 
     private final FaultRuns runs = new FaultRuns();

@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 /** {@code bin/gatun sim}. */
 @Command(name = "gatun sim", sortOptions = false,
     description =
-        "Runs simulated clusters under faults, each from a seed, and judges what their nodes and clients saw. The same seed gives the same run."
+        "Runs simulated clusters under faults, each from a seed, and checks what their nodes and clients observed. The same seed gives the same run."
         + " Exit status 1: a run failed.")
 public final class SimCommand implements Callable<Integer> {
     /** Larger clusters send more frames than a run may have. */
@@ -25,10 +25,10 @@ public final class SimCommand implements Callable<Integer> {
     private long seed;
 
     @Option(names = "--seeds", paramLabel = "N",
-        description = "How many seeds, one after the other. Default: ${DEFAULT-VALUE}.", defaultValue = "1")
+        description = "Number of consecutive seeds. Default: ${DEFAULT-VALUE}.", defaultValue = "1")
     private long seeds;
 
-    @Option(names = "--minutes", paramLabel = "N", description = "Goes on with the next seeds for so long.",
+    @Option(names = "--minutes", paramLabel = "N", description = "Keeps running consecutive seeds for N minutes.",
         defaultValue = "0")
     private double minutes;
 
@@ -37,36 +37,36 @@ public final class SimCommand implements Callable<Integer> {
     private boolean safety;
 
     @Option(names = "--engine", paramLabel = "ENGINE",
-        description = "With --safety, what runs on all nodes: ${COMPLETION-CANDIDATES}. Default: as each seed says.")
+        description = "With --safety, the engine on all nodes: ${COMPLETION-CANDIDATES}. Default: chosen by the seed.")
     private SafetyPlan.Engine engine;
 
     @Option(names = "--load", paramLabel = "LOAD",
-        description = "What clients send: ${COMPLETION-CANDIDATES}. Default: SMALL or BIG, as each seed says.")
+        description = "What clients send: ${COMPLETION-CANDIDATES}. Default: SMALL or BIG, chosen by the seed.")
     private Load load;
 
     @Option(names = "--threads", paramLabel = "N",
-        description = "Runs so many seeds at a time. Default: one for each processor.")
+        description = "Number of seeds to run in parallel. Default: one per CPU.")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     @Option(names = "--traces", paramLabel = "DIR",
-        description = "Writes what nodes and clients saw in runs that fail, a directory for each seed.")
+        description = "Writes the node and client traces of failed runs, one directory per seed.")
     private Path traces;
 
     @Option(names = "--pictures", paramLabel = "DIR",
-        description = "Writes a space-time picture (SVG) of each run that fails.")
+        description = "Writes a space-time diagram (SVG) of each failed run.")
     private Path pictures;
 
     @Option(names = "--picture", paramLabel = "FILE",
-        description = "Writes a space-time picture (SVG) of the first seed: of what led to the failure,"
-        + " or of the run's end.")
+        description = "Writes a space-time diagram (SVG) of the first seed. It shows what led to the failure,"
+        + " or else the end of the run.")
     private Path picture;
 
     @Option(names = "--scale", paramLabel = "N", split = ",",
-        description = "Runs clusters of so many nodes, without faults but that one node after the other"
-        + " is killed, and prints what their rings take, on the clock of the simulation.")
+        description = "Runs clusters of the given sizes, in which one node after another"
+        + " is killed and no other fault occurs. Prints their costs in simulated time.")
     private List<Integer> sizes = List.of();
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Prints this.")
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     private boolean help;
 
     @Spec
@@ -82,10 +82,10 @@ public final class SimCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (threads < 1 || seeds < 1 || minutes < 0) {
-            throw new ParameterException(spec.commandLine(), "threads and seeds are 1 at least, minutes 0");
+            throw new ParameterException(spec.commandLine(), "--threads and --seeds must be at least 1, --minutes at least 0");
         }
         if (sizes.stream().anyMatch(nodes -> nodes < 3 || nodes > NODES_MAX)) {
-            throw new ParameterException(spec.commandLine(), "--scale takes 3 to " + NODES_MAX + " nodes");
+            throw new ParameterException(spec.commandLine(), "--scale requires 3 to " + NODES_MAX + " nodes");
         }
         if (safety ? load != null || traces != null || pictures != null || picture != null || !sizes.isEmpty()
             : engine != null) {
