@@ -16,7 +16,6 @@ import java.util.stream.Stream;
  */
 record ScheduledFault(Kind kind, List<Integer> nodes, List<Integer> peers, Direction direction, Links links,
     int startMs, int durationMs, int amount) {
-
     enum Kind {
         /** Drops every packet. */
         CUT(""),
@@ -75,7 +74,8 @@ record ScheduledFault(Kind kind, List<Integer> nodes, List<Integer> peers, Direc
         if (!kind.endsEngine() && (links != Links.ALL || durationMs < exclusionMs)) {
             return List.of();
         }
-        return nodes.size() + peers.size() == nodeCount ? nodes
+        final boolean singlePath = !kind.affectsProcess() && nodes.size() == 1 && peers.size() == 1;
+        return nodes.size() + peers.size() == nodeCount && !singlePath ? nodes
             : Stream.concat(nodes.stream(), peers.stream()).toList();
     }
 
