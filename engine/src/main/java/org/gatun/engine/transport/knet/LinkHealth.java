@@ -190,6 +190,11 @@ final class LinkHealth {
         }
     }
 
+    /** Takes a time in which this node sent no pings, because it was paused, out of the running timeout. */
+    void skip(final long pauseNs, final long nowNs) {
+        pongNs = nowNs - Math.max(0, nowNs - pongNs - pauseNs);
+    }
+
     /** Applies the timeouts. Pongs that were counted towards bringing the link up expire too. */
     void checkTimeout(final long nowNs) {
         if (pongs > 0 && downNs(nowNs) - nowNs <= 0) {

@@ -53,11 +53,16 @@ final class LinkMonitor {
         if (nextNs - nowNs > 0) {
             return false;
         }
+        final long lateNs = nowNs - nextNs;
         nextNs = nowNs + IDLE_NS;
         final List<PeerLink> links = table.links();
         final boolean mixed = reachesLibknetPeer();
         for (int i = 0; i < links.size(); i++) {
             final PeerLink link = links.get(i);
+            if (lateNs > link.health.intervalNs()) {
+                // A link that went down now would drop what has arrived during the pause.
+                link.health.skip(lateNs, nowNs);
+            }
             link.health.setPaced(mixed && !link.peer.isReachable());
             service(link);
         }

@@ -250,6 +250,18 @@ class KnetProtocolTest {
         assertEquals(2, two.frames.size());
     }
 
+    @Test
+    void shouldDeliverWhatArrivedWhileThisNodeWasPaused() {
+        final Node one = new Node(1, "");
+        final Node two = new Node(2, "");
+        run(15_000);
+        two.multicast(100, 1);
+        nowNs += 5000 * MS;
+        one.knet.doWork(nowNs);
+        deliver();
+        assertEquals(1, one.frames.size());
+    }
+
     /** The network switches from the original to the clone, whose sequence numbers the original has already used. */
     @Test
     void shouldNotDropTheMessagesOfACloneAsRepeats() {

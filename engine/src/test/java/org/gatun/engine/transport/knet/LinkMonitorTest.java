@@ -53,6 +53,14 @@ class LinkMonitorTest {
         }
     }
 
+    /** Lets the link time out. */
+    private void runWithoutPongs() {
+        for (int i = 0; i < 100; i++) {
+            nowNs += 100 * MS;
+            monitor.doWork(nowNs);
+        }
+    }
+
     @Test
     void shouldSendShortDatagramsWhenALinkComesBackUntilItKnowsMore() {
         link.mtu.begin(1, nowNs + 30_000 * MS);
@@ -67,8 +75,7 @@ class LinkMonitorTest {
         table.choose();
         assertEquals(JUMBO, table.datagram());
 
-        nowNs += 10_000 * MS;
-        monitor.doWork(nowNs);
+        runWithoutPongs();
         while (!link.health.isUp()) {
             answer();
         }
@@ -78,8 +85,7 @@ class LinkMonitorTest {
 
     @Test
     void shouldNotUseALostLinkBeforeItIsUpAgain() {
-        nowNs += 10_000 * MS;
-        monitor.doWork(nowNs);
+        runWithoutPongs();
         for (int pongs = 1; pongs <= 3; pongs++) {
             assertEquals(0, link.peer.inUse);
             assertFalse(link.peer.isReachable());
@@ -124,8 +130,7 @@ class LinkMonitorTest {
         final long number = link.peer.onData(100);
         link.peer.window.mark(number);
         assertFalse(link.peer.window.isNew(link.peer.onData(100)));
-        nowNs += 10_000 * MS;
-        monitor.doWork(nowNs);
+        runWithoutPongs();
         while (!link.health.isUp()) {
             answer();
         }
@@ -137,8 +142,7 @@ class LinkMonitorTest {
     void shouldLogWhichLinksAreInUse() {
         monitor.doWork(nowNs);
         try (LoggedLines log = new LoggedLines("KNET")) {
-            nowNs += 10_000 * MS;
-            monitor.doWork(nowNs);
+            runWithoutPongs();
             assertEquals(List.of("INFO link: host: 2 link: 0 is down", "WARN host: host: 2 has no active links"),
                 log.take());
             while (!link.health.isUp()) {
