@@ -1,6 +1,7 @@
 package org.gatun.engine.totem.srp;
 
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.DEPARTED;
+import static org.gatun.engine.totem.srp.LinkStateAdvertisement.GATHERING;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.LOSS_TIMEOUT;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.MEMBER;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SILENCE_TIMEOUT;
@@ -48,7 +49,10 @@ final class ConnectivityGraph {
     /** By vertex; null for a node without a recent advertisement. */
     private final LinkStateAdvertisement[] advertisements;
     private final PeerStatus[][] status;
-    /** By vertex: the members of its installed ring that are not known to have installed another. */
+    /**
+     * By vertex: the members of its installed ring that have not installed another, as far as is known. Once the ring
+     * has broken, a silent member no longer counts, so that it cannot keep out a node that is needed for quorum.
+     */
     private final BitSet[] ringOf;
     private final Partition nextRings;
     private final BitSet mergeable;
@@ -85,7 +89,9 @@ final class ConnectivityGraph {
             ringOf[a] = new BitSet(count);
             for (int b = 0; b < count; b++) {
                 status[a][b] = a == b ? PeerStatus.CLEAN : worse(heardBy(a, b), heardBy(b, a));
-                ringOf[a].set(b, a == b || reports(a, b, MEMBER)
+                final boolean broken =
+                    status[a][b] == PeerStatus.SILENT && (reports(a, b, GATHERING) || reports(b, a, GATHERING));
+                ringOf[a].set(b, a == b || reports(a, b, MEMBER) && !broken
                     && (advertisements[b] == null || advertisements[b].ringSeq() == advertisements[a].ringSeq()));
             }
         }

@@ -21,6 +21,7 @@ import java.util.TreeMap;
  *         0x10  the loss timeout has expired
  *         0x20  that node is a member of the origin's ring
  *         0x40  that node has left or exited
+ *         0x80  that node is a member, but the ring has broken: the origin is not operational
  * </pre>
  *
  * @param links flags by node id; a node without an entry is {@code SILENT}
@@ -31,6 +32,7 @@ record LinkStateAdvertisement(int origin, int incarnation, int sequence, long ri
     static final int LOSS_TIMEOUT = 0x10;
     static final int MEMBER = 0x20;
     static final int DEPARTED = 0x40;
+    static final int GATHERING = 0x80;
 
     private static final int STATUS = 0x07;
     private static final PeerStatus[] STATUSES = PeerStatus.values();

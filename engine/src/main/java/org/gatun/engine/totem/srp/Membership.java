@@ -435,18 +435,18 @@ final class Membership {
 
     /**
      * Drops the joins that were queued during a pause. If the other members can have evicted this node with a majority,
-     * their queued probes are kept: they make this node give up its quorum at once.
+     * their probes, and the joins that fail this node, are kept. These make it give up its quorum at once.
      */
     private boolean isStaleAfterPause(final long nowNs) {
         final long pauseNs = ring.standstill.lengthNs(nowNs);
         if (pauseNs == 0) {
             ignoresJoins &= nowNs - resumedNs < ring.parameters().join() * 1_000_000L;
-            return ignoresJoins;
+            return ignoresJoins && !join.failed.contains(ring.myId);
         }
         ring.trace.pauseDetected(pauseNs / 1_000_000);
         ring.standstill.forget(nowNs);
         resumedNs = nowNs;
-        ignoresJoins = usesLinkState() && linkState.othersHaveMajority();
+        ignoresJoins = linkState.othersHaveMajority();
         return ignoresJoins || ring.transport.discardPending();
     }
 

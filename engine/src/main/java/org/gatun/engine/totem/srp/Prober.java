@@ -1,6 +1,7 @@
 package org.gatun.engine.totem.srp;
 
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.DEPARTED;
+import static org.gatun.engine.totem.srp.LinkStateAdvertisement.GATHERING;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.LOSS_TIMEOUT;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.MEMBER;
 import static org.gatun.engine.totem.srp.LinkStateAdvertisement.SILENCE_TIMEOUT;
@@ -160,11 +161,12 @@ final class Prober {
         described.merge(ring.members());
         detector.addHeard(described, nowNs);
         described.remove(ring.myId);
+        final int member = ring.state() == RingState.OPERATIONAL ? MEMBER : MEMBER | GATHERING;
         final SortedMap<Integer, Integer> links = new TreeMap<>();
         for (int i = 0; i < described.size(); i++) {
             final int nodeId = described.get(i);
             links.put(nodeId, detector.status(nodeId, nowNs).ordinal() | timeouts(nodeId, known, nowNs)
-                | (ring.members().contains(nodeId) ? MEMBER : 0));
+                | (ring.members().contains(nodeId) ? member : 0));
         }
         return new LinkStateAdvertisement(ring.myId, incarnation, sent == null ? 0 : sent.sequence() + 1, installedSeq,
             links);

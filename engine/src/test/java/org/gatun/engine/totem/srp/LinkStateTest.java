@@ -361,6 +361,20 @@ final class LinkStateTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"1-2 3-2, 500", "1-2 3-2, 5000", "2-1 2-3, 5000", "1-2 2-1 2-3 3-2, 5000"})
+    void shouldAdmitAStartingNodeBeforeAFailedMemberIsExcluded(final String cuts, final int startMs) {
+        try (RingCluster cluster = ring(3)) {
+            cluster.node(3).leave();
+            cluster.run(200);
+            cluster.loss = cut(cuts);
+            cluster.run(startMs);
+            cluster.node(3).start();
+            cluster.run(MINUTE);
+            assertViews(cluster, 1, "1 2", "1 3");
+        }
+    }
+
     @Test
     void shouldDropQuorumInTimeWhileCutOffAndStarvedOfCpu() {
         try (RingCluster cluster = ring(3)) {
@@ -428,9 +442,16 @@ final class LinkStateTest {
 
     /** The probes that arrived during the pause show that the majority has moved on. */
     @ParameterizedTest
-    @CsvSource({"1, true", "2, true", "1, false", "3, false"})
-    void shouldDropQuorumAtOnceOnResumingAfterAnEviction(final int paused, final boolean timersFirst) {
-        try (RingCluster cluster = ring(4)) {
+    @CsvSource({"1, true, false", "2, true, false", "1, false, false", "3, false, false", "1, true, true",
+        "2, true, true"})
+    void shouldDropQuorumAtOnceOnResumingAfterAnEviction(final int paused, final boolean timersFirst,
+        final boolean mixed) {
+        try (RingCluster cluster = new RingCluster(4, new TotemParameters.Builder(4))) {
+            if (mixed) {
+                cluster.node(4).capabilities.clear();
+            }
+            cluster.form(1, 2, 3, 4);
+            cluster.run(2000);
             cluster.node(paused).pause();
             cluster.run(2 * timeoutMs(cluster));
             // The links of knet take some time to come up again.

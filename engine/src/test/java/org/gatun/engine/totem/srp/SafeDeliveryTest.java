@@ -220,6 +220,7 @@ final class SafeDeliveryTest {
     void shouldTellOthersWhatIsToBeDeliveredOverAGap(final int losesMessages) {
         try (RingCluster cluster = ring(5, 0)) {
             deliverBehindAGap(cluster, losesMessages);
+            cluster.node(5).discardPending();
             cluster.node(5).resume(true);
             cluster.runUntil("one ring", 40_000, all -> all.nodes.stream().allMatch(node -> node.id == 4
                 || node.operational(1, 2, 3, 5)));
