@@ -7,6 +7,14 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Gatun</name>
+  <description>The Corosync Cluster Engine in Java: membership, quorum and totally ordered messaging</description>
+  <inceptionYear>2026</inceptionYear>
+  <licenses>
+    <license>
+      <name>BSD-3-Clause</name>
+      <distribution>repo</distribution>
+    </license>
+  </licenses>
   <modules>
     <module>native-bindings</module>
     <module>ipc-shm</module>
@@ -21,9 +29,11 @@
   </modules>
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- What programs use says no; for the profile jars. -->
+    <!-- For the profile "jars". The modules that applications depend on override these. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
+    <!-- A fixed time for all jar entries makes the jars reproducible. -->
+    <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <aeron.version>1.51.0</aeron.version>
     <aircompressor.version>3.4</aircompressor.version>
@@ -43,7 +53,7 @@
     <slf4j.version>2.0.17</slf4j.version>
     <!-- Tags of the tests that Surefire skips. Override with -DexcludedGroups= to run all tests. -->
     <excludedGroups>full</excludedGroups>
-    <!-- More options of the Java VMs that run tests. -->
+    <!-- Extra options for the JVMs that run tests. -->
     <tests.vm/>
     <xz.version>1.12</xz.version>
   </properties>
@@ -88,7 +98,7 @@
           <configuration>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
-            <!-- A Java VM for each processor: some tests wait for seconds. The engine's longest are the last of the alphabet. -->
+            <!-- One JVM per CPU, as some tests mostly wait. The engine's slowest tests sort last, so start there. -->
             <forkCount>1C</forkCount>
             <runOrder>reversealphabetical</runOrder>
             <argLine>-ea -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${tests.vm}</argLine>
@@ -107,10 +117,29 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>[25,26)</version>
+                  <message>Gatun needs JDK 25, but Maven runs on ${java.version}. Set JAVA_HOME to a JDK 25.</message>
+                </requireJavaVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
   <profiles>
     <profile>
-      <!-- Sources and Javadoc for those who write programs. Nobody else has to wait for them. -->
+      <!-- Builds source and Javadoc jars for application developers. -->
       <id>jars</id>
       <build>
         <plugins>
