@@ -1,6 +1,6 @@
 /**
- * The Java library for programs of the cluster, with a Gatun or a C engine: {@code org.gatun} for nearly all of them,
- * {@code org.gatun.client} for those that count nanoseconds.
+ * The Java client library, for both Gatun and C corosync. Most applications use {@code org.gatun};
+ * {@code org.gatun.client} is the low-level API for latency-critical code.
  */
 module org.gatun.client {
     requires org.gatun.natives;

@@ -1,4 +1,4 @@
-/** An engine in the process of a Java program, which is a member of the cluster without a daemon. */
+/** An engine embedded in a Java application, which joins the cluster without a separate daemon. */
 module org.gatun.embedded {
     requires transitive org.gatun.client;
     requires org.gatun.engine;

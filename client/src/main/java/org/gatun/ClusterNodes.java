@@ -4,48 +4,51 @@ import java.util.List;
 import org.gatun.client.CfgShutdown;
 
 /**
- * The nodes of the cluster: how they are, their configuration, and their end. All methods wait for an engine as {@link
- * Gatun#connect} does, and throw a {@link GatunException} if there is none in time. Any thread.
+ * Node status and cluster administration: reloading the configuration, killing a node and shutting down.
+ *
+ * <p>All methods wait for an engine like {@link Gatun#connect} and throw a {@link GatunException} on timeout.
+ * Thread-safe.
  */
 public interface ClusterNodes {
-    /** The id of this host's node, unsigned. */
+    /** Returns the local node id, unsigned. */
     int self();
 
-    /** All nodes of the configuration, this one among them, as this one sees them; in ascending order. */
+    /** Returns the status of all configured nodes, including the local one, as seen locally and sorted by node id. */
     List<NodeState> all();
 
     /**
-     * How this node sees a node.
+     * Returns the status of a node as seen by the local node.
      *
-     * @throws GatunException FAILED_OPERATION = no such node
+     * @throws GatunException FAILED_OPERATION if there is no such node
      */
     NodeState state(int nodeId);
 
     /**
-     * Makes all nodes read their configuration files again; waits for this one.
+     * Makes all nodes reload their configuration files, and waits for the local node to finish.
      *
-     * @throws GatunException INVALID_PARAM = this node's file is wrong, and changes nothing
+     * @throws GatunException INVALID_PARAM if the local file is invalid, in which case it is not applied
      */
     void reload();
 
     /**
-     * Ends a node's engine at once. To the others it is a failure of that node.
+     * Terminates a node's engine immediately. The other nodes see this as a node failure.
      *
-     * @param reason for its log, at most 255 bytes in UTF-8
-     * @throws GatunException NOT_EXIST = the node is not there; NAME_TOO_LONG = the reason is
+     * @param reason the text for that node's log, at most 255 bytes in UTF-8
+     * @throws GatunException NOT_EXIST if the node is not a member; NAME_TOO_LONG if the reason is too long
      */
     void kill(int nodeId, String reason);
 
     /**
-     * Shuts this host's engine down. Its node leaves the cluster in good order. This program's watches are asked, too:
-     * with {@link GatunBuilder#pollByCaller} this call polls meanwhile, unless another thread does.
+     * Shuts down the local engine, whose node leaves the cluster gracefully. This application's shutdown watchers are
+     * consulted too. With {@link GatunBuilder#pollByCaller}, this call polls while it waits, unless another thread is
+     * polling.
      *
-     * @return {@code false} = a program refused, see {@link #watchShutdown}
-     * @throws GatunException EXIST = somebody else has asked for it, and not all have answered
-     * @throws IllegalStateException if a listener calls it where a watch of its own would be asked
+     * @return {@code false} if an application vetoed the shutdown; see {@link #watchShutdown}
+     * @throws GatunException EXIST if another shutdown request is still waiting for replies
+     * @throws IllegalStateException if called from a listener while this connection has a shutdown watcher to consult
      */
     boolean shutDown(CfgShutdown kind);
 
-    /** The watcher is asked before this host's engine shuts down, until the watch is closed. */
+    /** Registers a watcher that is consulted before the local engine shuts down, until the watch is closed. */
     Watch watchShutdown(ShutdownWatcher watcher);
 }

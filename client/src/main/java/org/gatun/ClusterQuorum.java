@@ -4,48 +4,58 @@ import java.time.Duration;
 import java.util.function.Predicate;
 
 /**
- * Whether this part of the cluster may work. Of all parts that a cluster falls into, one at most is quorate. There are
- * two exceptions: with {@code two_node}, each of two nodes stays quorate alone, and without a quorum provider, every
- * part is quorate. Without an engine, this node is not. Any thread.
+ * The quorum state of the local partition. When a cluster is partitioned, at most one partition is quorate, which
+ * prevents split brain.
+ *
+ * <p>There are two exceptions: with {@code two_node}, either node stays quorate on its own, and without a quorum
+ * provider every partition is quorate. A node without a running engine is not quorate. Thread-safe.
  */
 public interface ClusterQuorum {
     /**
-     * The state as of now. While nodes come or go, this waits until votes are counted.
+     * Returns the current quorum state. During a membership change, blocks until the votes have been counted.
      *
-     * @throws GatunException if there was no engine in time, or no end of that
+     * @throws GatunException on timeout while waiting for an engine or for the vote count
      */
     QuorumState state();
 
     /**
-     * Waits until this part is quorate, however long there is no engine. With {@link GatunBuilder#pollByCaller} this
-     * call polls meanwhile, unless another thread does.
+     * Blocks until the local partition is quorate, even if no engine is running. With
+     * {@link GatunBuilder#pollByCaller}, this call polls while it waits, unless another thread is polling.
      *
-     * @throws GatunException INTERRUPT; BAD_HANDLE = closed meanwhile; ACCESS = this user may not connect
+     * @throws GatunException INTERRUPT if interrupted; BAD_HANDLE if the connection is closed; ACCESS if this user is
+     *     not allowed to connect
      */
     void await();
 
-    /** As {@link #await()}, for a time; whether it is quorate. */
+    /**
+     * Blocks like {@link #await()}, with a timeout.
+     *
+     * @return {@code true} if the local partition is quorate
+     */
     default boolean await(final Duration timeout) {
         return await(QuorumState::isQuorate, timeout);
     }
 
     /**
-     * Waits until a condition holds, such as {@code state -> state.nodeIds().size() == 3}. Where there is an engine, it
-     * is asked in any case, for a second at most: {@link Duration#ZERO} tells whether the condition holds now.
+     * Blocks until a condition holds, such as {@code state -> state.nodeIds().size() == 3}. A running engine is always
+     * queried, for at most one second, so {@link Duration#ZERO} tests whether the condition holds now.
      *
-     * @return {@code false} = not in time
-     * @throws GatunException as of {@link #await()}
+     * @return {@code false} on timeout
+     * @throws GatunException see {@link #await()}
      */
     boolean await(Predicate<QuorumState> condition, Duration timeout);
 
-    /** Tells the state as of now before it returns, and each change from then on, until the watch is closed. */
+    /**
+     * Registers a quorum watcher. It receives the current state before this method returns, and then every change until
+     * the watch is closed.
+     */
     Watch watch(QuorumWatcher watcher);
 
     /**
-     * The votes as of now.
+     * Returns the current vote counts.
      *
-     * @throws GatunException NOT_EXIST = the cluster counts none, as it has no quorum provider; or if there was no
-     *     engine in time
+     * @throws GatunException NOT_EXIST if the cluster has no quorum provider; also on timeout while waiting for an
+     *     engine
      */
     Votes votes();
 }

@@ -1,12 +1,15 @@
 package org.gatun;
 
-/** What is known of a message when a member gets it. */
+/** The guarantee that holds when a message is delivered to a member. Corresponds to {@code cpg_guarantee_t}. */
 public enum Delivery {
-    /** All that get it do so in the same order. Some may never, if nodes fail or the cluster falls apart just then. */
+    /**
+     * Total order: all members that receive the message receive it in the same order. Some members may miss it if nodes
+     * fail or the cluster is partitioned at that moment.
+     */
     AGREED,
     /**
-     * In addition, the engines of all members have it: they all get it, unless they fail. That takes a rotation of the
-     * token longer, and the messages after it in the order wait, too.
+     * Total order, and the engines of all members already hold the message, so every member that does not fail receives
+     * it. This takes one more token rotation and also delays the messages ordered after it.
      */
     SAFE
 }

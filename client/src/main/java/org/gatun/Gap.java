@@ -3,12 +3,12 @@ package org.gatun;
 import java.time.Duration;
 
 /**
- * What a process may have missed of its group: everything that was sent between the view before and the one with the
- * gap. Immutable.
+ * A period in which this process was disconnected from its group. It may have missed any message sent between the
+ * previous view and the view that reports the gap. Immutable.
  *
- * @param duration how long this process was out of the group, as it saw it
- * @param unconfirmed how many of its own last messages had not come back to it: the others may have got some of them,
- *     in order
+ * @param duration how long this process was out of the group, measured locally
+ * @param unconfirmed the number of its most recently sent messages that had not been delivered back to it; other
+ *     members may have received some of them, in order
  */
 public record Gap(Duration duration, long unconfirmed) {
     @Override

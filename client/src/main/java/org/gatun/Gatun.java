@@ -3,65 +3,66 @@ package org.gatun;
 import java.time.Duration;
 
 /**
- * A program's way into the cluster.
- * {@snippet :
+ * An application's connection to the cluster, and the entry point of this library.
+ * <pre>{@code
  * try (Gatun gatun = Gatun.connect();
- *      Group chat = gatun.join("chat", (from, text) -> System.out.println(from + ": " + UTF_8.decode(text)))) {
+ *      Group chat = gatun.join("chat", (from, text) -> System.out.println(from + ": " + UTF_8.decode(text))))
+ * {
  *     chat.send("hello");
  *     chat.awaitClosed();
  * }
- * }
+ * }</pre>
  *
- * <p>Events come on a thread of the library's, which does not keep the program alive. With {@link
- * GatunBuilder#pollByCaller} they come inside of {@link #poll}.
+ * <p>Events are delivered on a daemon thread owned by the library or, with {@link GatunBuilder#pollByCaller}, inside
+ * {@link #poll}.
  *
- * <p>When the engine ends, nothing here does: the library connects again as soon as there is an engine, joins all
- * groups again and takes up all watches. Groups are told what they may have missed, see {@link View#gap}. Any thread.
- * Only an engine in this process does not come back: what is connected to it closes when it ends.
+ * <p>The connection survives an engine restart: the library reconnects as soon as an engine is running, rejoins all
+ * groups and restores all watches. {@link View#gap} reports what a group may have missed. The exception is an embedded
+ * engine, whose connections close when it stops. Thread-safe.
  */
 public interface Gatun extends AutoCloseable {
     /**
-     * Connects to the engine of this host, Gatun's or C corosync's. Waits up to ten seconds for one that is about to
-     * start.
+     * Connects to the local engine, which may be Gatun or C corosync. Waits up to ten seconds for the engine to start.
      *
-     * @throws GatunException LIBRARY = there is none; TRY_AGAIN = it has not found its ring yet; ACCESS = this user may
-     *     not connect
+     * @throws GatunException LIBRARY if no engine is running; TRY_AGAIN if it has not formed a ring yet; ACCESS if this
+     *     user is not allowed to connect
      */
     static Gatun connect() {
         return builder().connect();
     }
 
-    /** Connects in another way than {@link #connect()}. */
+    /** Returns a builder for connecting with options other than the defaults of {@link #connect()}. */
     static GatunBuilder builder() {
         return new GatunBuilder();
     }
 
     /**
-     * Joins a group. Returns when this process is a member and the listener has been told the first view.
+     * Joins a process group. Blocks until this process is a member and the listener has received the first view.
      *
-     * @param name at most 128 bytes in UTF-8
-     * @throws GatunException EXIST = this process is a member already; NAME_TOO_LONG; TRY_AGAIN, LIBRARY or TIMEOUT =
-     *     there was no ring in time; INTERRUPT
+     * @param name the group name, at most 128 bytes in UTF-8
+     * @throws GatunException EXIST if this process is already a member; NAME_TOO_LONG if the name is too long;
+     *     TRY_AGAIN, LIBRARY or TIMEOUT if no ring was available in time; INTERRUPT if interrupted
      */
     default Group join(final String name, final GroupListener listener) {
         return join(name, Delivery.AGREED, listener);
     }
 
     /**
-     * As {@link #join(String, GroupListener)}, and asks for a kind of delivery for the messages that this process sends
-     * to the group. {@link Group#delivery} tells which they get.
+     * Joins a group like {@link #join(String, GroupListener)}, and requests a delivery guarantee for the messages that
+     * this process sends. {@link Group#delivery} returns the guarantee in effect.
      */
     Group join(String name, Delivery delivery, GroupListener listener);
 
     /**
-     * Begins a replica of a state that processes on several nodes hold together, one on each node. It gets the state of
-     * those that are there, and all changes. A new state begins when all nodes of the cluster's configuration have a
-     * replica. From then on, commands take effect while more than half of these nodes have one. Nothing is lost, unless
-     * more than half of the replicas end at a time.
+     * Starts a replica of a replicated state machine, one per node. The replica receives the state of the running
+     * replicas, and then all commands.
      *
-     * @param name the group's, after {@code replica.}
-     * @param machine in its first state, which is the same at all replicas
-     * @throws GatunException as of {@link #join}
+     * <p>A new state is created once every configured node has a replica. After that, commands are committed while a
+     * majority of those nodes have one. Nothing is lost unless a majority of the replicas stop at the same time.
+     *
+     * @param name the state's name; its group is named {@code replica.} followed by this name
+     * @param machine the state machine in its initial state, which must be the same on all replicas
+     * @throws GatunException see {@link #join}
      */
     default Replica replicate(final String name, final StateMachine machine) {
         final long nodes =
@@ -69,36 +70,42 @@ public interface Gatun extends AutoCloseable {
         return replicate(name, machine, MergeRule.majority(nodes == 0 ? quorum().votes().expected() : (int)nodes));
     }
 
-    /** As {@link #replicate(String, StateMachine)}, with a rule of one's own for a cluster that falls apart. */
+    /** Starts a replica like {@link #replicate(String, StateMachine)}, with a custom policy for network partitions. */
     Replica replicate(String name, StateMachine machine, MergeRule rule);
 
-    /** Whether this part of the cluster may work, and its votes. */
+    /** Returns access to the quorum state and votes of the local partition. */
     ClusterQuorum quorum();
 
-    /** The engine's keys: its configuration and state, and what programs put there. */
+    /**
+     * Returns the engine's key-value store (cmap), which holds its configuration, its runtime state and application
+     * keys.
+     */
     Keys keys();
 
-    /** How the nodes are, their configuration, and their end. */
+    /** Returns access to node status, configuration reload and shutdown. */
     ClusterNodes nodes();
 
     /**
-     * Hands events to listeners and watchers, on this thread. For programs with a loop of their own, see {@link
-     * GatunBuilder#pollByCaller}.
+     * Dispatches events to listeners and watchers on the calling thread. For applications with their own event loop;
+     * see {@link GatunBuilder#pollByCaller}.
      *
-     * @param timeout how long to wait for the first event; zero does not wait. One that comes with a change of the ring
-     *     may take a second, until votes have been counted
-     * @return how many events there were; 0 after the time, or after {@link #wakeup}
-     * @throws IllegalStateException if another thread polls, the library's own one included, or a listener does
-     * @throws GatunException BAD_HANDLE = this is closed
+     * @param timeout how long to wait for the first event, or zero not to wait. An event caused by a ring change may
+     *     take up to a second, until the votes have been counted
+     * @return the number of events dispatched; 0 on timeout or after {@link #wakeup}
+     * @throws IllegalStateException if another thread is polling, including the library's own, or if called from a
+     *     listener
+     * @throws GatunException BAD_HANDLE if this connection is closed
      */
     int poll(Duration timeout);
 
-    /** Ends the {@link #poll} that waits, or else the next one, at once. Any thread. */
+    /**
+     * Makes the blocked {@link #poll} call, or else the next one, return immediately. May be called from any thread.
+     */
     void wakeup();
 
     /**
-     * Leaves all groups and ends all watches. No listener is called any more, but for a call that is under way. A
-     * second call does nothing. Any thread, listeners included.
+     * Leaves all groups and closes all watches. No listener is called afterwards, but a call in progress completes.
+     * Idempotent. May be called from any thread, including from a listener.
      */
     @Override
     void close();

@@ -7,7 +7,7 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.session.Session;
 import org.gatun.session.library.LibraryPort;
 
-/** How to connect to an engine. One thread. */
+/** Options for connecting to an engine. Not thread-safe. */
 public final class GatunBuilder {
     private ClientEndpoint endpoint = IpcEndpoint.standard();
     private Duration patience = Duration.ofSeconds(10);
@@ -16,25 +16,31 @@ public final class GatunBuilder {
     GatunBuilder() {
     }
 
-    /** Where the engine is, if it is not this host's usual one: an {@link IpcEndpoint}, or a {@code GatunEngine}'s. */
+    /**
+     * Sets the engine to connect to, instead of the local default: an {@link IpcEndpoint} or the endpoint of a
+     * {@code GatunEngine}.
+     */
     public GatunBuilder endpoint(final ClientEndpoint where) {
         endpoint = Objects.requireNonNull(where);
         return this;
     }
 
-    /** How long calls wait for an engine, or for its ring, before they fail; ten seconds, if not set. */
+    /** Sets how long calls wait for an engine, or for its ring, before they fail. The default is ten seconds. */
     public GatunBuilder patience(final Duration longest) {
         patience = Objects.requireNonNull(longest);
         return this;
     }
 
-    /** Starts no thread: listeners are called inside of {@link Gatun#poll}. What comes between two polls waits. */
+    /**
+     * Disables the library's event thread. Listeners are then called inside {@link Gatun#poll}, and events are queued
+     * between polls.
+     */
     public GatunBuilder pollByCaller() {
         isPolledByCaller = true;
         return this;
     }
 
-    /** Connects; errors as of {@link Gatun#connect()}. */
+    /** Connects to the engine. Throws the same exceptions as {@link Gatun#connect()}. */
     public Gatun connect() {
         return Session.start(() -> LibraryPort.open(endpoint), patience, isPolledByCaller);
     }

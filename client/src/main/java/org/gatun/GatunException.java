@@ -3,24 +3,28 @@ package org.gatun;
 import java.util.Objects;
 import org.gatun.ipc.message.CsError;
 
-/** What a call could not do, with the {@code cs_error_t} that the C libraries return for it. */
+/** Thrown when a call fails. Carries the {@code cs_error_t} that the C libraries return for the same failure. */
 public class GatunException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final CsError error;
 
-    /** @param what what failed, in words */
+    /**
+     * Creates an exception with a cause.
+     *
+     * @param what a description of what failed
+     */
     public GatunException(final String what, final CsError error, final Throwable cause) {
         super(what + ": " + error.symbol() + " (error=" + error.code() + ")", cause);
         this.error = Objects.requireNonNull(error);
     }
 
-    /** See {@link #GatunException(String, CsError, Throwable)}. */
+    /** Creates an exception without a cause. */
     public GatunException(final String what, final CsError error) {
         this(what, error, null);
     }
 
-    /** Never OK. */
+    /** Returns the error code, which is never OK. */
     public CsError error() {
         return error;
     }

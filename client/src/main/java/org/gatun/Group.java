@@ -4,88 +4,96 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * This process as a member of a group. All members get all messages, their own included, and all views, in one
- * order. Any thread.
+ * This process's membership in a process group. All members receive all messages, including their own, and all views in
+ * the same total order. Thread-safe.
  */
 public interface Group extends AutoCloseable {
     String name();
 
-    /** This process, as the others see it. */
+    /** Returns this process's identity in the group. */
     Member self();
 
     /**
-     * How the messages of this process are delivered at present: {@link Delivery#SAFE} if it has joined with that, and
-     * all nodes that are there run Gatun. Where some run C corosync, it is {@link Delivery#AGREED}.
+     * Returns the guarantee currently in effect for this process's messages. It is {@link Delivery#SAFE} if that was
+     * requested on joining and all nodes in the ring run Gatun. If any runs C corosync, it is {@link Delivery#AGREED}.
      *
-     * @throws GatunException if there was no engine in time
+     * @throws GatunException on timeout while waiting for an engine
      */
     Delivery delivery();
 
     /**
-     * The last view that the listener was told, by {@link GroupListener#onView} or {@link GroupListener#onQuorum}.
-     * While there is no engine, and once the group is closed, it is not quorate: the others may go on without this
-     * process. The group's listener gets it as it is at its place in the order of messages. Others get one that is not
-     * quorate, too, when the ring is another one by now. That is not heard of while a listener is at work, nor between
-     * two polls.
+     * Returns the last view passed to {@link GroupListener#onView} or {@link GroupListener#onQuorum}. The view is not
+     * quorate while the engine is down or after the group is closed, because the other members may continue without
+     * this process.
+     *
+     * <p>The group's listener sees the view at its current position in the message order. Other callers also get a
+     * non-quorate view if the ring has changed since. Such a change is not noticed while a listener is running or
+     * between polls.
      */
     View view();
 
     /**
-     * Sends a message to all members. Waits while the engine has no room for it, and while there is no engine: so a
-     * message may go to another view than the last that was told.
+     * Sends a message to all members. Blocks under backpressure and while the engine is down, so the message may be
+     * delivered in a later view than the last one reported.
      *
-     * @param message of any length; from its position to its limit, which stay where they are
-     * @throws GatunException BAD_HANDLE = the group is closed; TOO_BIG = too long for an engine that is configured with
-     *     {@code system.qb_ipc_type: socket}; INTERRUPT = this thread was interrupted and nothing was sent; LIBRARY =
-     *     there is no engine, and only this thread could find it again: in a listener, or where the caller polls
+     * @param message the bytes from position to limit, of any length; position and limit are not changed
+     * @throws GatunException BAD_HANDLE if the group is closed; TOO_BIG if the message is too long for an engine
+     *     configured with {@code system.qb_ipc_type: socket}; INTERRUPT if interrupted, in which case nothing was sent;
+     *     LIBRARY if the engine is down and only the calling thread could reconnect, that is, in a listener or with
+     *     caller polling
      */
     void send(ByteBuffer message);
 
-    /** As {@link #send(ByteBuffer)}. */
+    /** Sends a byte array; see {@link #send(ByteBuffer)}. */
     default void send(final byte[] message) {
         send(ByteBuffer.wrap(message));
     }
 
-    /** As {@link #send(ByteBuffer)}, in UTF-8. */
+    /** Sends a string in UTF-8; see {@link #send(ByteBuffer)}. */
     default void send(final String message) {
         send(message.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * Sends a message if that is possible now. One of more than a megabyte goes in parts, which the engine has to
-     * answer one by one. Who joins between them does not get it, though the others do.
+     * Sends a message if the engine can accept it now. A message over one megabyte is sent in fragments, each of which
+     * the engine must acknowledge. A process that joins between fragments does not receive the message, although the
+     * other members do.
      *
-     * @param message as of {@link #send(ByteBuffer)}
-     * @return {@code false} = nothing was sent: there is no room, or no engine
-     * @throws GatunException BAD_HANDLE = the group is closed; TOO_BIG
+     * @param message see {@link #send(ByteBuffer)}
+     * @return {@code false} if nothing was sent because of backpressure or because the engine is down
+     * @throws GatunException BAD_HANDLE if the group is closed; TOO_BIG if the message is too long
      */
     boolean offer(ByteBuffer message);
 
-    /** As {@link #offer(ByteBuffer)}. */
+    /** Offers a byte array; see {@link #offer(ByteBuffer)}. */
     default boolean offer(final byte[] message) {
         return offer(ByteBuffer.wrap(message));
     }
 
-    /** As {@link #offer(ByteBuffer)}, in UTF-8. */
+    /** Offers a string in UTF-8; see {@link #offer(ByteBuffer)}. */
     default boolean offer(final String message) {
         return offer(message.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Whether this process has left, or its listener has failed. An engine that is gone does not close a group. */
+    /**
+     * Returns whether this process has left the group or its listener has failed. Losing the engine does not close a
+     * group.
+     */
     boolean isClosed();
 
     /**
-     * Waits until the group is closed and its listener has returned from its last call. With {@link
-     * GatunBuilder#pollByCaller} this call polls meanwhile, unless another thread does.
+     * Blocks until the group is closed and its listener has returned from its last call. With
+     * {@link GatunBuilder#pollByCaller}, this call polls while it waits, unless another thread is polling.
      *
-     * @throws GatunException FAILED_OPERATION = the listener threw what is the cause, which closed the group; INTERRUPT
-     * @throws IllegalStateException if a listener calls it, which would wait for itself
+     * @throws GatunException FAILED_OPERATION if the group was closed by an exception from the listener, which is the
+     *     cause; INTERRUPT if interrupted
+     * @throws IllegalStateException if called from a listener, which would deadlock
      */
     void awaitClosed();
 
     /**
-     * Leaves the group. The listener is not called any more, but for a call that is under way. A second call does
-     * nothing. Any thread, the listener included.
+     * Leaves the group. The listener is not called afterwards, but a call in progress completes. Idempotent. May be
+     * called from any thread, including from the listener.
      */
     @Override
     void close();

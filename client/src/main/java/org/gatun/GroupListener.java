@@ -3,48 +3,51 @@ package org.gatun;
 import java.nio.ByteBuffer;
 
 /**
- * What happens in a group. Called by one thread at a time, in the order that is the same for all members. A listener
- * may call everything but what waits for further events of its own. While it works, no other event comes; the engine
- * keeps them.
+ * Receives a group's messages and membership changes. Called by one thread at a time, in the same order on all members.
+ * A listener may call any method that does not wait for further events. While it runs, the engine queues other events.
  *
- * <p>An exception that a listener throws closes its group, since the program may have missed a part of a message;
- * {@link Group#awaitClosed} throws it, too, and the thread's handler of uncaught exceptions is told. Where the caller
- * polls, {@link Gatun#poll} throws it, and the group stays.
+ * <p>An exception from a listener closes its group, because the application may have processed a message only partly.
+ * The exception is reported by {@link Group#awaitClosed} and passed to the thread's uncaught exception handler. With
+ * caller polling, {@link Gatun#poll} throws it instead and the group stays open.
  */
 @FunctionalInterface
 public interface GroupListener {
     /**
-     * A message to the group.
+     * Called when a message is delivered.
      *
-     * @param from who sent it; may be this process
-     * @param message from position 0 to its limit, in an array; the listener's own, to keep or to change
+     * @param from the sender, which may be this process
+     * @param message an array-backed buffer with the message from position 0 to the limit; the listener may keep or
+     *     modify it
      */
     void onMessage(Member from, ByteBuffer message);
 
     /**
-     * Comes once, before anything else: the group, for a listener that sends. {@link Gatun#join} has not returned yet.
+     * Called once, before any other method and before {@link Gatun#join} returns, so that the listener can send to the
+     * group.
      */
     default void onJoin(final Group group) {
     }
 
     /**
-     * The group has other members from now on. The first view comes before the first message. Who is in {@link
-     * View#left} and in {@link View#joined} went first.
+     * Called when the membership changes. The first view precedes the first message. A member in both {@link View#left}
+     * and {@link View#joined} left and then rejoined.
      */
     default void onView(final View view) {
     }
 
     /**
-     * This part of the cluster may work from now on, or no longer, which {@link View#isQuorate} says. The members are
-     * the same, and members may be told at different moments in the order of messages. When a node fails, quorum is
-     * mostly lost together with members, and only {@link #onView} tells it: look at both.
+     * Called when the local partition gains or loses quorum without a membership change; see {@link View#isQuorate}.
+     * Members may receive this at different points in the message order.
+     *
+     * <p>After a node failure, quorum is usually lost together with members, and only {@link #onView} reports it.
+     * Handle both.
      */
     default void onQuorum(final View view) {
     }
 
     /**
-     * The engine is gone, and this process is out of the group, though the others may not know it yet. Nothing comes
-     * until {@link #onView} tells the next view, with what was missed.
+     * Called when the connection to the engine is lost. This process is no longer in the group, although other members
+     * may not know yet. The next event is {@link #onView}, whose view reports the gap.
      */
     default void onDisconnect() {
     }

@@ -5,12 +5,12 @@ import java.util.Optional;
 import org.gatun.client.CmapValue;
 
 /**
- * What became of a key. Immutable.
+ * A change to a cmap key. Immutable.
  *
- * @param value empty if the key is gone
+ * @param value the new value, or empty if the key was deleted
  */
 public record KeyChange(String key, Optional<CmapValue> value) {
-    /** Refuses {@code null}. */
+    /** Rejects {@code null} components. */
     public KeyChange {
         Objects.requireNonNull(key);
         Objects.requireNonNull(value);

@@ -1,8 +1,8 @@
 package org.gatun;
 
-/** Is told of keys. Threads and exceptions as of {@link GroupListener}. */
+/** Receives changes to cmap keys. Threading and exception handling are as for {@link GroupListener}. */
 @FunctionalInterface
 public interface KeyWatcher {
-    /** A key is there, has another value, or is gone. Between two calls it may have had further values. */
+    /** Called for an existing, changed or deleted key. Intermediate values may be skipped. */
     void onKey(KeyChange change);
 }

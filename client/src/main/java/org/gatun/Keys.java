@@ -5,43 +5,46 @@ import java.util.SortedMap;
 import org.gatun.client.CmapValue;
 
 /**
- * The keys of this host's engine: its configuration, as {@code totem.token}, its state, as {@code runtime.members.…},
- * and those of programs. Each node has keys of its own, and they go with its engine. They have 3 to 255 characters
- * {@code a-z A-Z 0-9 . _ - / :}, and typed values of up to 16,384 bytes.
+ * The local engine's key-value store (cmap). It holds configuration such as {@code totem.token}, runtime state such as
+ * {@code runtime.members.…}, and application keys. Keys are local to a node and are lost when its engine stops. A name
+ * has 3 to 255 characters from {@code a-z A-Z 0-9 . _ - / :}, and a value is typed and at most 16,384 bytes.
  *
- * <p>All methods wait for an engine as {@link Gatun#connect} does, and throw a {@link GatunException} if there is none
- * in time. Any thread.
+ * <p>All methods wait for an engine like {@link Gatun#connect} and throw a {@link GatunException} on timeout.
+ * Thread-safe.
  */
 public interface Keys {
-    /** The value of a key, as {@code get("shop.open").map(CmapValue::asString)}; empty if there is no such key. */
+    /**
+     * Returns the value of a key, or empty if it does not exist. Example: {@code
+     * get("shop.open").map(CmapValue::asString)}.
+     */
     Optional<CmapValue> get(String key);
 
-    /** All keys that start so, with their values; a map of its own. */
+    /** Returns a new map of all keys with the given prefix and their values. */
     SortedMap<String, CmapValue> list(String prefix);
 
     /**
-     * Makes a key or changes its value and type.
+     * Creates a key, or replaces its value and type.
      *
-     * @throws GatunException ACCESS = read-only; NAME_TOO_LONG = not the name of a key; INVALID_PARAM = the value is
-     *     too long
+     * @throws GatunException ACCESS if the key is read-only; NAME_TOO_LONG if the name is invalid; INVALID_PARAM if the
+     *     value is too long
      */
     void set(String key, CmapValue value);
 
-    /** As {@link #set(String, CmapValue)}, with a text. */
+    /** Sets a string value; see {@link #set(String, CmapValue)}. */
     default void set(final String key, final String value) {
         set(key, CmapValue.ofString(value));
     }
 
     /**
-     * Deletes a key; nothing if there is none.
+     * Deletes a key if it exists.
      *
-     * @throws GatunException ACCESS = read-only
+     * @throws GatunException ACCESS if the key is read-only
      */
     void delete(String key);
 
     /**
-     * Tells all keys that start so before it returns, and each change from then on, until the watch is closed. What
-     * changed while there was no engine is told when there is one.
+     * Registers a watcher for all keys with the given prefix. It receives the existing keys before this method returns,
+     * and then every change until the watch is closed. Changes made while disconnected are reported after reconnecting.
      */
     Watch watch(String prefix, KeyWatcher watcher);
 }

@@ -1,20 +1,20 @@
 package org.gatun;
 
 /**
- * A process in a group.
+ * A process that is a member of a group.
  *
- * @param nodeId of its node in the cluster, unsigned
- * @param pid the process id that it gave when it joined
+ * @param nodeId the id of its node, unsigned
+ * @param pid the process id that it supplied when joining
  */
 public record Member(int nodeId, int pid) implements Comparable<Member> {
-    /** By node id, then by process id: the same order everywhere. */
+    /** Compares by node id and then by process id, which gives the same order on all nodes. */
     @Override
     public int compareTo(final Member other) {
         final int byNode = Integer.compareUnsigned(nodeId, other.nodeId);
         return byNode != 0 ? byNode : Integer.compareUnsigned(pid, other.pid);
     }
 
-    /** Node id and process id: {@code 1/4711}. */
+    /** Returns the node id and process id, such as {@code 1/4711}. */
     @Override
     public String toString() {
         return Integer.toUnsignedString(nodeId) + "/" + Integer.toUnsignedString(pid);

@@ -3,10 +3,10 @@ package org.gatun;
 import java.util.List;
 
 /**
- * How this node sees a node. Immutable.
+ * The status of a node as seen by the local node. Immutable.
  *
- * @param nodeId unsigned
- * @param links those to the node, by their numbers
+ * @param nodeId the node id, unsigned
+ * @param links the links to the node, ordered by link number
  */
 public record NodeState(int nodeId, boolean isReachable, List<Link> links) {
     /** Copies the list. */
@@ -15,10 +15,10 @@ public record NodeState(int nodeId, boolean isReachable, List<Link> links) {
     }
 
     /**
-     * A link to the node.
+     * A network link to the node.
      *
-     * @param address the node's
-     * @param mtu bytes of a packet
+     * @param address the node's address on this link
+     * @param mtu the maximum packet size in bytes
      */
     public record Link(int number, String address, boolean isConnected, int mtu) {
     }

@@ -3,10 +3,10 @@ package org.gatun;
 import java.util.List;
 
 /**
- * A part of the cluster. Immutable.
+ * The quorum state of a partition. Immutable.
  *
- * @param isQuorate whether it may work
- * @param nodeIds of its nodes, in ascending order; none without an engine, or where the cluster has no quorum provider
+ * @param isQuorate whether the partition has quorum
+ * @param nodeIds its node ids in ascending order; empty if the engine is down or the cluster has no quorum provider
  */
 public record QuorumState(boolean isQuorate, List<Integer> nodeIds) {
     /** Copies the list. */

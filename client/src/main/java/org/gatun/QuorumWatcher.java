@@ -1,11 +1,11 @@
 package org.gatun;
 
 /**
- * Is told of quorum. Threads and exceptions as of {@link GroupListener}; there is no common order with the events of
- * groups. So who leads a group is decided in its listener, not here.
+ * Receives quorum changes. Threading and exception handling are as for {@link GroupListener}. These events are not
+ * ordered relative to group events, so do leader election in the group's listener, not here.
  */
 @FunctionalInterface
 public interface QuorumWatcher {
-    /** The state as it is from now on. Without an engine, it is not quorate and has no nodes. */
+    /** Called with the new quorum state. While the engine is down, the state is not quorate and has no nodes. */
     void onQuorum(QuorumState state);
 }

@@ -7,70 +7,74 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * One of several replicas of a state, see {@link Gatun#replicate(String, StateMachine)}. Any thread, but for the state
- * machine itself.
+ * One replica of a replicated state machine; see {@link Gatun#replicate(String, StateMachine)}. Thread-safe, but the
+ * state machine itself is not.
  *
- * <p>To everyone it looks as if there were one state only: a command takes effect at one moment between its call and
- * its return, and a read sees all that returned before it was called. With {@link MergeRule#majority}, the
- * usual rule, calls wait until all nodes have had a replica at a time, and while half of the nodes or fewer have one.
+ * <p>Commands and reads are linearizable: a command takes effect at one instant between its call and its return, and a
+ * read sees every command that returned before it was called. With the default policy, {@link MergeRule#majority},
+ * calls block at first start until every voter is running. After that, they block whenever no majority of voters is
+ * reachable.
  */
 public interface Replica extends AutoCloseable {
     /**
-     * Applies a command, and waits until it cannot be lost any more. With {@link GatunBuilder#pollByCaller} this call
-     * polls meanwhile, unless another thread does. So it can throw what a listener throws; the command may take effect
-     * all the same.
+     * Submits a command and blocks until it is committed. With {@link GatunBuilder#pollByCaller}, this call polls while
+     * it waits, unless another thread is polling. It may then throw a listener's exception, and the command may still
+     * take effect.
      *
-     * @return what {@link StateMachine#apply} answered
-     * @throws GatunException INTERRUPT or BAD_HANDLE = this thread was interrupted or the replica closed: the command
-     *     may take effect or not; FAILED_OPERATION = the state machine failed, or the others go by another
-     *     rule; TOO_BIG = too long for an engine that is configured with {@code system.qb_ipc_type: socket}
-     * @throws IllegalStateException if a listener or the state machine calls it, which would wait for itself: they use
-     *     {@link #submitAsync(byte[])}
+     * @return the result of {@link StateMachine#apply}
+     * @throws GatunException INTERRUPT if interrupted or BAD_HANDLE if the replica is closed, in which cases the
+     *     outcome is unknown; FAILED_OPERATION if the state machine failed or other replicas use a different policy;
+     *     TOO_BIG if the command is too long for an engine configured with {@code system.qb_ipc_type: socket}
+     * @throws IllegalStateException if called from a listener or the state machine, which would deadlock; use
+     *     {@link #submitAsync(byte[])} there
      */
     byte[] submit(byte[] command);
 
     /**
-     * As {@link #submit(byte[])}, for a time.
+     * Submits a command like {@link #submit(byte[])}, with a timeout.
      *
-     * @throws GatunException in addition, TIMEOUT = there was no answer in time: the command may take effect or not
+     * @throws GatunException additionally TIMEOUT if no result arrived in time; the command may or may not take effect
      */
     byte[] submit(byte[] command, Duration timeout);
 
-    /** As {@link #submit(byte[])}, with texts in UTF-8. */
+    /** Submits a command like {@link #submit(byte[])}, with command and result in UTF-8. */
     default String submit(final String command) {
         return new String(submit(command.getBytes(UTF_8)), UTF_8);
     }
 
     /**
-     * Applies a command without waiting for it. Listeners may call this.
+     * Submits a command without blocking. May be called from a listener.
      *
-     * @return the answer, or what {@link #submit(byte[])} would throw. What is attached to it runs as a listener does,
-     *     and must not wait. Who cancels it does not withdraw the command
+     * @return a future that completes with the result, or with the exception that {@link #submit(byte[])} would throw.
+     *     Dependent actions run like listeners and must not block. Cancelling the future does not withdraw the command
      */
     CompletableFuture<byte[]> submitAsync(byte[] command);
 
-    /** As {@link #submitAsync(byte[])}, with texts in UTF-8. */
+    /** Submits a command like {@link #submitAsync(byte[])}, with command and result in UTF-8. */
     default CompletableFuture<String> submitAsync(final String command) {
         return submitAsync(command.getBytes(UTF_8)).thenApply(answer -> new String(answer, UTF_8));
     }
 
     /**
-     * Reads the state.
+     * Performs a linearizable read.
      *
-     * @param question looks at the state machine, which does not change meanwhile
-     * @return what the question answered
-     * @throws GatunException as of {@link #submit(byte[])}
+     * @param question reads the state machine, which does not change while it runs
+     * @return the result of the query
+     * @throws GatunException see {@link #submit(byte[])}
      */
     <T> T read(Supplier<T> question);
 
     /**
-     * As {@link #read(Supplier)}, for a time.
+     * Reads like {@link #read(Supplier)}, with a timeout.
      *
-     * @throws GatunException in addition, TIMEOUT = the state was not known in time
+     * @throws GatunException additionally TIMEOUT if the current state could not be confirmed in time
      */
     <T> T read(Supplier<T> question, Duration timeout);
 
-    /** Ends this replica; the others go on. A second call does nothing. Any thread, the state machine included. */
+    /**
+     * Stops this replica; the others continue. Idempotent. May be called from any thread, including from the state
+     * machine.
+     */
     @Override
     void close();
 }

@@ -3,17 +3,18 @@ package org.gatun;
 import org.gatun.client.CfgShutdown;
 
 /**
- * Is asked before this host's engine shuts down. Threads as of {@link GroupListener}. An exception is a refusal, and
- * the watch goes on; the thread's handler of uncaught exceptions is told, or {@link Gatun#poll} throws it.
+ * A callback that can veto the shutdown of the local engine. Threading is as for {@link GroupListener}. An exception
+ * counts as a veto and leaves the watch open. It is passed to the thread's uncaught exception handler or thrown by
+ * {@link Gatun#poll}.
  */
 @FunctionalInterface
 public interface ShutdownWatcher {
     /**
-     * Somebody asks the engine to shut down. It waits for the answer, for five seconds if {@code cfg.shutdown_timeout}
-     * is not set; no answer is a refusal.
+     * Called when a shutdown is requested. The engine waits {@code cfg.shutdown_timeout}, five seconds by default, and
+     * treats no reply as a veto.
      *
-     * @param kind whether a refusal counts
-     * @return whether it may
+     * @param kind the kind of request, which determines whether a veto is honoured
+     * @return {@code true} to allow the shutdown
      */
     boolean onShutdown(CfgShutdown kind);
 }

@@ -3,11 +3,11 @@ package org.gatun;
 import java.util.List;
 
 /**
- * Replicas with a common past, that meet others.
+ * A set of replicas with a common history that is merging with others.
  *
- * @param members in ascending order
- * @param epoch how often the state had changed hands
- * @param changes how many commands it has seen
+ * @param members the replicas in ascending order
+ * @param epoch the number of epoch changes in its history
+ * @param changes the number of commands applied to its state
  */
 public record Side(List<Member> members, long epoch, long changes) {
 }

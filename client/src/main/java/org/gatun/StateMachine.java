@@ -3,27 +3,29 @@ package org.gatun;
 import java.nio.ByteBuffer;
 
 /**
- * A state that changes by commands only, so that it is the same wherever the same commands were applied. A {@link
- * Replica} calls it, one thread at a time.
+ * A deterministic state machine: the same sequence of commands produces the same state everywhere. A {@link Replica}
+ * calls it from one thread at a time.
  */
 public interface StateMachine {
     /**
-     * Changes the state. What happens may depend on the state and the command alone: not on a clock, a random number,
-     * the host, or the order in which a hash map is iterated over. An exception ends the replica, and those of all
-     * others as well, which get the same command: the state is lost then.
+     * Applies a command. The effect must depend only on the state and the command, not on a clock, random numbers, the
+     * host or hash map iteration order.
      *
-     * @param command the state machine's own, from position 0 to its limit
-     * @return the answer for whoever submitted it; the replica's own from now on
+     * <p>An exception stops this replica. Since all replicas apply the same command, they all stop and the state is
+     * lost.
+     *
+     * @param command the command, from position 0 to the limit; the state machine may keep or modify it
+     * @return the result for the submitter; ownership passes to the replica
      */
     byte[] apply(ByteBuffer command);
 
-    /** The whole state, for {@link #restore}; the replica's own from now on. */
+    /** Returns the complete state, serialized for {@link #restore}. Ownership of the array passes to the replica. */
     byte[] snapshot();
 
     /**
-     * Takes the state of another replica in place of the own one.
+     * Replaces the state with a snapshot from another replica.
      *
-     * @param snapshot the state machine's own, from position 0 to its limit
+     * @param snapshot the snapshot, from position 0 to the limit; the state machine may keep or modify it
      */
     void restore(ByteBuffer snapshot);
 }

@@ -7,19 +7,18 @@ import java.util.Optional;
 import org.gatun.client.CpgReason;
 
 /**
- * Who is in a group, from one moment in the order of its messages on, and whether they may work. Immutable.
+ * A group's membership and quorum state from one point in its message order onwards. Immutable.
  *
- * @param members in ascending order, the same list for all of them: so where they are quorate, the first one can do
- *     what only one may do
- * @param joined who came since the view before; this process alone in its first one
- * @param left who went since the view before. Who was in another part of the cluster for a moment went first, and is in
- *     {@code joined}, too
- * @param reasons why those in {@code joined} and {@code left} came or went, as far as it is known. {@link
- *     CpgReason#NODE_UP} came from another part of the cluster, which had messages of its own
- * @param gap what this process may have missed since the view before; empty unless the engine was gone
- * @param isQuorate whether this part of the cluster may work, see {@link ClusterQuorum}: as the votes of the nodes say
- *     that were there as of this view. {@code false} until they have been counted, which {@link GroupListener#onQuorum}
- *     tells
+ * @param members the members in ascending order. All members see the same list, so in a quorate view the first can act
+ *     as leader
+ * @param joined the members that joined since the previous view; in this process's first view, only this process
+ * @param left the members that left since the previous view. A member that was briefly in another partition is listed
+ *     both here and as joined
+ * @param reasons why each member joined or left, where known. {@link CpgReason#NODE_UP} means that it came from another
+ *     partition, which delivered different messages
+ * @param gap what this process may have missed since the previous view; empty unless the engine was down
+ * @param isQuorate whether the nodes in the ring at the time of this view have quorum; see {@link ClusterQuorum}. It is
+ *     {@code false} until the votes have been counted, which {@link GroupListener#onQuorum} reports
  */
 public record View(List<Member> members, List<Member> joined, List<Member> left, Map<Member, CpgReason> reasons,
     Optional<Gap> gap, boolean isQuorate) {
@@ -32,7 +31,7 @@ public record View(List<Member> members, List<Member> joined, List<Member> left,
         Objects.requireNonNull(gap);
     }
 
-    /** A view without reasons, that follows on the one before, in a part that may work. */
+    /** Creates a quorate view with no reasons and no gap. */
     public View(final List<Member> members, final List<Member> joined, final List<Member> left) {
         this(members, joined, left, Map.of(), Optional.empty(), true);
     }

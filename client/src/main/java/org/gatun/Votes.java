@@ -1,12 +1,12 @@
 package org.gatun;
 
 /**
- * The votes of a part of the cluster.
+ * The vote counts of a partition.
  *
- * @param own of this node
- * @param present of the nodes that are there, and of a quorum device that votes for them
- * @param expected of the whole cluster
- * @param needed for a part to be quorate
+ * @param own the votes of the local node
+ * @param present the votes of the nodes in the partition, plus those of a quorum device that votes for it
+ * @param expected the expected votes of the whole cluster
+ * @param needed the votes that a partition needs to be quorate
  */
 public record Votes(int own, int present, int expected, int needed) {
 }

@@ -1,10 +1,10 @@
 package org.gatun;
 
-/** Something that is watched. */
+/** A subscription to events, active until closed. */
 public interface Watch extends AutoCloseable {
     /**
-     * Ends it: the watcher is not called any more, but for a call that is under way. A second call does nothing. Any
-     * thread, watchers included.
+     * Cancels the subscription. The watcher is not called afterwards, but a call in progress completes. Idempotent. May
+     * be called from any thread, including from a watcher.
      */
     @Override
     void close();

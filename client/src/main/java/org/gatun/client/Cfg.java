@@ -17,10 +17,10 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 
 /**
- * A connection to the configuration service: links, nodes and their addresses, reload, shutdown.
+ * A connection to the cfg service: link and node status, node addresses, configuration reload and shutdown.
  *
- * <p>One thread at a time calls; one, which may be another, dispatches. Any thread may {@link #close}, which ends what
- * the others wait for: BAD_HANDLE.
+ * <p>One thread at a time may make requests, and one thread, possibly another, may dispatch. Any thread may call
+ * {@link #close}, which makes blocked calls fail with BAD_HANDLE.
  */
 public final class Cfg implements AutoCloseable {
     private static final String SERVICE = "cfg";
@@ -35,7 +35,7 @@ public final class Cfg implements AutoCloseable {
         this.listener = listener;
     }
 
-    /** Connects to this host's engine, to call only. See {@link #open(ClientEndpoint, CfgListener)}. */
+    /** Connects to the local engine without a listener. See {@link #open(ClientEndpoint, CfgListener)}. */
     public static Cfg open() throws CsException {
         return open(IpcEndpoint.standard(), (kind, error) -> { });
     }
@@ -43,7 +43,8 @@ public final class Cfg implements AutoCloseable {
     /**
      * Connects to an engine.
      *
-     * @throws CsException TRY_AGAIN = the engine is starting; ACCESS; LIBRARY or NOT_EXIST = no engine is there
+     * @throws CsException TRY_AGAIN if the engine is starting; ACCESS if permission is denied; LIBRARY or NOT_EXIST if
+     *     no engine is running
      */
     public static Cfg open(final ClientEndpoint endpoint, final CfgListener listener) throws CsException {
         Objects.requireNonNull(listener);
@@ -55,7 +56,7 @@ public final class Cfg implements AutoCloseable {
         Marshal.putLong(connection.request(), CfgMessages.ARGUMENT, value & 0xffff_ffffL);
     }
 
-    /** This node's links. */
+    /** Returns the local node's links. */
     public List<CfgLink> links() throws CsException {
         connection.check("ring status", CfgMessages.RING_STATUS_GET, RequestHeader.LENGTH,
             CfgMessages.RING_STATUS_RESPONSE_LENGTH);
@@ -75,7 +76,7 @@ public final class Cfg implements AutoCloseable {
         return List.copyOf(links);
     }
 
-    /** The id of this host's node, unsigned. */
+    /** Returns the local node id, unsigned. */
     public int localNodeId() throws CsException {
         connection.check("local node id", CfgMessages.LOCAL_GET, RequestHeader.LENGTH,
             CfgMessages.LOCAL_GET_RESPONSE_LENGTH);
@@ -83,9 +84,9 @@ public final class Cfg implements AutoCloseable {
     }
 
     /**
-     * How this node sees a node.
+     * Returns the status of a node as seen by the local node.
      *
-     * @throws CsException FAILED_OPERATION = the transport knows no such node
+     * @throws CsException FAILED_OPERATION if the transport does not know the node
      */
     public CfgNodeStatus nodeStatus(final int nodeId) throws CsException {
         argument(nodeId);
@@ -96,10 +97,10 @@ public final class Cfg implements AutoCloseable {
     }
 
     /**
-     * The addresses of a node, by link.
+     * Returns a node's addresses in link order.
      *
-     * @param nodeId 0 = this node
-     * @throws CsException NOT_EXIST = no such node
+     * @param nodeId the node id, or 0 for the local node
+     * @throws CsException NOT_EXIST if there is no such node
      */
     public List<InetAddress> nodeAddresses(final int nodeId) throws CsException {
         argument(nodeId);
@@ -132,10 +133,10 @@ public final class Cfg implements AutoCloseable {
     }
 
     /**
-     * Ends a member's engine at once, without its leaving the ring.
+     * Terminates a member's engine immediately, without a graceful leave.
      *
-     * @param reason for its log, at most 255 bytes
-     * @return OK; NOT_EXIST = no such member; NAME_TOO_LONG = the reason is
+     * @param reason the text for that node's log, at most 255 bytes
+     * @return OK; NOT_EXIST if there is no such member; NAME_TOO_LONG if the reason is too long
      */
     public CsError killNode(final int nodeId, final String reason) {
         final byte[] text = reason.getBytes(StandardCharsets.UTF_8);
@@ -152,53 +153,59 @@ public final class Cfg implements AutoCloseable {
     }
 
     /**
-     * Asks this host's engine to shut down; waits for the answers of the trackers.
+     * Requests a shutdown of the local engine and waits for the tracking clients to reply.
      *
-     * @return OK = it does; BUSY = a tracker refused or did not answer in time; EXIST = a shutdown is asked for
-     *     already; TRY_AGAIN
+     * @return OK if the engine is shutting down; BUSY if a client vetoed or did not reply in time; EXIST if a shutdown
+     *     is already pending; TRY_AGAIN
      */
     public CsError tryShutdown(final CfgShutdown kind) {
         argument(kind.flags());
         return connection.call(CfgMessages.TRY_SHUTDOWN, CfgMessages.ARGUMENT_REQUEST_LENGTH);
     }
 
-    /** Answers {@link CfgListener#shutdownAsked}: OK; ACCESS = no shutdown is asked for. */
+    /**
+     * Replies to {@link CfgListener#shutdownAsked}.
+     *
+     * @return OK; ACCESS if no shutdown is pending
+     */
     public CsError replyToShutdown(final boolean isAgreed) {
         argument(isAgreed ? 1 : 0);
         return connection.call(CfgMessages.REPLY_TO_SHUTDOWN, CfgMessages.ARGUMENT_REQUEST_LENGTH);
     }
 
     /**
-     * Makes every node of the ring read its configuration file again; waits for this node. INVALID_PARAM = its file is
-     * wrong.
+     * Makes every node in the ring reload its configuration file, and waits for the local node.
+     *
+     * @return OK; INVALID_PARAM if the local file is invalid
      */
     public CsError reload() {
         return connection.call(CfgMessages.RELOAD, RequestHeader.LENGTH);
     }
 
-    /** Makes this host's engine open its log files anew. */
+    /** Makes the local engine reopen its log files. */
     public CsError reopenLogFiles() {
         return connection.call(CfgMessages.REOPEN_LOG_FILES, RequestHeader.LENGTH);
     }
 
-    /** Asks to be told of shutdowns, and to be waited for. */
+    /** Subscribes to shutdown requests. The engine then waits for this client's reply before shutting down. */
     public CsError trackStart() {
         argument(0);
         return connection.call(CfgMessages.TRACK_START, CfgMessages.ARGUMENT_REQUEST_LENGTH);
     }
 
-    /** Ends {@link #trackStart}; OK also without it. */
+    /** Cancels {@link #trackStart}. Succeeds even if there is no subscription. */
     public CsError trackStop() {
         return connection.call(CfgMessages.TRACK_STOP, RequestHeader.LENGTH);
     }
 
-    /** Hands events to the listener, in order; parameters and result as of {@link Cpg#dispatch}. */
+    /** Dispatches events to the listener in order. See {@link Cpg#dispatch} for the parameters and the result. */
     public int dispatch(final int maxEvents, final int timeoutMs) {
         return connection.dispatch(this::handle, maxEvents, timeoutMs);
     }
 
     /**
-     * For an application's own poll loop: readable when there are events to {@link #dispatch}, or the engine is gone.
+     * Returns a file descriptor for the application's event loop. It is readable when there are events to
+     * {@link #dispatch} or the connection is lost.
      */
     public int fd() {
         return connection.fd();
@@ -215,9 +222,7 @@ public final class Cfg implements AutoCloseable {
         return true;
     }
 
-    /**
-     * Ends the connection. A tracker that was asked and has not answered counts as a yes. A second call does nothing.
-     */
+    /** Closes the connection. An unanswered shutdown request counts as approved. Idempotent. */
     @Override
     public void close() {
         connection.close();

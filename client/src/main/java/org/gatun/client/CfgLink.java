@@ -1,10 +1,10 @@
 package org.gatun.client;
 
 /**
- * A link of this node.
+ * A network link of the local node.
  *
- * @param name link number and address, {@code 0 10.77.0.1}
- * @param status {@code OK}, or with knet one character for each node
+ * @param name the link number and address, such as {@code 0 10.77.0.1}
+ * @param status {@code OK} or, with knet, one character per node
  */
 public record CfgLink(String name, String status) {
 }

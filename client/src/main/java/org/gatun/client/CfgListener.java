@@ -3,13 +3,14 @@ package org.gatun.client;
 import org.gatun.ipc.message.CsError;
 
 /**
- * What the configuration service tells a tracker. Called inside {@link Cfg#dispatch}; may call every other method.
+ * Receives shutdown requests from the cfg service. Called inside {@link Cfg#dispatch}; may call any other method of the
+ * connection.
  */
 public interface CfgListener {
     /**
-     * Somebody asks to shut the engine down: to be answered with {@link Cfg#replyToShutdown}, from here or later.
+     * Called when a shutdown is requested. Reply with {@link Cfg#replyToShutdown}, here or later.
      *
-     * @param error OK; TIMEOUT = this tracker has not answered in time and counts as a no
+     * @param error OK, or TIMEOUT if this client did not reply in time, which counts as a veto
      */
     void shutdownAsked(CfgShutdown kind, CsError error);
 }

@@ -7,22 +7,22 @@ import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.Marshal;
 
 /**
- * How this node sees a node.
+ * The status of a node as seen by the local node.
  *
- * @param nodeId unsigned
- * @param onwireMin lowest version of knet's protocol that both know, 0 without knet
- * @param onwireMax highest one
- * @param onwireVersion the one in use
- * @param links all that there can be, by link number
+ * @param nodeId the node id, unsigned
+ * @param onwireMin the lowest knet protocol version that both nodes support, or 0 without knet
+ * @param onwireMax the highest such version
+ * @param onwireVersion the version in use
+ * @param links every possible link, indexed by link number
  */
 public record CfgNodeStatus(int nodeId, boolean isReachable, boolean isRemote, boolean isExternal,
     int onwireMin, int onwireMax, int onwireVersion, List<Link> links) {
     /**
-     * A link to the node.
+     * A network link to the node.
      *
-     * @param mtu bytes
-     * @param source an address; undefined if the link is not enabled
-     * @param destination an address, empty without knet; undefined if the link is not enabled
+     * @param mtu the MTU in bytes
+     * @param source the source address; undefined if the link is disabled
+     * @param destination the destination address; empty without knet, and undefined if the link is disabled
      */
     public record Link(boolean isEnabled, boolean isConnected, boolean isDynamicallyConnected, int mtu, String source,
         String destination) {

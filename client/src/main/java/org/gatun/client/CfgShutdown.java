@@ -2,13 +2,13 @@ package org.gatun.client;
 
 import org.gatun.ipc.message.CfgMessages;
 
-/** How an engine is asked to shut down. */
+/** The kind of a shutdown request. */
 public enum CfgShutdown {
-    /** Only if all trackers agree. */
+    /** Shuts down only if all tracking clients agree. */
     REQUEST(CfgMessages.SHUTDOWN_REQUEST),
-    /** After all trackers were asked, whatever they answer. */
+    /** Consults all tracking clients, then shuts down regardless of their replies. */
     REGARDLESS(CfgMessages.SHUTDOWN_REGARDLESS),
-    /** At once, asking nobody. */
+    /** Shuts down immediately, without consulting any client. */
     IMMEDIATE(CfgMessages.SHUTDOWN_IMMEDIATE);
 
     private static final CfgShutdown[] KINDS = values();
@@ -19,7 +19,7 @@ public enum CfgShutdown {
         this.flags = flags;
     }
 
-    /** The number in messages. */
+    /** Returns the value used in IPC messages. */
     public int flags() {
         return flags;
     }

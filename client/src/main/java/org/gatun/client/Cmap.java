@@ -15,14 +15,14 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 
 /**
- * A connection to one of the maps of an engine: keys of 3 to 255 characters {@code a-z A-Z 0-9 . _ - / :} and typed
- * values of up to 16,384 bytes.
+ * A connection to one of an engine's key-value maps. A key has 3 to 255 characters from {@code a-z A-Z 0-9 . _ - / :},
+ * and a value is typed and at most 16,384 bytes.
  *
- * <p>One thread at a time calls; one, which may be another, dispatches. Any thread may {@link #close}, which ends what
- * the others wait for: BAD_HANDLE.
+ * <p>One thread at a time may make requests, and one thread, possibly another, may dispatch. Any thread may call
+ * {@link #close}, which makes blocked calls fail with BAD_HANDLE.
  */
 public final class Cmap implements AutoCloseable {
-    /** What to be told of when a track is made. */
+    /** The kinds of change that can be tracked. */
     public enum Event {
         DELETE(1),
         MODIFY(2),
@@ -38,7 +38,7 @@ public final class Cmap implements AutoCloseable {
     private static final String SERVICE = "cmap";
     private static final int KEY_MAX = 255;
     private static final int VALUE_MAX = 16_384;
-    /** With the zero byte of a text. */
+    /** Includes a string's terminating NUL. */
     private static final int GET_MAX = VALUE_MAX + 1;
     private static final int PREFIX_FLAG = 8;
 
@@ -50,7 +50,7 @@ public final class Cmap implements AutoCloseable {
         this.connection = connection;
     }
 
-    /** Connects to the map of this host's engine. See {@link #open(ClientEndpoint, CmapMap)}. */
+    /** Connects to the local engine's configuration map. See {@link #open(ClientEndpoint, CmapMap)}. */
     public static Cmap open() throws CsException {
         return open(IpcEndpoint.standard(), CmapMap.ICMAP);
     }
@@ -58,7 +58,8 @@ public final class Cmap implements AutoCloseable {
     /**
      * Connects to a map.
      *
-     * @throws CsException TRY_AGAIN = the engine is starting; ACCESS; LIBRARY or NOT_EXIST = no engine is there
+     * @throws CsException TRY_AGAIN if the engine is starting; ACCESS if permission is denied; LIBRARY or NOT_EXIST if
+     *     no engine is running
      */
     public static Cmap open(final ClientEndpoint endpoint, final CmapMap map) throws CsException {
         final Cmap cmap = new Cmap(ServiceConnection.open(endpoint, SERVICE, CmapMessages.SET_VALUE + VALUE_MAX,
@@ -72,7 +73,11 @@ public final class Cmap implements AutoCloseable {
         return cmap;
     }
 
-    /** Puts the key into the request; {@code false} if it is too long. */
+    /**
+     * Writes the key into the request buffer.
+     *
+     * @return false if the key is too long
+     */
     private boolean putKey(final String key) {
         if (key.getBytes(StandardCharsets.UTF_8).length > KEY_MAX) {
             return false;
@@ -82,9 +87,9 @@ public final class Cmap implements AutoCloseable {
     }
 
     /**
-     * The value of a key.
+     * Returns the value of a key.
      *
-     * @throws CsException NOT_EXIST = there is no such key; NAME_TOO_LONG; TRY_AGAIN
+     * @throws CsException NOT_EXIST if there is no such key; NAME_TOO_LONG; TRY_AGAIN
      */
     public CmapValue get(final String key) throws CsException {
         ServiceConnection.check(key, putKey(key) ? CsError.OK : CsError.NAME_TOO_LONG);
@@ -105,14 +110,18 @@ public final class Cmap implements AutoCloseable {
         throw new CsException(key, CsError.MESSAGE_ERROR);
     }
 
-    /** As {@link #get(String)}; INVALID_PARAM = the value is of another type. */
+    /**
+     * Returns the value like {@link #get(String)}, and checks its type.
+     *
+     * @throws CsException additionally INVALID_PARAM if the value has another type
+     */
     public CmapValue get(final String key, final CmapType type) throws CsException {
         final CmapValue value = get(key);
         ServiceConnection.check(key, value.type() == type ? CsError.OK : CsError.INVALID_PARAM);
         return value;
     }
 
-    /** As {@link #get(String)}, empty if there is no such key. */
+    /** Returns the value like {@link #get(String)}, or empty if there is no such key. */
     public Optional<CmapValue> find(final String key) throws CsException {
         try {
             return Optional.of(get(key));
@@ -125,14 +134,14 @@ public final class Cmap implements AutoCloseable {
     }
 
     /**
-     * Makes a key or changes its value and type.
+     * Creates a key, or replaces its value and type.
      *
-     * @return OK; ACCESS = read-only; NAME_TOO_LONG = not the name of a key; INVALID_PARAM = the value is too long;
-     *     NO_MEMORY
+     * @return OK; ACCESS if the key is read-only; NAME_TOO_LONG if the name is invalid; INVALID_PARAM if the value is
+     *     too long; NO_MEMORY
      */
     public CsError set(final String key, final CmapValue value) {
         final byte[] bytes = value.bytes();
-        // The engine adds the zero byte of a text, which its limit does not count.
+        // The engine appends a string's terminating NUL, which does not count towards the limit.
         final int length = value.type() == CmapType.STRING ? bytes.length - 1 : bytes.length;
         if (length > VALUE_MAX) {
             return CsError.INVALID_PARAM;
@@ -147,13 +156,21 @@ public final class Cmap implements AutoCloseable {
         return connection.call(CmapMessages.SET, CmapMessages.SET_VALUE + length);
     }
 
-    /** Deletes a key: OK; NOT_EXIST; ACCESS = read-only; NAME_TOO_LONG. */
+    /**
+     * Deletes a key.
+     *
+     * @return OK; NOT_EXIST; ACCESS if the key is read-only; NAME_TOO_LONG
+     */
     public CsError delete(final String key) {
         return putKey(key) ? connection.call(CmapMessages.DELETE, CmapMessages.KEY_REQUEST_LENGTH)
             : CsError.NAME_TOO_LONG;
     }
 
-    /** Adds to an integer, which wraps in its width: OK; NOT_EXIST; INVALID_PARAM = it is none; ACCESS = read-only. */
+    /**
+     * Adds to an integer value, wrapping around on overflow.
+     *
+     * @return OK; NOT_EXIST; INVALID_PARAM if the value is not an integer; ACCESS if the key is read-only
+     */
     public CsError adjust(final String key, final int step) {
         if (!putKey(key)) {
             return CsError.NAME_TOO_LONG;
@@ -162,12 +179,12 @@ public final class Cmap implements AutoCloseable {
         return connection.call(CmapMessages.ADJUST, CmapMessages.ADJUST_LENGTH);
     }
 
-    /** The keys that start so, in ascending order of their bytes; all for an empty prefix. */
+    /** Returns the keys with the given prefix in ascending byte order. An empty prefix matches all keys. */
     public List<String> keys(final String prefix) throws CsException {
         return list(prefix).stream().map(CmapKey::name).toList();
     }
 
-    /** As {@link #keys}, with types and lengths. */
+    /** Returns the same keys as {@link #keys}, with the types and lengths of their values. */
     public List<CmapKey> list(final String prefix) throws CsException {
         ServiceConnection.check(prefix, putKey(prefix) ? CsError.OK : CsError.NAME_TOO_LONG);
         connection.check("iteration", CmapMessages.ITERATION_INITIALISE, CmapMessages.KEY_REQUEST_LENGTH,
@@ -195,9 +212,9 @@ public final class Cmap implements AutoCloseable {
     }
 
     /**
-     * Asks for the changes of a key, which need not exist.
+     * Subscribes to changes of a key, which need not exist yet.
      *
-     * @param what in the map of statistics some combinations are refused
+     * @param what the kinds of change to report; the statistics map rejects some combinations
      * @throws CsException INVALID_PARAM; NOT_SUPPORTED; NAME_TOO_LONG
      */
     public CmapTrack track(final String key, final Collection<Event> what, final CmapListener listener)
@@ -205,7 +222,7 @@ public final class Cmap implements AutoCloseable {
         return track(key, what, 0, listener);
     }
 
-    /** As {@link #track}, of all keys that start so. */
+    /** Subscribes to changes of all keys with the given prefix; see {@link #track}. */
     public CmapTrack trackPrefix(final String prefix, final Collection<Event> what, final CmapListener listener)
         throws CsException {
         return track(prefix, what, PREFIX_FLAG, listener);
@@ -238,19 +255,20 @@ public final class Cmap implements AutoCloseable {
         return iterate(handle, CmapMessages.TRACK_DELETE, 0);
     }
 
-    /** Hands changes to the listeners of their tracks, in order; parameters and result as of {@link Cpg#dispatch}. */
+    /** Dispatches changes to their listeners in order. See {@link Cpg#dispatch} for the parameters and the result. */
     public int dispatch(final int maxEvents, final int timeoutMs) {
         return connection.dispatch(events::handle, maxEvents, timeoutMs);
     }
 
     /**
-     * For an application's own poll loop: readable when there are events to {@link #dispatch}, or the engine is gone.
+     * Returns a file descriptor for the application's event loop. It is readable when there are events to
+     * {@link #dispatch} or the connection is lost.
      */
     public int fd() {
         return connection.fd();
     }
 
-    /** Ends the connection and its tracks. A second call does nothing. */
+    /** Closes the connection and cancels its subscriptions. Idempotent. */
     @Override
     public void close() {
         connection.close();

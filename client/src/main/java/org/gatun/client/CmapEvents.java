@@ -9,8 +9,8 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 
 /**
- * The tracks of a connection by instance, and the events for them. Added and removed by one thread, dispatched by
- * another.
+ * Decodes cmap change events and routes them to listeners by track instance. One thread may add and remove listeners
+ * while another dispatches.
  */
 final class CmapEvents {
     private static final int DELETED = 1;
@@ -38,7 +38,7 @@ final class CmapEvents {
         if (change == null || newLength < 0 || newLength > room || oldLength < 0 || oldLength > room - newLength) {
             return false;
         }
-        // An event may be under way when its track is deleted.
+        // An event may still be in flight after its track has been deleted.
         final CmapListener listener = listeners.get(Marshal.getLong(event, offset + CmapMessages.EVENT_INSTANCE));
         if (listener != null) {
             final long values = offset + CmapMessages.EVENT_VALUES;

@@ -1,10 +1,10 @@
 package org.gatun.client;
 
 /**
- * An entry of an iteration over a map.
+ * An entry returned by iterating over a map.
  *
- * @param type of its value, {@code null} for a number without a name
- * @param length of its value in bytes; in the map of statistics, the room that a text may take
+ * @param type the type of the value, or {@code null} if the type code is unknown
+ * @param length the length of the value in bytes; for a string in the statistics map, its maximum length
  */
 public record CmapKey(String name, CmapType type, long length) {
 }

@@ -1,8 +1,10 @@
 package org.gatun.client;
 
-/** Changes of tracked keys. Called inside {@link Cmap#dispatch}; may call every other method. */
+/**
+ * Receives changes of tracked keys. Called inside {@link Cmap#dispatch}; may call any other method of the connection.
+ */
 public interface CmapListener {
-    /** What became of a key. */
+    /** The kind of change. */
     enum Change {
         DELETED,
         MODIFIED,
@@ -10,10 +12,11 @@ public interface CmapListener {
     }
 
     /**
-     * A key was changed.
+     * Called when a key has changed.
      *
-     * @param newValue {@code null} if there is none
-     * @param oldValue {@code null} if there was none, or it is not told: for the engine's own counters
+     * @param newValue the new value, or {@code null} if there is none
+     * @param oldValue the previous value, or {@code null} if there was none or it is not reported, as for the engine's
+     *     own counters
      */
     void changed(Change change, String key, CmapValue newValue, CmapValue oldValue);
 }

@@ -2,7 +2,7 @@ package org.gatun.client;
 
 import org.gatun.ipc.message.CmapMessages;
 
-/** The maps of an engine. */
+/** Selects one of an engine's key-value maps. */
 public enum CmapMap {
     /** Configuration and run-time state. */
     ICMAP(CmapMessages.MAP_ICMAP),

@@ -2,7 +2,10 @@ package org.gatun.client;
 
 import org.gatun.ipc.message.CsError;
 
-/** What {@link Cmap#track} gave; ends with {@link #close} or its handle. Threading as of {@link Cmap}. */
+/**
+ * A subscription created by {@link Cmap#track}, active until it or its connection is closed. The threading rules of
+ * {@link Cmap} apply.
+ */
 public final class CmapTrack implements AutoCloseable {
     private final Cmap cmap;
     private final long instance;
@@ -14,7 +17,11 @@ public final class CmapTrack implements AutoCloseable {
         this.handle = handle;
     }
 
-    /** Ends the tracking: OK; BAD_HANDLE = it is ended. Changes that are under way are not handed over any more. */
+    /**
+     * Cancels the subscription. Changes still in flight are discarded.
+     *
+     * @return OK; BAD_HANDLE if it was already cancelled
+     */
     public CsError delete() {
         return cmap.deleteTrack(instance, handle);
     }

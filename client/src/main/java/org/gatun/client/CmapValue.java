@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** A value of the map with its type. Immutable; any thread. */
+/** A typed cmap value. Immutable and thread-safe. */
 public final class CmapValue {
     private final CmapType type;
     private final byte[] bytes;
@@ -16,15 +16,19 @@ public final class CmapValue {
         this.bytes = bytes;
     }
 
-    /** A value of bytes as they come from the engine, not copied; {@code null} if the length does not fit the type. */
+    /**
+     * Wraps bytes received from the engine without copying them.
+     *
+     * @return the value, or {@code null} if the length does not match the type
+     */
     static CmapValue of(final CmapType type, final byte[] bytes) {
         return type == null || type.length() != 0 && type.length() != bytes.length ? null : new CmapValue(type, bytes);
     }
 
     /**
-     * An integer: the low bytes of {@code value} that the type has room for.
+     * Returns an integer value, truncated to the width of the type.
      *
-     * @throws IllegalArgumentException if the type is none of integers
+     * @throws IllegalArgumentException if the type is not an integer type
      */
     public static CmapValue ofInteger(final CmapType type, final long value) {
         if (!type.isInteger()) {
@@ -56,13 +60,13 @@ public final class CmapValue {
             ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putDouble(value).array());
     }
 
-    /** Text without zero characters. */
+    /** Returns a string value. The string must not contain NUL characters. */
     public static CmapValue ofString(final String text) {
         final byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
         return new CmapValue(CmapType.STRING, Arrays.copyOf(encoded, encoded.length + 1));
     }
 
-    /** A copy of bytes. */
+    /** Returns a binary value that holds a copy of the bytes. */
     public static CmapValue ofBinary(final byte[] value) {
         return new CmapValue(CmapType.BINARY, value.clone());
     }
@@ -71,15 +75,15 @@ public final class CmapValue {
         return type;
     }
 
-    /** A copy of the bytes as they are in the map: integers in little-endian order, text with its zero byte. */
+    /** Returns a copy of the stored bytes. Integers are little-endian, and strings include the terminating NUL. */
     public byte[] bytes() {
         return bytes.clone();
     }
 
     /**
-     * An integer; unsigned 64-bit ones above 2^63 - 1 come out negative.
+     * Returns the value as an integer. Unsigned 64-bit values above 2^63 - 1 are returned as negative numbers.
      *
-     * @throws IllegalStateException if the value is none
+     * @throws IllegalStateException if the value is not an integer
      */
     public long asLong() {
         if (!type.isInteger()) {
@@ -94,9 +98,9 @@ public final class CmapValue {
     }
 
     /**
-     * A floating-point number.
+     * Returns the value as a floating-point number.
      *
-     * @throws IllegalStateException if the value is none
+     * @throws IllegalStateException if the value is not a float or double
      */
     public double asDouble() {
         final ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
@@ -108,9 +112,9 @@ public final class CmapValue {
     }
 
     /**
-     * A text, up to its zero byte.
+     * Returns the value as a string, up to the first NUL.
      *
-     * @throws IllegalStateException if the value is none
+     * @throws IllegalStateException if the value is not a string
      */
     public String asString() {
         if (type != CmapType.STRING) {
@@ -123,7 +127,7 @@ public final class CmapValue {
         return new String(bytes, 0, length, StandardCharsets.UTF_8);
     }
 
-    /** The value in words: numbers in decimal, text up to its zero byte, other bytes in hexadecimal. */
+    /** Formats numbers in decimal, strings up to the first NUL, and binary values in hexadecimal. */
     @Override
     public String toString() {
         return switch (type) {
@@ -135,7 +139,10 @@ public final class CmapValue {
         };
     }
 
-    /** Whether the other is a value of the same type and bytes; no text or number is. */
+    /**
+     * Returns whether the other object is a cmap value with the same type and bytes. A {@code String} or {@code Number}
+     * is never equal.
+     */
     @Override
     public boolean equals(final Object other) {
         return other instanceof final CmapValue value && value.type == type && Arrays.equals(value.bytes, bytes);

@@ -18,21 +18,24 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 
 /**
- * A connection to the closed process groups of the cluster, by a Gatun or a C engine. It is in at most one group, once:
- * a process joins several groups, or the same one again after a leave, with several handles.
+ * A connection to the closed process group (CPG) service of Gatun or C corosync. A connection can join one group, once.
+ * Open further connections to join several groups or to rejoin after leaving.
  *
- * <p>One thread at a time joins, leaves, multicasts and asks; one, which may be another, dispatches. Any thread may
- * {@link #close}, which ends what the others wait for: BAD_HANDLE. Multicasting within the atomic limit and delivering
- * allocate nothing.
+ * <p>One thread at a time may join, leave, multicast and query, and one thread, possibly another, may dispatch. Any
+ * thread may call {@link #close}, which makes blocked calls fail with BAD_HANDLE. Multicast and delivery of
+ * unfragmented messages do not allocate.
  */
 public final class Cpg implements AutoCloseable {
     private static final String SERVICE = "cpg";
     private static final int PARTIAL_RETRIES = 100;
     private static final int PARTIAL_RETRY_MS = 10;
-    /** A leave is refused until the join has come about, with the token. libcpg asks again without a pause. */
+    /**
+     * The engine rejects a leave until the join has been delivered, which needs the token. libcpg retries without a
+     * delay.
+     */
     private static final int LEAVE_RETRY_MS = 1;
     private static final int HEAD_CAPACITY = 256;
-    /** The value of flow control from which on multicasts are refused, when other requests wait. */
+    /** The flow control level at which multicasts are rejected. Other requests are held back at a lower level. */
     private static final int MULTICAST_FLOW_CONTROL = 2;
 
     private final IpcClient client;
@@ -50,9 +53,7 @@ public final class Cpg implements AutoCloseable {
         events = new CpgEvents(listener);
     }
 
-    /**
-     * Connects to this host's engine as the C libraries do. See {@link #open(ClientEndpoint, CpgListener, boolean)}.
-     */
+    /** Connects to the local engine, like the C libraries. See {@link #open(ClientEndpoint, CpgListener, boolean)}. */
     public static Cpg open(final CpgListener listener) throws CsException {
         return open(IpcEndpoint.standard(), listener, false);
     }
@@ -60,9 +61,10 @@ public final class Cpg implements AutoCloseable {
     /**
      * Connects to an engine.
      *
-     * @param initialTotemConfiguration whether the ring's configuration is reported once after the join, and not only
-     *     when it changes
-     * @throws CsException TRY_AGAIN = the engine is starting; ACCESS; LIBRARY or NOT_EXIST = no engine is there
+     * @param initialTotemConfiguration whether to report the ring configuration once after joining, in addition to its
+     *     changes
+     * @throws CsException TRY_AGAIN if the engine is starting; ACCESS if permission is denied; LIBRARY or NOT_EXIST if
+     *     no engine is running
      */
     public static Cpg open(final ClientEndpoint endpoint, final CpgListener listener,
         final boolean initialTotemConfiguration)
@@ -76,16 +78,17 @@ public final class Cpg implements AutoCloseable {
         }
     }
 
-    /** As {@link #join(byte[])} with the name in UTF-8. */
+    /** Joins a group whose name is encoded in UTF-8; see {@link #join(byte[])}. */
     public CsError join(final String groupName) {
         return join(groupName.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * Asks to join a group; the process is a member when a configuration change says so.
+     * Requests to join a group. The process is a member once a configuration change lists it.
      *
-     * @return OK; TRY_AGAIN; EXIST = this process is in the group, or this handle in one; NAME_TOO_LONG = above 128
-     *     bytes; BUSY = this handle has left a group (libcpg would ask again for ever)
+     * @return OK; TRY_AGAIN; EXIST if this process is already in the group or this connection is in a group;
+     *     NAME_TOO_LONG if the name exceeds 128 bytes; BUSY if this connection has left a group (libcpg would retry
+     *     forever)
      */
     public CsError join(final byte[] groupName) {
         if (groupName.length > Marshal.CPG_NAME_TEXT_MAX) {
@@ -100,10 +103,9 @@ public final class Cpg implements AutoCloseable {
     }
 
     /**
-     * Asks to leave the group, once the join has come about.
+     * Requests to leave the group, first waiting for a pending join to complete.
      *
-     * @return OK; TRY_AGAIN; NOT_EXIST = not in a group; INTERRUPT = this thread was interrupted while it waited for
-     *     the join
+     * @return OK; TRY_AGAIN; NOT_EXIST if not in a group; INTERRUPT if interrupted while waiting for the join
      */
     public CsError leave() {
         if (group == null) {
@@ -121,24 +123,25 @@ public final class Cpg implements AutoCloseable {
     }
 
     /**
-     * Sends a message to the group, in agreed order. Up to 1,047,552 bytes it goes off at once and the bytes may be
-     * used again when this returns. A longer one goes in fragments, each of which waits for the engine's answer; the
-     * members get it whole.
+     * Multicasts a message to the group in agreed order. A message of up to 1,047,552 bytes is sent without blocking,
+     * and its memory can be reused on return. A longer message is sent in fragments, each acknowledged by the engine,
+     * and is reassembled by the receivers.
      *
-     * @param message on the heap or not
-     * @return OK; TRY_AGAIN = flow control: nothing was sent, try later; INTERRUPT = the group changed between two
-     *     fragments: nobody will get the message, send it again; NOT_EXIST (fragments only) = not in a group; LIBRARY =
-     *     the connection is lost
+     * @param message a heap or native segment
+     * @return OK; TRY_AGAIN if flow control is active and nothing was sent; INTERRUPT if the group changed between
+     *     fragments, so that the message is not delivered and must be resent; NOT_EXIST if not in a group (fragmented
+     *     messages only); LIBRARY if the connection is lost
      */
     public CsError multicast(final MemorySegment message, final long offset, final int length) {
         return multicast(CpgMessages.GUARANTEE_AGREED, message, offset, length);
     }
 
     /**
-     * As {@link #multicast}, but no member gets the message before the engines of all nodes are known to have it: who
-     * gets it knows that all others will, unless they fail. It takes a rotation of the token longer, and what comes
-     * behind it in the order waits, too. Where the key {@code runtime.safe_delivery} is not 1, as some of the engines
-     * are C corosync, it is delivered as any other.
+     * Multicasts like {@link #multicast} with safe delivery: no member receives the message until all engines are known
+     * to hold it, so every member that does not fail receives it. This takes one more token rotation and also delays
+     * the messages ordered after it.
+     *
+     * <p>Falls back to agreed delivery if {@code runtime.safe_delivery} is not 1, because some nodes run C corosync.
      */
     public CsError multicastSafe(final MemorySegment message, final long offset, final int length) {
         return multicast(CpgMessages.GUARANTEE_SAFE, message, offset, length);
@@ -196,20 +199,20 @@ public final class Cpg implements AutoCloseable {
     }
 
     /**
-     * Makes a buffer for messages that are multicast without being copied.
+     * Allocates a buffer for zero-copy multicast.
      *
-     * @param capacity 1..1,047,552
+     * @param capacity the size in bytes, 1..1,047,552
      */
     public CpgBuffer allocate(final int capacity) throws CsException {
         return CpgBuffer.allocate(this, capacity);
     }
 
-    /** As {@link #membership(byte[])} with the name in UTF-8. */
+    /** Returns the members of a group whose name is encoded in UTF-8; see {@link #membership(byte[])}. */
     public List<CpgMember> membership(final String groupName) throws CsException {
         return membership(groupName.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The members of any group; none if there is no such group. The reasons are undefined. */
+    /** Returns the members of any group, or an empty list if it does not exist. Their reasons are undefined. */
     public List<CpgMember> membership(final byte[] groupName) throws CsException {
         RequestHeader.put(head, 0, CpgMessages.MEMBERSHIP_GET, CpgMessages.MEMBERSHIP_GET_LENGTH);
         Marshal.putCpgName(head, CpgMessages.REQUEST_GROUP, groupName);
@@ -218,29 +221,29 @@ public final class Cpg implements AutoCloseable {
         if (count < 0 || count > CpgMessages.MEMBERSHIP_RECORDS_MAX) {
             throw new CsException("membership", CsError.MESSAGE_ERROR);
         }
-        // The engine does not set the reasons of this answer.
+        // The engine does not set the reason fields in this response.
         return CpgEvents.records(response, CpgMessages.MEMBERSHIP_RECORDS, 0, count).stream()
             .map(m -> new CpgMember(m.nodeId(), m.pid(), CpgReason.UNDEFINED)).toList();
     }
 
-    /** The id of this host's node, unsigned. */
+    /** Returns the local node id, unsigned. */
     public int localNodeId() throws CsException {
         RequestHeader.put(head, 0, CpgMessages.LOCAL_GET, RequestHeader.LENGTH);
         check("local node id", RequestHeader.LENGTH, CpgMessages.LOCAL_GET_RESPONSE_LENGTH);
         return Marshal.getInt(response, CpgMessages.LOCAL_GET_NODE_ID);
     }
 
-    /** All processes of all groups, in the engine's order. */
+    /** Returns the processes of all groups, in the engine's order. */
     public List<CpgProcess> processes() throws CsException {
         return iterate(CpgMessages.ITERATE_ALL, new byte[0]);
     }
 
-    /** All processes of one group, in the engine's order. */
+    /** Returns the processes of one group, in the engine's order. */
     public List<CpgProcess> processes(final byte[] groupName) throws CsException {
         return iterate(CpgMessages.ITERATE_ONE_GROUP, groupName);
     }
 
-    /** The names of all groups, in the engine's order; node ids and pids are 0. */
+    /** Returns one entry per group, in the engine's order, with node id and pid set to 0. */
     public List<CpgProcess> groups() throws CsException {
         return iterate(CpgMessages.ITERATE_NAMES, new byte[0]);
     }
@@ -275,25 +278,27 @@ public final class Cpg implements AutoCloseable {
     }
 
     /**
-     * Hands events to the listener, in order.
+     * Dispatches events to the listener in order.
      *
-     * @param maxEvents after so many it returns; {@link Integer#MAX_VALUE} = all that are there
-     * @param timeoutMs how long it waits for the first one: 0 does not wait, -1 waits as long as the engine lives
-     * @return how many events there were, 0 = none in time; or the negated code of an error: -2 (LIBRARY) = the
-     *     connection is lost, after the last event that came
+     * @param maxEvents the maximum number of events, or {@link Integer#MAX_VALUE} for all pending events
+     * @param timeoutMs how long to wait for the first event: 0 does not wait, and -1 waits for as long as the engine
+     *     runs
+     * @return the number of events, 0 on timeout, or a negated error code. A lost connection is reported as -2
+     *     (LIBRARY) after the last received event
      */
     public int dispatch(final int maxEvents, final int timeoutMs) {
         return ServiceConnection.dispatch(client, events, maxEvents, timeoutMs);
     }
 
     /**
-     * For an application's own poll loop: readable when there are events to {@link #dispatch}, or the engine is gone.
+     * Returns a file descriptor for the application's event loop. It is readable when there are events to
+     * {@link #dispatch} or the connection is lost.
      */
     public int fd() {
         return client.fd();
     }
 
-    /** Bytes of the longest message that goes off at once. */
+    /** Returns the maximum size in bytes of a message that is sent without fragmentation. */
     public static int atomicMessageMax() {
         return CpgMessages.ATOMIC_MESSAGE_MAX;
     }
@@ -318,7 +323,10 @@ public final class Cpg implements AutoCloseable {
         return call(CpgMessages.EXECUTE_LENGTH);
     }
 
-    /** Two of the engine's answers leave the error unset. */
+    /**
+     * Sends a request and ignores the response's error field, which the engine leaves unset for zero-copy alloc and
+     * free.
+     */
     private CsError callWithoutError(final int length) {
         return CsErrors.ofResult(client.call(head, 0, length, null, 0, 0, response, 0, (int)response.byteSize()));
     }
@@ -344,23 +352,25 @@ public final class Cpg implements AutoCloseable {
     }
 
     /**
-     * For a {@link #leave} that {@link #close} follows: an engine that does not answer in time counts as gone from now
-     * on. Any thread.
+     * Shortens the response timeout, for a {@link #leave} followed by {@link #close}. From now on, an engine that does
+     * not respond in time is considered disconnected. Thread-safe.
      *
-     * @param timeoutMs up to 2000
+     * @param timeoutMs the new timeout, at most 2000
      */
     public void hurry(final int timeoutMs) {
         client.hurry(timeoutMs);
     }
 
-    /** Whether the engine is there, and keeps the connection. Events may wait all the same. Any thread. */
+    /**
+     * Returns whether the engine is running and the connection is open. Events may be pending either way. Thread-safe.
+     */
     public boolean isConnected() {
         return client.isConnected();
     }
 
     /**
-     * Ends the connection. A process that had joined and not left goes from its group with the reason
-     * {@link CpgReason#PROCESS_DOWN}. A second call does nothing.
+     * Closes the connection. A process that is still in a group is removed with the reason
+     * {@link CpgReason#PROCESS_DOWN}. Idempotent.
      */
     @Override
     public void close() {

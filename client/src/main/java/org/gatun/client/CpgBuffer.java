@@ -13,13 +13,13 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 
 /**
- * Memory shared with the engine: what is written into it is multicast without being copied into a ring. To be used by
- * the thread that uses the handle for requests, and to be closed before the handle.
+ * A zero-copy multicast buffer, shared with the engine so that messages bypass the request ring buffer. Use it on the
+ * thread that makes the connection's requests, and close it before the connection.
  * <pre>
  *  offset  size  field
- *       0     4  i32 bytes of the whole
+ *       0     4  i32 total size in bytes
  *       8     8  u64 the engine's token for the buffer
- *      16    40  head of a multicast request, see {@link CpgMessages}
+ *      16    40  multicast request header, see {@link CpgMessages}
  *      56     n  data
  * </pre>
  * Source: corosync {@code include/corosync/ipc_cpg.h}, {@code struct coroipcs_zc_header}, 3.1.7.
@@ -57,7 +57,7 @@ public final class CpgBuffer implements AutoCloseable {
             try {
                 buffer = new CpgBuffer(cpg, file, capacity);
                 final CsError error = cpg.allocate(buffer.mapSize(), file.toString());
-                // The engine's answer has no error to tell; the token shows that it took the file.
+                // The response carries no error code. A non-zero token shows that the engine mapped the file.
                 if (error != CsError.OK || buffer.token() == 0) {
                     buffer.arena.close();
                     throw new CsException("allocate", error == CsError.OK ? CsError.TRY_AGAIN : error);
@@ -80,26 +80,26 @@ public final class CpgBuffer implements AutoCloseable {
         return Marshal.getLong(segment, TOKEN);
     }
 
-    /** Where messages are written, from {@link #offset} on. */
+    /** Returns the segment to write messages into, starting at {@link #offset}. */
     public MemorySegment segment() {
         return segment;
     }
 
-    /** See {@link #segment}. */
+    /** Returns the offset of the message data in {@link #segment}. */
     public long offset() {
         return DATA;
     }
 
-    /** Most bytes of a message. */
+    /** Returns the maximum message size in bytes. */
     public int capacity() {
         return capacity;
     }
 
     /**
-     * Multicasts the first {@code length} bytes and waits until the engine has them: the buffer may be written again
-     * afterwards.
+     * Multicasts the first {@code length} bytes. Blocks until the engine has taken them, after which the buffer can be
+     * reused.
      *
-     * @return OK; NOT_EXIST = not in a group; TRY_AGAIN; LIBRARY = the connection is lost
+     * @return OK; NOT_EXIST if not in a group; TRY_AGAIN; LIBRARY if the connection is lost
      */
     public CsError multicast(final int length) {
         if (length < 0 || length > capacity) {
@@ -109,7 +109,7 @@ public final class CpgBuffer implements AutoCloseable {
         return cpg.execute(token());
     }
 
-    /** Gives the memory back. A second call does nothing. */
+    /** Frees the buffer. Idempotent. */
     @Override
     public void close() {
         if (!isClosed) {

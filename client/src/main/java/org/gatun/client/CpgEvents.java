@@ -7,7 +7,7 @@ import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 
-/** From the engine's events to the calls of a listener. One thread; a delivery allocates nothing. */
+/** Decodes CPG events into listener calls. Delivering a message does not allocate. Not thread-safe. */
 final class CpgEvents implements ServiceConnection.EventHandler {
     private final CpgListener listener;
     private final FragmentAssembly assembly = new FragmentAssembly();

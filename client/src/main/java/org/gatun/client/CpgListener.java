@@ -4,36 +4,36 @@ import java.lang.foreign.MemorySegment;
 import java.util.List;
 
 /**
- * What happens in a process's group, in the order that is the same for all members. Called inside {@link Cpg#dispatch};
- * may call every method of the handle but {@code dispatch}.
+ * Receives a group's messages and configuration changes, in the same order on all members. Called inside
+ * {@link Cpg#dispatch}; may call any other method of the connection.
  */
 public interface CpgListener {
     /**
-     * A message to the group, the own ones included.
+     * Called for each message sent to the group, including this process's own.
      *
-     * @param nodeId where it was sent
-     * @param pid of the sender
-     * @param message not a copy: the bytes are valid until this returns
+     * @param nodeId the sender's node id
+     * @param pid the sender's process id
+     * @param message the message bytes, valid only until this method returns
      */
     void deliver(int nodeId, int pid, MemorySegment message, long offset, int length);
 
     /**
-     * The group has other members from now on.
+     * Called when the group's membership changes.
      *
-     * @param members all of them now
-     * @param left those that went, with their reasons
-     * @param joined those that came, with their reasons
+     * @param members the current members
+     * @param left the members that left, with reasons
+     * @param joined the members that joined, with reasons
      */
     default void configurationChange(final List<CpgMember> members, final List<CpgMember> left,
         final List<CpgMember> joined) {
     }
 
     /**
-     * The ring has another configuration.
+     * Called when the ring configuration changes.
      *
-     * @param ringNodeId representative of the ring id
-     * @param ringSequence sequence of the ring id
-     * @param nodeIds members in ascending order
+     * @param ringNodeId the representative in the ring id
+     * @param ringSequence the sequence number in the ring id
+     * @param nodeIds the ring members in ascending order
      */
     default void totemConfigurationChange(final int ringNodeId, final long ringSequence, final int[] nodeIds) {
     }

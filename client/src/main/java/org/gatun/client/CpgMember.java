@@ -1,10 +1,10 @@
 package org.gatun.client;
 
 /**
- * A process of a group.
+ * A member of a process group.
  *
- * @param nodeId unsigned
- * @param pid as the process told it when it joined
+ * @param nodeId the node id, unsigned
+ * @param pid the process id that the member supplied when joining
  */
 public record CpgMember(int nodeId, int pid, CpgReason reason) {
 }

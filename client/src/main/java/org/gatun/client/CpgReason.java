@@ -1,18 +1,18 @@
 package org.gatun.client;
 
-/** Why a process is in a list of a configuration change. */
+/** The reason why a process is listed in a configuration change. */
 public enum CpgReason {
-    /** In the list of members, and for a number without a name. */
+    /** No reason: used in the member list and for unknown codes. */
     UNDEFINED(0),
-    /** It joined. */
+    /** The process joined the group. */
     JOIN(1),
-    /** It left. */
+    /** The process left the group. */
     LEAVE(2),
-    /** Its node left the cluster. */
+    /** The process's node left the cluster. */
     NODE_DOWN(3),
-    /** Its node came into the cluster. */
+    /** The process's node joined the cluster. */
     NODE_UP(4),
-    /** Its connection ended without a leave. */
+    /** The process disconnected without leaving the group. */
     PROCESS_DOWN(5);
 
     private static final CpgReason[] BY_NUMBER = values();
@@ -23,7 +23,7 @@ public enum CpgReason {
         this.number = number;
     }
 
-    /** The number in messages. */
+    /** Returns the code used in IPC messages. */
     public int number() {
         return number;
     }

@@ -3,28 +3,32 @@ package org.gatun.client;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.message.CsError;
 
-/** A call of a client library failed where it has a result to give, or a connection could not be made. */
+/** Thrown by the low-level client API when connecting fails, or when a call that returns a value fails. */
 public final class CsException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final CsError error;
 
-    /** @param what the call that failed */
+    /**
+     * Creates an exception for a failed call.
+     *
+     * @param what the name of the call
+     */
     public CsException(final String what, final CsError error) {
         super(what + ": " + error.symbol() + " (error=" + error.code() + ")");
         this.error = error;
     }
 
     /**
-     * No connection to a service: TRY_AGAIN = the engine is starting, ACCESS = this user may not, LIBRARY = it is not
-     * there.
+     * Creates an exception for a failed connection attempt. The error is TRY_AGAIN if the engine is starting, ACCESS if
+     * permission is denied, or LIBRARY if no engine is running.
      */
     public CsException(final IpcException cause) {
         super(cause.error().symbol() + " (error=" + cause.error().code() + "): " + cause.getMessage(), cause);
         error = cause.error();
     }
 
-    /** The number that the C libraries return for it, by name; never OK. */
+    /** Returns the error code that the C libraries return for this failure, which is never OK. */
     public CsError error() {
         return error;
     }

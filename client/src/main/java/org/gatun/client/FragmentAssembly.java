@@ -6,9 +6,12 @@ import java.util.HashMap;
 import java.util.Map;
 import org.gatun.ipc.message.CpgMessages;
 
-/** Puts the fragments of long messages together, one message at a time for each sender. One thread. */
+/** Reassembles fragmented CPG messages, one at a time per sender. Not thread-safe. */
 final class FragmentAssembly {
-    /** A message under construction; its room grows with what has come, never with what a sender announces. */
+    /**
+     * A partly received message. Its buffer grows with the bytes received, never with the length that the sender
+     * claims.
+     */
     private static final class Message {
         private final int length;
         private MemorySegment bytes;
@@ -43,8 +46,8 @@ final class FragmentAssembly {
     }
 
     /**
-     * Takes one fragment; when it is the last of a whole message, that is delivered. Fragments without a first one, and
-     * what does not fit the announced length, are dropped with their message.
+     * Adds a fragment, and delivers the message if it is now complete. A message is dropped if its first fragment is
+     * missing or its fragments do not match the announced length.
      */
     void fragment(final int nodeId, final int pid, final int type, final int messageLength, final MemorySegment source,
         final long offset, final int fragmentLength, final CpgListener listener) {
@@ -66,7 +69,7 @@ final class FragmentAssembly {
         }
     }
 
-    /** A process has left: what it began will not be ended. */
+    /** Discards the incomplete message of a process that has left. */
     void left(final int nodeId, final int pid) {
         if (!messages.isEmpty()) {
             messages.remove(key(nodeId, pid));

@@ -3,12 +3,15 @@ package org.gatun.client;
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.message.Marshal;
 
-/** Lists of node ids in events. Stateless. */
+/** Decodes node id lists in events. Stateless. */
 final class NodeIds {
     private NodeIds() {
     }
 
-    /** Whether {@code count} elements of {@code size} bytes from {@code start} on are within {@code length}. */
+    /**
+     * Returns whether {@code count} elements of {@code size} bytes, beginning at {@code start}, fit within
+     * {@code length}.
+     */
     static boolean fits(final int count, final int size, final int start, final int length) {
         return count >= 0 && length >= start && count <= (length - start) / size;
     }

@@ -12,10 +12,10 @@ import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.RingId;
 
 /**
- * A connection to the quorum service: whether this partition may work, and who is in it.
+ * A connection to the quorum service, which reports the local partition's members and whether it is quorate.
  *
- * <p>One thread at a time calls; one, which may be another, dispatches. Any thread may {@link #close}, which ends what
- * the others wait for: BAD_HANDLE.
+ * <p>One thread at a time may make requests, and one thread, possibly another, may dispatch. Any thread may call
+ * {@link #close}, which makes blocked calls fail with BAD_HANDLE.
  */
 public final class Quorum implements AutoCloseable {
     private static final String SERVICE = "quorum";
@@ -30,8 +30,8 @@ public final class Quorum implements AutoCloseable {
     }
 
     /**
-     * Connects to this host's engine for the newer notifications. See {@link #open(ClientEndpoint, QuorumModel,
-     * QuorumListener)}.
+     * Connects to the local engine with {@link QuorumModel#V1} notifications. See {@link #open(ClientEndpoint,
+     * QuorumModel, QuorumListener)}.
      */
     public static Quorum open(final QuorumListener listener) throws CsException {
         return open(IpcEndpoint.standard(), QuorumModel.V1, listener);
@@ -40,7 +40,8 @@ public final class Quorum implements AutoCloseable {
     /**
      * Connects to an engine.
      *
-     * @throws CsException TRY_AGAIN = the engine is starting; ACCESS; LIBRARY or NOT_EXIST = no engine is there
+     * @throws CsException TRY_AGAIN if the engine is starting; ACCESS if permission is denied; LIBRARY or NOT_EXIST if
+     *     no engine is running
      */
     public static Quorum open(final ClientEndpoint endpoint, final QuorumModel model, final QuorumListener listener)
         throws CsException {
@@ -69,7 +70,10 @@ public final class Quorum implements AutoCloseable {
         hasProvider = Marshal.getInt(connection.response(), QuorumMessages.RESULT) != 0;
     }
 
-    /** Whether a quorum provider is configured; without one the partition is always quorate and nothing is notified. */
+    /**
+     * Returns whether a quorum provider is configured. Without one, the partition is always quorate and there are no
+     * notifications.
+     */
     public boolean hasProvider() {
         return hasProvider;
     }
@@ -81,27 +85,28 @@ public final class Quorum implements AutoCloseable {
     }
 
     /**
-     * Asks for notifications, which {@link #dispatch} hands over.
+     * Subscribes to notifications, which {@link #dispatch} delivers.
      *
-     * @return OK; EXIST = this handle tracks already, yet the current state comes once more
+     * @return OK; EXIST if already subscribed, in which case the current state is still sent again
      */
     public CsError trackStart(final Tracking tracking) {
         Marshal.putLong(connection.request(), QuorumMessages.ARGUMENT, tracking.flags());
         return connection.call(QuorumMessages.TRACK_START, QuorumMessages.ARGUMENT_REQUEST_LENGTH);
     }
 
-    /** Ends the notifications; OK also when there are none. */
+    /** Cancels the subscription. Succeeds even if there is none. */
     public CsError trackStop() {
         return connection.call(QuorumMessages.TRACK_STOP, RequestHeader.LENGTH);
     }
 
-    /** Hands events to the listener, in order; parameters and result as of {@link Cpg#dispatch}. */
+    /** Dispatches events to the listener in order. See {@link Cpg#dispatch} for the parameters and the result. */
     public int dispatch(final int maxEvents, final int timeoutMs) {
         return connection.dispatch(this::handle, maxEvents, timeoutMs);
     }
 
     /**
-     * For an application's own poll loop: readable when there are events to {@link #dispatch}, or the engine is gone.
+     * Returns a file descriptor for the application's event loop. It is readable when there are events to
+     * {@link #dispatch} or the connection is lost.
      */
     public int fd() {
         return connection.fd();
@@ -163,7 +168,7 @@ public final class Quorum implements AutoCloseable {
         return true;
     }
 
-    /** Ends the connection. A second call does nothing. */
+    /** Closes the connection. Idempotent. */
     @Override
     public void close() {
         connection.close();

@@ -3,24 +3,25 @@ package org.gatun.client;
 import org.gatun.ipc.message.RingId;
 
 /**
- * What the quorum service tells a tracker. Called inside {@link Quorum#dispatch}; may call every other method.
+ * Receives notifications from the quorum service. Called inside {@link Quorum#dispatch}; may call any other method of
+ * the connection.
  */
 public interface QuorumListener {
     /**
-     * Whether the partition is quorate, after each change of the ring and when the verdict changes.
+     * Called after each ring change and whenever the quorum state changes.
      *
-     * @param ringId {@link QuorumModel#V0} does not tell the representative: it is 0
-     * @param members of the ring, in ascending order
+     * @param ringId the ring id; its representative is 0 with {@link QuorumModel#V0}
+     * @param members the ring members in ascending order
      */
     default void quorum(final boolean isQuorate, final RingId ringId, final int[] members) {
     }
 
     /**
-     * The ring has other members; {@link QuorumModel#V1} only, before the verdict.
+     * Called when the ring membership changes, before the quorum notification. {@link QuorumModel#V1} only.
      *
-     * @param members all of them now
-     * @param joined those that came; none when this is the answer to {@link Quorum#trackStart}
-     * @param left those that went
+     * @param members the current members
+     * @param joined the nodes that joined; empty in the initial notification after {@link Quorum#trackStart}
+     * @param left the nodes that left
      */
     default void nodeList(final RingId ringId, final int[] members, final int[] joined, final int[] left) {
     }

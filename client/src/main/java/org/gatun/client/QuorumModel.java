@@ -1,9 +1,9 @@
 package org.gatun.client;
 
-/** The two generations of notifications. */
+/** The version of the quorum notification API. */
 public enum QuorumModel {
-    /** The verdict, with the ring's sequence alone. */
+    /** Reports the quorum state with only the ring sequence number. */
     V0,
-    /** The verdict with the ring id, and lists of those who joined and left. */
+    /** Reports the quorum state with the full ring id, and the nodes that joined and left. */
     V1
 }

@@ -15,27 +15,25 @@ import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.SamMessages;
 
 /**
- * The simple availability manager: a supervisor that stops or restarts this program when it no longer tells that it is
- * well. As libsam, but that a Java VM cannot fork: the program is started by {@code gatun sam -- java ...}, which is
- * the supervisor, and each instance runs from its beginning. What an instance stored is there for the next one.
- *
+ * A client of the simple availability manager (SAM), a supervisor that stops or restarts this application when its
+ * health checks stop. It works like libsam, but a JVM cannot fork: {@code gatun sam -- java ...} is the supervisor and
+ * starts each instance from scratch. Data stored by one instance is available to the next.
  * <pre>
- *  state         call that leads on
+ *  state         next call
  *                open
  *  initialised   register
  *  registered    start
- *  started       stop, to registered
- *  any of them   close
+ *  started       stop (back to registered)
+ *  any           close
  * </pre>
+ * If the application exits while registered, the supervisor exits with the same status. Exiting while started is a
+ * failure regardless of the status. A started application that sends no health check for one interval receives the
+ * warning signal, and is killed after another interval.
  *
- * A program that ends while it is registered ends the supervisor, too, with its exit status; ending while started is a
- * failure, whatever the status. One that is started and lets the interval pass without a health check gets the warning
- * signal; when the interval passes again it is killed.
+ * <p>Failures throw {@link CsException}, because continuing would mean running unsupervised or without quorum. LIBRARY
+ * means that the connection to the supervisor is lost.
  *
- * <p>What fails throws a {@link CsException}: who goes on is not supervised, or runs without quorum. LIBRARY = the
- * supervisor is gone.
- *
- * <p>Once in the life of a program. Any thread; calls wait for each other, but {@link #sendHealth} waits for none.
+ * <p>Can be opened once per process. Thread-safe: all calls except {@link #sendHealth} are serialized.
  */
 public final class Sam implements AutoCloseable {
     private enum State {
@@ -61,12 +59,12 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * Connects to the supervisor, and with a quorum policy has it connect to the engine.
+     * Connects to the supervisor. With a quorum policy, the supervisor also connects to the engine.
      *
-     * @param intervalMs longest time between two health checks; 0 = none are needed
-     * @throws CsException NOT_EXIST = {@code gatun sam} did not start this program; ACCESS = it started a program that
-     *     started this one; BAD_HANDLE = a second time; INVALID_PARAM = an interval below 0; what {@link
-     *     Quorum#open(QuorumListener)} has
+     * @param intervalMs the maximum time between health checks, or 0 to disable them
+     * @throws CsException NOT_EXIST if {@code gatun sam} did not start this process; ACCESS if it started only an
+     *     ancestor of this process; BAD_HANDLE if already opened; INVALID_PARAM if the interval is negative; or any
+     *     error of {@link Quorum#open(QuorumListener)}
      */
     public static Sam open(final int intervalMs, final SamPolicy policy) throws CsException {
         Objects.requireNonNull(policy);
@@ -115,9 +113,9 @@ public final class Sam implements AutoCloseable {
         return request;
     }
 
-    /** Sends a request; answers the response, {@code null} when the supervisor is gone. */
+    /** Sends a request and returns the response, or {@code null} if the connection to the supervisor is lost. */
     private MemorySegment exchange(final MemorySegment request) {
-        // One that refuses this process has answered, and closed, before it was asked.
+        // Ignore send errors: a supervisor that rejects this process responds and closes before reading the request.
         channel.send(request);
         return channel.receive();
     }
@@ -149,7 +147,7 @@ public final class Sam implements AutoCloseable {
         check(what, List.of(states).contains(state), CsError.BAD_HANDLE);
     }
 
-    /** Whether there is a handle: all but closed. */
+    /** Throws BAD_HANDLE if this client is closed. */
     private void checkOpen(final String what) throws CsException {
         check(what, state != State.FINALISED, CsError.BAD_HANDLE);
     }
@@ -161,10 +159,10 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * Registers this instance; with a policy that is reported, its keys are in the map from now on.
+     * Registers this instance. With a cmap policy, this also publishes its keys.
      *
-     * @return number of the instance: 1 for the first, one more for each restart
-     * @throws CsException BAD_HANDLE = is registered or closed; LIBRARY and others = the engine's map cannot be had
+     * @return the instance number, which starts at 1 and increases with each restart
+     * @throws CsException BAD_HANDLE if already registered or closed; LIBRARY or another error if cmap is unavailable
      */
     public synchronized int register() throws CsException {
         final String what = "register";
@@ -175,9 +173,10 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * Starts health checking; with a quorum policy this waits until the partition is quorate.
+     * Starts health checking. With a quorum policy, blocks until the partition is quorate.
      *
-     * @throws CsException BAD_HANDLE = not registered, or started; LIBRARY = the engine or the supervisor is gone
+     * @throws CsException BAD_HANDLE if not registered or already started; LIBRARY if the engine or the supervisor is
+     *     unavailable
      */
     public synchronized void start() throws CsException {
         turn("start", State.REGISTERED, SamMessages.START, State.STARTED);
@@ -186,7 +185,7 @@ public final class Sam implements AutoCloseable {
     /**
      * Stops health checking.
      *
-     * @throws CsException BAD_HANDLE = not started; LIBRARY
+     * @throws CsException BAD_HANDLE if not started; LIBRARY
      */
     public synchronized void stop() throws CsException {
         turn("stop", State.STARTED, SamMessages.STOP, State.REGISTERED);
@@ -202,9 +201,9 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * Tells the supervisor that this program is well.
+     * Reports to the supervisor that this application is healthy.
      *
-     * @throws CsException BAD_HANDLE = not started; LIBRARY
+     * @throws CsException BAD_HANDLE if not started; LIBRARY
      */
     public void sendHealth() throws CsException {
         final String what = "health check";
@@ -217,10 +216,11 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * Has health checks sent by a thread of their own, four in each interval while started; in each interval it asks
-     * {@code isWell}. Once that answers {@code false} or throws, no more are sent. Another call replaces the question.
+     * Sends health checks from a background thread, four per interval while started. The thread calls the given check
+     * once per interval, and stops sending once it returns {@code false} or throws. Calling this again replaces the
+     * check.
      *
-     * @throws CsException BAD_HANDLE = not registered, or started; INVALID_PARAM = the interval is 0
+     * @throws CsException BAD_HANDLE if not registered or already started; INVALID_PARAM if the interval is 0
      */
     public synchronized void onHealthCheck(final BooleanSupplier isWell) throws CsException {
         Objects.requireNonNull(isWell);
@@ -234,11 +234,11 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * The signal that comes before SIGKILL, to this instance and the next ones; SIGTERM at first, which ends a Java VM
-     * by its shutdown hooks.
+     * Sets the signal sent before SIGKILL, for this and later instances. The default is SIGTERM, on which a JVM runs
+     * its shutdown hooks and exits.
      *
-     * @param signal number of a signal; that of SIGKILL = no warning
-     * @throws CsException BAD_HANDLE = closed; INVALID_PARAM = no signal has this number; LIBRARY
+     * @param signal the signal number; that of SIGKILL disables the warning
+     * @throws CsException BAD_HANDLE if closed; INVALID_PARAM if the number is invalid; LIBRARY
      */
     public synchronized void setWarnSignal(final int signal) throws CsException {
         final String what = "warning signal " + signal;
@@ -250,11 +250,11 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * Stores bytes that this instance and the next ones can {@link #restore}, in place of what was stored before. A
-     * program that stores before it knows which instance it is replaces what the instance before it left.
+     * Stores data that this and later instances can {@link #restore}, replacing any stored data. Check the instance
+     * number first to avoid overwriting the previous instance's data.
      *
-     * @param data up to 16 MiB; none = nothing is stored any more
-     * @throws CsException BAD_HANDLE = closed; NO_MEMORY = too long; LIBRARY
+     * @param data up to 16 MiB; an empty array clears the stored data
+     * @throws CsException BAD_HANDLE if closed; NO_MEMORY if the data is too long; LIBRARY
      */
     public synchronized void store(final byte[] data) throws CsException {
         final String what = "store";
@@ -265,14 +265,22 @@ public final class Sam implements AutoCloseable {
         call(what, request, ResponseHeader.LENGTH);
     }
 
-    /** How many bytes are stored. BAD_HANDLE = closed; LIBRARY. */
+    /**
+     * Returns the size of the stored data in bytes.
+     *
+     * @throws CsException BAD_HANDLE if closed; LIBRARY
+     */
     public synchronized int dataSize() throws CsException {
         final String what = "data size";
         checkOpen(what);
         return ask(what, SamMessages.DATA_SIZE);
     }
 
-    /** The stored bytes; none when nothing is stored. BAD_HANDLE = closed; LIBRARY. */
+    /**
+     * Returns the stored data, or an empty array if there is none.
+     *
+     * @throws CsException BAD_HANDLE if closed; LIBRARY
+     */
     public synchronized byte[] restore() throws CsException {
         final String what = "restore";
         checkOpen(what);
@@ -281,10 +289,10 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * Gives up: the supervisor kills this program without a warning and ends, whatever its policy; the keys stay, with
-     * state failed. When this returns, the end is near.
+     * Marks this application as failed. The supervisor kills it without a warning and exits instead of restarting it.
+     * The cmap keys remain, in the failed state. This method may return just before the process is killed.
      *
-     * @throws CsException BAD_HANDLE = not registered; INVALID_PARAM = the policy is not reported; LIBRARY
+     * @throws CsException BAD_HANDLE if not registered; INVALID_PARAM if the policy does not report to cmap; LIBRARY
      */
     public synchronized void markFailed() throws CsException {
         final String what = "mark failed";
@@ -294,8 +302,7 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * Ends health checking for good; the supervisor waits for the end of this program, and ends. A second call does
-     * nothing.
+     * Stops health checking permanently. The supervisor waits for this process to exit and then exits too. Idempotent.
      */
     @Override
     public synchronized void close() {

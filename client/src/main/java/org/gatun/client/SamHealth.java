@@ -3,7 +3,7 @@ package org.gatun.client;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** The thread that sends health checks in a program's place. Any thread calls. */
+/** A background thread that sends SAM health checks on behalf of the application. Thread-safe. */
 final class SamHealth implements AutoCloseable {
     private static final int SENT_IN_INTERVAL = 4;
 
@@ -13,7 +13,11 @@ final class SamHealth implements AutoCloseable {
     private boolean isRunning;
     private boolean isClosed;
 
-    /** @param send sends one, if it can */
+    /**
+     * Starts the thread.
+     *
+     * @param send sends one health check and returns whether it succeeded
+     */
     SamHealth(final BooleanSupplier send, final int intervalMs) {
         this.send = send;
         pauseNs = Math.max(1, TimeUnit.MILLISECONDS.toNanos(intervalMs) / SENT_IN_INTERVAL);
@@ -22,12 +26,12 @@ final class SamHealth implements AutoCloseable {
         thread.start();
     }
 
-    /** What to ask the program from now on. */
+    /** Sets the callback that decides whether the application is healthy. */
     void ask(final BooleanSupplier isWell) {
         question = isWell;
     }
 
-    /** Whether to send. */
+    /** Resumes or suspends sending. */
     synchronized void run(final boolean isWanted) {
         isRunning = isWanted;
         notifyAll();
@@ -63,7 +67,11 @@ final class SamHealth implements AutoCloseable {
         }
     }
 
-    /** Waits a quarter of an interval in which the program is started; {@code false} when there will be none. */
+    /**
+     * Waits until sending has been enabled for a quarter of the interval.
+     *
+     * @return false if closed or interrupted
+     */
     private synchronized boolean awaitTurn() {
         try {
             do {
@@ -78,7 +86,7 @@ final class SamHealth implements AutoCloseable {
             } while (!isRunning && !isClosed);
             return !isClosed;
         } catch (final InterruptedException e) {
-            // By the program, which found this thread in its group: it does not want it.
+            // The application interrupted this thread, through its thread group, to stop it.
             return false;
         }
     }

@@ -1,17 +1,17 @@
 package org.gatun.client;
 
 /**
- * What a supervisor does when a program that was started fails. Immutable; any thread.
+ * The SAM recovery policy: what the supervisor does when a started application fails. Immutable.
  *
- * @param isRestart  it runs the program again; otherwise it ends with it
- * @param isQuorum   starting waits until the partition is quorate, and losing quorum is a failure
- * @param isReported the program's state is kept in the map of the engine, under {@code resources.process.PID.} with the
- *                   pid of the supervisor
+ * @param isRestart whether the supervisor restarts the application instead of exiting
+ * @param isQuorum whether starting waits for quorum, and losing quorum counts as a failure
+ * @param isReported whether the application's state is published in cmap under {@code resources.process.PID.}, with the
+ *     supervisor's pid
  */
 public record SamPolicy(boolean isRestart, boolean isQuorum, boolean isReported) {
-    /** The supervisor ends with the program. */
+    /** The supervisor exits with the application. */
     public static final SamPolicy QUIT = new SamPolicy(false, false, false);
-    /** The supervisor runs the program again. */
+    /** The supervisor restarts the application. */
     public static final SamPolicy RESTART = new SamPolicy(true, false, false);
 
     private static final int QUIT_NUMBER = 1;
@@ -19,22 +19,22 @@ public record SamPolicy(boolean isRestart, boolean isQuorum, boolean isReported)
     private static final int QUORUM_FLAG = 8;
     private static final int CMAP_FLAG = 16;
 
-    /** This policy with {@link #isQuorum}. */
+    /** Returns a copy of this policy with {@link #isQuorum} set. */
     public SamPolicy withQuorum() {
         return new SamPolicy(isRestart, true, isReported);
     }
 
-    /** This policy with {@link #isReported}. */
+    /** Returns a copy of this policy with {@link #isReported} set. */
     public SamPolicy withCmap() {
         return new SamPolicy(isRestart, isQuorum, true);
     }
 
-    /** The number of {@code sam_recovery_policy_t}. */
+    /** Returns the {@code sam_recovery_policy_t} value. */
     public int number() {
         return (isRestart ? RESTART_NUMBER : QUIT_NUMBER) | (isQuorum ? QUORUM_FLAG : 0) | (isReported ? CMAP_FLAG : 0);
     }
 
-    /** The policy of a number, {@code null} if there is none. */
+    /** Returns the policy for a {@code sam_recovery_policy_t} value, or {@code null} if the value is invalid. */
     public static SamPolicy of(final int number) {
         final SamPolicy policy =
             new SamPolicy((number & RESTART_NUMBER) != 0, (number & QUORUM_FLAG) != 0, (number & CMAP_FLAG) != 0);

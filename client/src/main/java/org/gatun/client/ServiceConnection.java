@@ -12,11 +12,13 @@ import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.natives.linux.Errno;
 
 /**
- * What the handles of the small services have in common: a connection with a buffer for a request and one for its
- * response. One thread at a time calls; one, which may be another, dispatches.
+ * An IPC connection with one request buffer and one response buffer, used by the clients of the simple services. One
+ * thread at a time may make requests, and one thread, possibly another, may dispatch.
  */
 final class ServiceConnection implements AutoCloseable {
-    /** Takes one event; {@code false} if it is none that this library knows. The bytes are valid until it returns. */
+    /**
+     * Handles one event and returns {@code false} if it is not recognized. The bytes are valid only during the call.
+     */
     interface EventHandler {
         boolean handle(MemorySegment event, long offset, int length);
     }
@@ -32,7 +34,7 @@ final class ServiceConnection implements AutoCloseable {
         response = arena.allocate(responseCapacity, 8);
     }
 
-    /** Connects to a service, see {@link ClientEndpoint#connect}. Capacities in bytes. */
+    /** Connects to a service; see {@link ClientEndpoint#connect}. The capacities are in bytes. */
     static ServiceConnection open(final ClientEndpoint endpoint, final String service, final int requestCapacity,
         final int responseCapacity) throws CsException {
         try {
@@ -42,22 +44,29 @@ final class ServiceConnection implements AutoCloseable {
         }
     }
 
-    /** Where the fields of the next request are written, from offset 16 on. */
+    /** Returns the buffer for the next request, whose fields start at offset 16. */
     MemorySegment request() {
         return request;
     }
 
-    /** The last response. */
+    /** Returns the buffer that holds the last response. */
     MemorySegment response() {
         return response;
     }
 
-    /** Sends the request with this header and waits for the response; the error is the engine's or the connection's. */
+    /**
+     * Sends the request with the given header and waits for the response.
+     *
+     * @return the engine's error code, or that of a connection failure
+     */
     CsError call(final int id, final int length) {
         return call(id, length, ResponseHeader.LENGTH);
     }
 
-    /** As {@link #call(int, int)}; an OK response that is shorter than {@code responseLength} is a MESSAGE_ERROR. */
+    /**
+     * Calls like {@link #call(int, int)}, but returns MESSAGE_ERROR for an OK response shorter than
+     * {@code responseLength}.
+     */
     CsError call(final int id, final int length, final int responseLength) {
         RequestHeader.put(request, 0, id, length);
         final int rc = client.call(request, 0, length, null, 0, 0, response, 0, (int)response.byteSize());
@@ -71,7 +80,7 @@ final class ServiceConnection implements AutoCloseable {
         return error == CsError.OK && rc < responseLength ? CsError.MESSAGE_ERROR : error;
     }
 
-    /** As {@link #call(int, int, int)}, for calls that have a result to give. */
+    /** Calls like {@link #call(int, int, int)}, and throws unless the result is OK. */
     void check(final String what, final int id, final int length, final int responseLength) throws CsException {
         check(what, call(id, length, responseLength));
     }
@@ -116,7 +125,7 @@ final class ServiceConnection implements AutoCloseable {
         return client.fd();
     }
 
-    /** A second call does nothing. */
+    /** Closes the connection. Idempotent. */
     @Override
     public void close() {
         client.close();

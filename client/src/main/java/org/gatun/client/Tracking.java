@@ -1,12 +1,12 @@
 package org.gatun.client;
 
-/** Which notifications a tracker of the quorum or votequorum service asks for. */
+/** Selects the notifications that a quorum or votequorum client receives. */
 public enum Tracking {
-    /** The state as it is, once; no changes. */
+    /** The current state only, once. */
     CURRENT(1),
-    /** The state as it is and all changes. */
+    /** The current state, followed by all changes. */
     CHANGES(2),
-    /** All changes. */
+    /** Changes only. */
     CHANGES_ONLY(4);
 
     private final int flags;
@@ -15,7 +15,7 @@ public enum Tracking {
         this.flags = flags;
     }
 
-    /** The number in messages. */
+    /** Returns the value used in IPC messages. */
     public int flags() {
         return flags;
     }

@@ -15,10 +15,10 @@ import org.gatun.ipc.message.RingId;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
 /**
- * A connection to the votequorum service: votes, expected votes, and the side of a quorum device.
+ * A connection to the votequorum service: votes, expected votes and the quorum device (qdevice) API.
  *
- * <p>One thread at a time calls; one, which may be another, dispatches. Any thread may {@link #close}, which ends what
- * the others wait for: BAD_HANDLE. It leaves a quorum device registered.
+ * <p>One thread at a time may make requests, and one thread, possibly another, may dispatch. Any thread may call
+ * {@link #close}, which makes blocked calls fail with BAD_HANDLE. Closing does not unregister a quorum device.
  */
 public final class VoteQuorum implements AutoCloseable {
     private static final String SERVICE = "votequorum";
@@ -32,7 +32,7 @@ public final class VoteQuorum implements AutoCloseable {
         this.listener = listener;
     }
 
-    /** Connects to this host's engine. See {@link #open(ClientEndpoint, VoteQuorumListener)}. */
+    /** Connects to the local engine. See {@link #open(ClientEndpoint, VoteQuorumListener)}. */
     public static VoteQuorum open(final VoteQuorumListener listener) throws CsException {
         return open(IpcEndpoint.standard(), listener);
     }
@@ -40,8 +40,8 @@ public final class VoteQuorum implements AutoCloseable {
     /**
      * Connects to an engine.
      *
-     * @throws CsException TRY_AGAIN = the engine is starting; ACCESS; LIBRARY or NOT_EXIST = no engine is there, or
-     *     votequorum is not its quorum provider
+     * @throws CsException TRY_AGAIN if the engine is starting; ACCESS if permission is denied; LIBRARY or NOT_EXIST if
+     *     no engine is running or its quorum provider is not votequorum
      */
     public static VoteQuorum open(final ClientEndpoint endpoint, final VoteQuorumListener listener) throws CsException {
         Objects.requireNonNull(listener);
@@ -50,10 +50,10 @@ public final class VoteQuorum implements AutoCloseable {
     }
 
     /**
-     * What is known of a node and the votes.
+     * Returns the vote information for a node and the cluster.
      *
-     * @param nodeId 0 = this node
-     * @throws CsException NOT_EXIST = no such node was ever seen
+     * @param nodeId the node id, or 0 for the local node
+     * @throws CsException NOT_EXIST if the node has never been seen
      */
     public VoteQuorumInfo info(final int nodeId) throws CsException {
         Marshal.putLong(connection.request(), VoteQuorumMessages.ARGUMENT, nodeId & 0xffff_ffffL);
@@ -63,10 +63,10 @@ public final class VoteQuorum implements AutoCloseable {
     }
 
     /**
-     * Sets the votes that the whole cluster expects.
+     * Sets the expected votes of the whole cluster.
      *
-     * @return OK; INVALID_PARAM = it would make a quorate partition inquorate, or is below the votes there are;
-     *     NO_RESOURCES
+     * @return OK; INVALID_PARAM if the value would make a quorate partition inquorate or is below the current total
+     *     votes; NO_RESOURCES
      */
     public CsError setExpectedVotes(final int votes) {
         Marshal.putLong(connection.request(), VoteQuorumMessages.ARGUMENT, votes & 0xffff_ffffL);
@@ -76,7 +76,8 @@ public final class VoteQuorum implements AutoCloseable {
     /**
      * Sets a node's votes.
      *
-     * @return OK; NAME_NOT_FOUND = no such node; INVALID_PARAM = the quorum would be out of range; NO_RESOURCES
+     * @return OK; NAME_NOT_FOUND if there is no such node; INVALID_PARAM if the resulting quorum would be out of range;
+     *     NO_RESOURCES
      */
     public CsError setVotes(final int nodeId, final int votes) {
         Marshal.putInt(connection.request(), VoteQuorumMessages.ARGUMENT, votes);
@@ -85,10 +86,10 @@ public final class VoteQuorum implements AutoCloseable {
     }
 
     /**
-     * Asks for notifications, which {@link #dispatch} hands over.
+     * Subscribes to notifications, which {@link #dispatch} delivers.
      *
-     * @param context comes with each of them
-     * @return OK; EXIST = this handle tracks already, yet the current state comes once more
+     * @param context an opaque value passed back with each notification
+     * @return OK; EXIST if already subscribed, in which case the current state is still sent again
      */
     public CsError trackStart(final Tracking tracking, final long context) {
         Marshal.putLong(connection.request(), VoteQuorumMessages.TRACK_CONTEXT, context);
@@ -96,7 +97,11 @@ public final class VoteQuorum implements AutoCloseable {
         return connection.call(VoteQuorumMessages.TRACK_START, VoteQuorumMessages.TRACK_START_LENGTH);
     }
 
-    /** Ends the notifications: OK; NOT_EXIST = there are none. */
+    /**
+     * Cancels the subscription.
+     *
+     * @return OK; NOT_EXIST if there is none
+     */
     public CsError trackStop() {
         return connection.call(VoteQuorumMessages.TRACK_STOP, RequestHeader.LENGTH);
     }
@@ -104,22 +109,28 @@ public final class VoteQuorum implements AutoCloseable {
     /**
      * Registers a quorum device.
      *
-     * @param name 1 to 254 bytes
-     * @return OK, also when it is registered; ACCESS = the configuration has no device; EXIST = another name is
-     *     registered; TRY_AGAIN; INVALID_PARAM = the name is too long or empty
+     * @param name the device name, 1 to 254 bytes
+     * @return OK, even if it is already registered; ACCESS if no device is configured; EXIST if a device with another
+     *     name is registered; TRY_AGAIN; INVALID_PARAM if the name is empty or too long
      */
     public CsError qdeviceRegister(final String name) {
         return name(VoteQuorumMessages.QDEVICE_REGISTER, name, VoteQuorumMessages.NAME_REQUEST_LENGTH);
     }
 
-    /** Ends a registration: OK; NOT_EXIST = no device is registered; INVALID_PARAM = one of another name. */
+    /**
+     * Unregisters a quorum device.
+     *
+     * @return OK; NOT_EXIST if no device is registered; INVALID_PARAM if the name does not match
+     */
     public CsError qdeviceUnregister(final String name) {
         return name(VoteQuorumMessages.QDEVICE_UNREGISTER, name, VoteQuorumMessages.NAME_REQUEST_LENGTH);
     }
 
     /**
-     * Gives a registered device another name: OK; NOT_EXIST = no device is registered; INVALID_PARAM = one of another
-     * name.
+     * Renames the registered quorum device.
+     *
+     * @return OK; NOT_EXIST if no device is registered; INVALID_PARAM if the old name does not match or a name is
+     *     invalid
      */
     public CsError qdeviceUpdate(final String oldName, final String newName) {
         if (!isName(newName)) {
@@ -131,11 +142,11 @@ public final class VoteQuorum implements AutoCloseable {
     }
 
     /**
-     * Shows that the device is alive and says whether it votes for this partition; due more often than the configured
-     * time-out, and after each {@link VoteQuorumListener#nodeList} with its ring id.
+     * Sends the quorum device's heartbeat and its vote for this partition. Call this more often than the configured
+     * timeout, and after each {@link VoteQuorumListener#nodeList} with the new ring id.
      *
-     * @return OK; ACCESS = the configuration has no device; NOT_EXIST = none is registered; MESSAGE_ERROR = another
-     *     ring id; INVALID_PARAM = another name
+     * @return OK; ACCESS if no device is configured; NOT_EXIST if none is registered; MESSAGE_ERROR if the ring id does
+     *     not match; INVALID_PARAM if the name does not match
      */
     public CsError qdevicePoll(final String name, final boolean castVote, final RingId ringId) {
         Marshal.putLong(connection.request(), VoteQuorumMessages.POLL_CAST_VOTE, castVote ? 1 : 0);
@@ -143,7 +154,10 @@ public final class VoteQuorum implements AutoCloseable {
         return name(VoteQuorumMessages.QDEVICE_POLL, name, VoteQuorumMessages.POLL_LENGTH);
     }
 
-    /** Whether the partition with the device's vote wins in any case; results as of {@link #qdevicePoll}. */
+    /**
+     * Sets whether the partition that has the device's vote is always quorate. The error codes are those of
+     * {@link #qdevicePoll}.
+     */
     public CsError qdeviceMasterWins(final String name, final boolean isAllowed) {
         Marshal.putLong(connection.request(), VoteQuorumMessages.MASTER_WINS_ALLOW, isAllowed ? 1 : 0);
         return name(VoteQuorumMessages.QDEVICE_MASTER_WINS, name, VoteQuorumMessages.MASTER_WINS_LENGTH);
@@ -161,13 +175,14 @@ public final class VoteQuorum implements AutoCloseable {
         return !name.isEmpty() && name.getBytes(StandardCharsets.UTF_8).length <= NAME_MAX;
     }
 
-    /** Hands events to the listener, in order; parameters and result as of {@link Cpg#dispatch}. */
+    /** Dispatches events to the listener in order. See {@link Cpg#dispatch} for the parameters and the result. */
     public int dispatch(final int maxEvents, final int timeoutMs) {
         return connection.dispatch(this::handle, maxEvents, timeoutMs);
     }
 
     /**
-     * For an application's own poll loop: readable when there are events to {@link #dispatch}, or the engine is gone.
+     * Returns a file descriptor for the application's event loop. It is readable when there are events to
+     * {@link #dispatch} or the connection is lost.
      */
     public int fd() {
         return connection.fd();
@@ -223,7 +238,7 @@ public final class VoteQuorum implements AutoCloseable {
         return true;
     }
 
-    /** Ends the connection. A second call does nothing. */
+    /** Closes the connection. Idempotent. */
     @Override
     public void close() {
         connection.close();

@@ -5,22 +5,22 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
 /**
- * What a node knows of votes.
+ * The vote information for one node and for the cluster.
  *
- * @param nodeId the node asked for, unsigned
- * @param state 1 member, 2 dead, 3 leaving
- * @param votes of the node
- * @param expectedVotes of the node
- * @param highestExpected of the members of the ring
- * @param totalVotes of the members of the ring and of this node's quorum device if it casts its votes
- * @param quorum how many votes make a partition quorate
- * @param flags see {@link #has}
- * @param qdeviceVotes of the quorum device
- * @param qdeviceName of the quorum device, empty without one
+ * @param nodeId the queried node, unsigned
+ * @param state 1 for member, 2 for dead, 3 for leaving
+ * @param votes the node's votes
+ * @param expectedVotes the node's expected votes
+ * @param highestExpected the highest expected votes of any ring member
+ * @param totalVotes the votes of all ring members, plus those of this node's quorum device if it casts them
+ * @param quorum the votes that a partition needs to be quorate
+ * @param flags the flag bits; see {@link #has}
+ * @param qdeviceVotes the quorum device's votes
+ * @param qdeviceName the quorum device's name, or empty if there is none
  */
 public record VoteQuorumInfo(int nodeId, int state, int votes, int expectedVotes,
     int highestExpected, int totalVotes, int quorum, int flags, int qdeviceVotes, String qdeviceName) {
-    /** A flag: the first six say what holds on the engine that answers, the others are of the node asked for. */
+    /** A votequorum flag. The first six describe the responding engine, and the others describe the queried node. */
     public enum Flag {
         TWO_NODE(VoteQuorumMessages.INFO_FLAG_TWO_NODE),
         QUORATE(VoteQuorumMessages.INFO_FLAG_QUORATE),

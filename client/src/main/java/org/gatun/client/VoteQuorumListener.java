@@ -4,36 +4,37 @@ import java.util.List;
 import org.gatun.ipc.message.RingId;
 
 /**
- * What the votequorum service tells a tracker. Called inside {@link VoteQuorum#dispatch}; may call every other method.
+ * Receives notifications from the votequorum service. Called inside {@link VoteQuorum#dispatch}; may call any other
+ * method of the connection.
  */
 public interface VoteQuorumListener {
     /**
-     * A node and how this node sees it.
+     * A node and its state as seen by the local node.
      *
-     * @param nodeId unsigned; 0 for a quorum device, whose state means nothing
-     * @param state 1 member, 2 dead, 3 leaving
+     * @param nodeId the node id, unsigned; 0 for a quorum device, whose state is meaningless
+     * @param state 1 for member, 2 for dead, 3 for leaving
      */
     record Node(int nodeId, int state) {
     }
 
     /**
-     * The verdict.
+     * Called with the current quorum state.
      *
-     * @param context as given to {@link VoteQuorum#trackStart}
-     * @param nodes all that were ever seen, in no particular order
+     * @param context the value passed to {@link VoteQuorum#trackStart}
+     * @param nodes all nodes seen so far, in no particular order
      */
     default void quorum(final long context, final boolean isQuorate, final List<Node> nodes) {
     }
 
     /**
-     * The ring has other members; before the verdict.
+     * Called when the ring membership changes, before the quorum notification.
      *
-     * @param members in ascending order
+     * @param members the ring members in ascending order
      */
     default void nodeList(final long context, final RingId ringId, final int[] members) {
     }
 
-    /** The cluster expects another number of votes. */
+    /** Called when the cluster's expected votes change. */
     default void expectedVotes(final long context, final int votes) {
     }
 }

@@ -1,2 +1,2 @@
-/** Clients of the engine on the same host. Every type says its threading. */
+/** Low-level clients for the services of the local engine. Each type documents its threading rules. */
 package org.gatun.client;

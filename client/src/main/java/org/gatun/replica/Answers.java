@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which commands of each replica have been applied, and what came of those whose answers may still be needed. A part of
- * the state: so a command that was sent twice takes effect once. One thread.
+ * Records which commands of each replica have been applied, and the results that may still be needed. It is part of the
+ * replicated state, so a command that is sent twice takes effect once. Not thread-safe.
  */
 final class Answers {
     private static final class Of {
@@ -17,15 +17,16 @@ final class Answers {
         private final TreeMap<Long, byte[]> wanted = new TreeMap<>();
     }
 
-    /** Each process that has ended leaves an entry, and its last answer. */
+    /** Maximum number of replicas tracked. Every process that has exited leaves an entry with its last result. */
     private static final int REPLICAS_MAX = 1000;
 
-    /** The one that has sent nothing for longest comes first, and goes first. */
+    /** Entries by replica id, least recently active first, which is the eviction order. */
     private final Map<Long, Of> replicas = new LinkedHashMap<>();
 
     /**
-     * Whether this is the replica's next one. One that came too early will come again. Those before its first wanted
-     * one will not: they were answered, if only on a side whose state does not count any more.
+     * Returns whether this is the next command to apply for its replica. A command that arrives too early will be
+     * resent. Commands before the replica's lowest pending number will not: they have completed, possibly in a
+     * partition whose state was discarded.
      */
     boolean isNext(final Entry entry) {
         final Of of = replicas.get(entry.replica());
@@ -44,7 +45,7 @@ final class Answers {
         of.wanted.headMap(entry.firstWanted()).clear();
     }
 
-    /** The answer to a command that has been applied, else {@code null}. */
+    /** Returns the result of an applied command, or {@code null} if there is none. */
     byte[] get(final long replica, final long number) {
         final Of of = replicas.get(replica);
         return of == null ? null : of.wanted.get(number);

@@ -14,14 +14,14 @@ import java.util.function.Consumer;
 import org.gatun.StateMachine;
 
 /**
- * What a replica has of the state that all have: the machine's, and the commands after it that were accepted and are
- * not settled. One thread.
+ * One replica's copy of the replicated state: the state machine, plus the accepted commands that are not yet committed.
+ * Not thread-safe.
  */
 final class CommonState {
     private static final byte[] NOTHING = new byte[0];
 
     private final StateMachine machine;
-    /** How many commands the machine's state comes from. */
+    /** Number of log entries that have been applied to the state machine. */
     private long applied;
     private Answers answers = new Answers();
     private Deque<Entry> accepted = new ArrayDeque<>();
@@ -30,7 +30,7 @@ final class CommonState {
         this.machine = machine;
     }
 
-    /** How many commands were accepted, of all times. */
+    /** Returns the total number of entries ever accepted. */
     long length() {
         return applied + accepted.size();
     }
@@ -43,7 +43,7 @@ final class CommonState {
         accepted.addAll(entries);
     }
 
-    /** Applies commands until so many have been, or no more are here. */
+    /** Applies accepted entries until {@code committed} have been applied in total, or none are left. */
     void apply(final long settled, final Consumer<Entry> applications) {
         while (applied < settled && !accepted.isEmpty()) {
             final Entry entry = accepted.poll();
@@ -75,7 +75,11 @@ final class CommonState {
         return bytes.toByteArray();
     }
 
-    /** Takes what another replica has written, unless that has more commands than so many. */
+    /**
+     * Restores a snapshot written by another replica, unless its log is longer than the given maximum.
+     *
+     * @return true if the snapshot was restored
+     */
     boolean read(final byte[] state, final long lengthMax) {
         try {
             final DataInputStream in = new DataInputStream(new ByteArrayInputStream(state));

@@ -3,12 +3,12 @@ package org.gatun.replica;
 import java.nio.ByteBuffer;
 
 /**
- * A command at its place in the order.
+ * A command in the replicated log.
  *
- * @param replica whose it is
- * @param number 1 and up at each replica
- * @param firstWanted the lowest number whose answer that replica still needs
- * @param command {@code null} = it changes nothing, but whoever waits for it has seen all before
+ * @param replica the id of the replica that submitted it
+ * @param number its sequence number at that replica, starting at 1
+ * @param firstWanted the lowest sequence number whose result that replica still needs
+ * @param command the command, or {@code null} for a no-op, which serves as a read barrier
  */
 record Entry(long replica, long number, long firstWanted, byte[] command) {
     private static final int HEAD = 3 * Long.BYTES + 1;
@@ -24,7 +24,7 @@ record Entry(long replica, long number, long firstWanted, byte[] command) {
         }
     }
 
-    /** Reads one that ends with the buffer. */
+    /** Decodes an entry that extends to the end of the buffer. */
     static Entry get(final ByteBuffer buffer) {
         final long replica = buffer.getLong();
         final long number = buffer.getLong();
@@ -35,7 +35,7 @@ record Entry(long replica, long number, long firstWanted, byte[] command) {
         return new Entry(replica, number, firstWanted, isCommand ? command : null);
     }
 
-    /** The sum of an order that this follows on. */
+    /** Returns the running checksum of a log after this entry has been appended. */
     long addTo(final long sum) {
         return Long.rotateLeft((sum ^ replica) * 0x9E3779B97F4A7C15L + number, 29);
     }

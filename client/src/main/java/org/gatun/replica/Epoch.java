@@ -3,13 +3,14 @@ package org.gatun.replica;
 import java.nio.ByteBuffer;
 
 /**
- * A time in which one replica says what counts. Later ones have higher numbers.
+ * A period with a single leader, like a Paxos ballot. Later epochs have higher numbers.
  *
- * @param line tells two of the same number apart, which there are where every part of a cluster may go on
+ * @param line a random value that distinguishes epochs with the same number, which occur if several partitions may make
+ *     progress
  */
 record Epoch(long number, long line) {
     static final int LENGTH = 2 * Long.BYTES;
-    /** That of a replica that has seen nothing. */
+    /** The epoch of a replica that has accepted nothing yet. */
     static final Epoch NONE = new Epoch(0, 0);
 
     static Epoch get(final ByteBuffer buffer) {

@@ -2,11 +2,18 @@ package org.gatun.replica;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Who calls listeners. Any thread. */
+/** The event loop that calls listeners, as seen by a replica. Thread-safe. */
 public interface Events {
-    /** @throws IllegalStateException if a listener calls this: it must not wait for others */
+    /**
+     * Checks that the caller is not a listener, which must not wait for other events.
+     *
+     * @throws IllegalStateException if called from a listener
+     */
     void checkListener();
 
-    /** Polls until a listener has brought something about, or for a time. Returns at once where others poll for all. */
+    /**
+     * Dispatches events until the future completes or the timeout expires. Returns immediately if a dedicated thread
+     * dispatches them.
+     */
     void pollFor(CompletableFuture<?> event, long timeoutNs);
 }

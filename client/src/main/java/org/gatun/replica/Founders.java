@@ -7,17 +7,21 @@ import java.util.Set;
 import org.gatun.MergeRule;
 
 /**
- * The nodes with which a state began. They alone count for it, whoever has a replica later. So all replicas count the
- * same nodes, whatever the configuration says when they begin.
+ * The nodes that count towards a replicated state's quorum. The set is fixed when the state is created, so all replicas
+ * count the same nodes, regardless of later replicas or configuration changes.
  *
- * @param needed how many of them must have a command before it takes effect
- * @param nodes empty = every node counts
+ * @param needed the number of voters that must accept a command before it is committed
+ * @param nodes the voters' node ids, or empty if every node votes
  */
 record Founders(int needed, List<Integer> nodes) {
-    /** Those of a replica that has no state. */
+    /** The voter set of a replica that has no state. */
     static final Founders NONE = new Founders(0, List.of());
 
-    /** @param nodes that have a replica, in order */
+    /**
+     * Returns the voter set for a new state.
+     *
+     * @param nodes the sorted ids of the nodes that run a replica
+     */
     static Founders of(final MergeRule rule, final List<Integer> nodes) {
         return new Founders(rule.needed(),
             rule.nodes() == Integer.MAX_VALUE ? List.of() : List.copyOf(nodes.subList(0, rule.nodes())));
@@ -41,17 +45,17 @@ record Founders(int needed, List<Integer> nodes) {
         nodes.forEach(buffer::putInt);
     }
 
-    /** Whether there are enough of them among these nodes. */
+    /** Returns whether the given nodes include a quorum of voters. */
     boolean areEnough(final Set<Integer> among) {
         return (nodes.isEmpty() ? among.size() : nodes.stream().filter(among::contains).count()) >= needed;
     }
 
-    /** Whether no other nodes count. */
+    /** Returns whether the given nodes include every voter. */
     boolean areAll(final Set<Integer> among) {
         return !nodes.isEmpty() && among.containsAll(nodes);
     }
 
-    /** Whether no two parts of a cluster can both have enough. */
+    /** Returns whether the quorum is a majority, so that no two partitions can both have one. */
     boolean areExclusive() {
         return !nodes.isEmpty() && needed > nodes.size() / 2;
     }

@@ -23,21 +23,24 @@ import org.gatun.StateMachine;
 import org.gatun.View;
 import org.gatun.ipc.message.CsError;
 
-/** A replica on a group. The group's listener never waits for room to send: threads of its own do that. */
+/**
+ * A {@link Replica} that runs the replication protocol over a process group. The group listener never blocks on
+ * backpressure; blocking sends run on separate threads.
+ */
 public final class GroupReplica implements Replica {
-    /** How long it takes to see that the session was closed. */
+    /** Interval in milliseconds at which the sender thread checks whether the session was closed. */
     private static final long STEP_MS = 100;
 
-    /** No replica takes so long to answer, unless it hangs. */
+    /** Interval between protocol ticks. Only a hung replica takes this long to respond. */
     private static final long REMINDER_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
-    /** Longer messages take their time. */
+    /** Maximum size in bytes of a message that is offered on the calling thread. Longer ones take too long to send. */
     private static final int SHORT = 16 * 1024;
 
     private final BlockingQueue<ByteBuffer> outbox = new LinkedBlockingQueue<>();
-    /** Messages that the others must not overtake: those in the outbox, and the one that was taken out last. */
+    /** Number of queued or in-progress sends, which later messages must not overtake. */
     private final AtomicInteger waiting = new AtomicInteger();
     /** Guards the core and the state machine. */
     private final Object lock = new Object();
@@ -45,7 +48,7 @@ public final class GroupReplica implements Replica {
     private final ReplicaCore core;
     private final Thread sender = Thread.ofVirtual().name("gatun-replica").unstarted(this::sendAll);
     private volatile Group group;
-    /** When the core was last told of a view, or that time has passed. */
+    /** Time of the last view or tick, from {@code System.nanoTime()}. */
     private volatile long remindedNs;
     private Throwable failure;
 
@@ -68,9 +71,9 @@ public final class GroupReplica implements Replica {
     }
 
     /**
-     * Joins the group.
+     * Creates a replica and joins its group.
      *
-     * @param events those of {@code gatun}
+     * @param events the event loop of {@code gatun}
      */
     public static Replica start(final Gatun gatun, final Events events, final String name, final StateMachine machine,
         final MergeRule rule) {
@@ -94,7 +97,7 @@ public final class GroupReplica implements Replica {
                 }
             }
         } catch (final InterruptedException e) {
-            // Closed.
+            // The replica was closed.
         } catch (final RuntimeException | Error e) {
             fail(e);
         }
@@ -109,7 +112,7 @@ public final class GroupReplica implements Replica {
         }
     }
 
-    /** The quick way, without another thread. */
+    /** Tries the fast path: a non-blocking send on the calling thread. */
     private boolean isOffered(final ByteBuffer message) {
         try {
             return message.remaining() <= SHORT && group.offer(message);
@@ -122,7 +125,7 @@ public final class GroupReplica implements Replica {
         try {
             group.send(message);
         } catch (final GatunException e) {
-            // Where there is no engine or no group, the message is of no use any more: there is another view then.
+            // If the engine or the group is gone, the message is obsolete, because a new view will follow.
             if (e.error() != CsError.BAD_HANDLE && e.error() != CsError.INTERRUPT && e.error() != CsError.LIBRARY) {
                 if (ReplicaCore.isCommand(message)) {
                     change(() -> core.refuse(message, e));
@@ -165,7 +168,10 @@ public final class GroupReplica implements Replica {
         }
     }
 
-    /** Those who wait are told without the lock, since they may do anything then. */
+    /**
+     * Runs an action under the lock, then completes finished submissions outside it, because their callbacks may run
+     * arbitrary code.
+     */
     private void change(final Runnable event) {
         final List<Submission> done;
         synchronized (lock) {
@@ -175,7 +181,10 @@ public final class GroupReplica implements Replica {
         done.forEach(Submission::tell);
     }
 
-    /** Leaves the others: they must not count on this replica, or get its state, which may be half changed. */
+    /**
+     * Records a failure and leaves the group, so that other replicas neither count on this one nor receive its possibly
+     * inconsistent state.
+     */
     private void fail(final Throwable reason) {
         synchronized (lock) {
             failure = reason;
@@ -183,7 +192,7 @@ public final class GroupReplica implements Replica {
         close();
     }
 
-    /** Nothing is answered any more. */
+    /** Fails all pending submissions. */
     private void giveUp() {
         change(() -> core.refuseAll(reason()));
     }
@@ -200,7 +209,7 @@ public final class GroupReplica implements Replica {
             submission = core.submit(command);
         }
         if (group.isClosed()) {
-            // Whoever closed it may have seen nothing of this one.
+            // The thread that closed the replica may have missed this submission.
             giveUp();
         }
         return submission;
@@ -245,7 +254,10 @@ public final class GroupReplica implements Replica {
         }
     }
 
-    /** What the replica itself has failed with is told as the result. */
+    /**
+     * Polls until the submission completes. Suppresses the replica's own failure, which is reported through the result
+     * instead.
+     */
     private void pollFor(final Submission submission, final long timeoutNs) {
         try {
             events.pollFor(submission.result, timeoutNs);

@@ -13,15 +13,21 @@ import org.gatun.Member;
 import org.gatun.MergeRule;
 import org.gatun.Side;
 
-/** The members of a view tell how far they are, so that one of them can lead a new epoch. One thread. */
+/**
+ * One leader election (phase 1 of Paxos): the members of a view report their log positions so that one of them can lead
+ * a new epoch. Not thread-safe.
+ */
 final class Meeting {
     final Epoch epoch;
-    /** Who has called it, and alone may say what comes of it. */
+    /** The member that started the election, and the only one that may announce its result. */
     final Member host;
-    /** For the host: whether that was said, or another meeting called. */
+    /**
+     * Whether the coordinator has announced the result. Used only on the coordinator, as is the next field, which
+     * records that it has started another election.
+     */
     boolean isSaid;
     boolean isRepeated;
-    /** Reminders since something was last done, in the epoch that comes of it too. */
+    /** Number of ticks without progress, in the election or in the resulting epoch. */
     int quiet;
     private final List<Member> members;
     private final MergeRule rule;
@@ -39,19 +45,19 @@ final class Meeting {
         positions.put(member, position);
     }
 
-    /** Of those that have told theirs. */
+    /** Returns the positions reported so far. */
     Map<Member, Position> positions() {
         return positions;
     }
 
-    /** Some seconds have passed since the last time, or since it began at most. */
+    /** Records a timer tick. Ticks are a few seconds apart, but the first may come right after the election starts. */
     void remind() {
         reminders++;
     }
 
-    /** Whether the epoch can begin with what is known so far. */
+    /** Returns whether the positions reported so far are enough to begin the epoch. */
     boolean isDecided() {
-        // Whoever has said nothing for so long is no replica, or as good as cut off.
+        // A member that has been silent for this long is not a replica, or is effectively unreachable.
         final boolean isComplete = positions.size() == members.size() || reminders > 1;
         final Set<Integer> nodes = nodesWhere(positions::containsKey);
         final Set<Integer> holders = new HashSet<>();
@@ -61,19 +67,20 @@ final class Meeting {
             }
         });
         if (holders.isEmpty()) {
-            // Whoever is not here may know a state. So a new one takes all, unless every part goes its own way anyway.
+            // An absent node may hold a state. A new state therefore needs all voters, unless every partition may
+            // proceed anyway.
             return isComplete && nodes.size() >= (rule.nodes() == Integer.MAX_VALUE ? rule.needed() : rule.nodes());
         }
         final Founders founders = positions.get(leader()).founders();
         if (founders.areEnough(holders)) {
-            // What was settled is known to one of them: the others may be late.
+            // One of the quorum has every committed entry, so the others may report later.
             return isComplete || founders.areExclusive();
         }
-        // Those who have forgotten what they knew do not count, unless nobody is left who could know it.
+        // Replicas that have lost their state do not count, unless no absent voter could still have it.
         return isComplete && founders.areAll(nodes);
     }
 
-    /** The nodes all of whose replicas are so, of those that have told their positions. */
+    /** Returns the nodes on which every replica that has reported its position satisfies the predicate. */
     Set<Integer> nodesWhere(final Predicate<Member> isSo) {
         final Set<Integer> nodes = new HashSet<>();
         positions.keySet().forEach(member -> nodes.add(member.nodeId()));
@@ -81,7 +88,7 @@ final class Meeting {
         return nodes;
     }
 
-    /** The one that is furthest on the side that counts; the first replica where nobody has a past. */
+    /** Returns the replica with the longest log in the winning partition, or the first replica if none has a state. */
     Member leader() {
         final Map<Epoch, List<Member>> sides = new HashMap<>();
         positions.forEach((member, position) -> {
@@ -98,7 +105,7 @@ final class Meeting {
             .getValue());
     }
 
-    /** Where the epoch begins: at its leader's state, or at a new one. */
+    /** Returns the position at which the epoch begins: the leader's state, or a new state if it has none. */
     Position start() {
         final Position start = positions.get(leader());
         return start.hasMemory() ? start : new Position(start.promised(), start.epoch(), start.index(),
@@ -110,7 +117,7 @@ final class Meeting {
             positions.get(furthest(side.getValue())).index());
     }
 
-    /** The first of those that are. */
+    /** Returns the first of the members with the longest log. */
     private Member furthest(final List<Member> side) {
         return side.stream().sorted().max(Comparator.comparingLong(member -> positions.get(member).index()))
             .orElseThrow();

@@ -3,18 +3,20 @@ package org.gatun.replica;
 import java.nio.ByteBuffer;
 
 /**
- * How far a replica is.
+ * A replica's position in the replicated log.
  *
- * @param promised the highest number of an epoch that it had heard of before
- * @param epoch in which it has last accepted something
- * @param index how many commands it has accepted, of all times
- * @param founders of the state that it has
+ * @param promised the highest epoch number that it had seen before
+ * @param epoch the epoch in which it last accepted entries
+ * @param index the total number of entries that it has accepted
+ * @param founders the voters of its state
  */
 record Position(long promised, Epoch epoch, long index, Founders founders) {
-    /** Of all messages, but for MEET. Goes up when they change. */
+    /** Format version of all messages except PREPARE. Increment it when they change. */
     private static final byte FORMAT = 1;
 
-    /** {@code null} if another version of the library has written it, with messages that this one cannot read. */
+    /**
+     * Decodes a position. Returns {@code null} if it comes from a library version with an incompatible message format.
+     */
     static Position get(final ByteBuffer buffer) {
         return buffer.get() == FORMAT
             ? new Position(buffer.getLong(), Epoch.get(buffer), buffer.getLong(), Founders.get(buffer)) : null;
@@ -30,12 +32,12 @@ record Position(long promised, Epoch epoch, long index, Founders founders) {
         return buffer;
     }
 
-    /** Whether it knows what it has accepted and promised. A process that has just begun does not. */
+    /** Returns whether the replica knows what it has accepted and promised. A newly started process does not. */
     boolean hasMemory() {
         return !epoch.equals(Epoch.NONE);
     }
 
-    /** Whether it has accepted the same commands. */
+    /** Returns whether both replicas have accepted the same entries. */
     boolean isAt(final Position other) {
         return epoch.equals(other.epoch) && index == other.index;
     }

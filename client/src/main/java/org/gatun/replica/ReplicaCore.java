@@ -13,44 +13,51 @@ import org.gatun.StateMachine;
 import org.gatun.View;
 
 /**
- * A replica without threads, clocks and groups: views and messages come in, messages go out. One thread.
+ * The replication protocol as a deterministic state machine without threads, clocks or I/O: it consumes views and
+ * messages, and emits messages. Not thread-safe.
  *
- * <p>All members of a view get the same messages in the same order:
+ * <p>All members of a view receive the same messages in the same order:
  * <ol>
- * <li>After a view, its first member calls a meeting (MEET) for a new epoch, or another one if that does not. Each
- *     member promises to accept nothing of earlier ones, and tells its {@link Position}.
- * <li>When enough have, who called it says who leads the epoch (BEGIN): the one that is furthest. Others that are not
- *     where it is get its state (STATE), in parts, while the rest goes on.
- * <li>Commands (COMMAND) count in the order in which they come. The leader tells how many it has accepted, with a sum
- *     over them; the others accept the same ones, and tell that, too (ACCEPTED). What enough {@link Founders} have
- *     accepted is settled, and applied.
+ * <li>After a view change, the first member starts an election for a new epoch (PREPARE), or another member does if the
+ * first fails to. Each member promises to accept nothing from earlier epochs, and reports its {@link Position}
+ * (PROMISE).
+ * <li>When enough have replied, the coordinator names the most up-to-date member as leader (BEGIN_EPOCH). Members at a
+ * different position receive the leader's snapshot in chunks (INSTALL_SNAPSHOT), while the others proceed.
+ * <li>Commands (COMMAND) are ordered by delivery. The leader announces how many it has accepted, with a checksum, and
+ * the others accept and acknowledge the same ones (ACCEPTED). A command accepted by a quorum of the {@link Founders} is
+ * committed and applied.
  * </ol>
- * That is Paxos, with an epoch as the ballot and the group as the network. The epoch of a state is that in which it was
- * last accepted: of two states, the one with the later epoch, and then the longer one, has all that was ever settled.
  *
- * <p>This relies on the group to lose no message. The sum shows a replica that it lacks a command, but nothing shows it
- * that it lacks a MEET: it could then take for settled what its leader has told, and never accepted.
+ * <p>This is Paxos, with the epoch as the ballot and the group as the network. A state's epoch is the one in which it
+ * was last accepted. Of two states, the one with the later epoch, or else the longer log, contains every committed
+ * command.
  *
- * <p>Members of the group that say nothing are no replicas, or they hang. Neither holds up the others for long: who
- * waits and sees nothing done calls another meeting, in which those that say nothing do not count. It sends itself an
- * ECHO at each reminder, and counts those that come back. So a replica that hangs itself does not blame the others.
+ * <p>The protocol relies on the group not to lose messages. The checksum reveals a missing command, but nothing reveals
+ * a missing PREPARE: the replica could then treat as committed what its leader announced but never accepted.
+ *
+ * <p>A silent member is either not a replica or hung. It does not block the others for long: a replica that waits
+ * without seeing progress starts a new election, which ignores silent members. It measures the wait by sending itself
+ * an ECHO on each tick and counting those delivered, so a replica that hangs itself does not suspect the others.
  */
 final class ReplicaCore {
-    /** Sends messages to all members, this one included. */
+    /** Multicasts messages to all members, including this one. */
     interface Outlet {
         void send(ByteBuffer message);
 
-        /** Sends long ones, in order, that others may overtake. */
+        /** Sends large messages in order. Other messages may overtake them. */
         void sendParts(List<ByteBuffer> parts);
     }
 
-    /** "grpl": what begins otherwise is not from a replica. */
+    /** "grpl" in ASCII. A message that starts with anything else is not from a replica. */
     private static final int MAGIC = 0x6772706C;
     private static final int KIND_OFFSET = Integer.BYTES;
-    /** All that a message has before its entry, or before its epoch. */
+    /** Length of the header that precedes a message's log entry or epoch. */
     private static final int HEAD = KIND_OFFSET + 1;
 
-    /** Keeps its form in all versions, and so do kind and epoch of the others: see {@link Position#get}. */
+    /**
+     * Starts an election. Its format is the same in all versions, as are the kind and epoch fields of the other
+     * messages; see {@link Position#get}.
+     */
     private static final byte MEET = 1;
     private static final byte POSITION = 2;
     private static final byte STATE = 3;
@@ -58,7 +65,10 @@ final class ReplicaCore {
     private static final byte ACCEPTED = 5;
     private static final byte BEGIN = 6;
     private static final byte ECHO = 7;
-    /** So many reminders without anything done are too many: more than a meeting takes that waits for all. */
+    /**
+     * Number of ticks without progress that triggers a new election. It exceeds the duration of an election that waits
+     * for all members.
+     */
     private static final int QUIET_MAX = 4;
     private static final int PART = 256 * 1024;
     private static final String OTHER_VERSION = "incompatible library version (different message format) at ";
@@ -66,7 +76,7 @@ final class ReplicaCore {
     private final MergeRule rule;
     private final Outlet outlet;
     private final LongSupplier random;
-    /** This replica, as long as its process lives. */
+    /** Random id of this replica, valid for the lifetime of its process. */
     private final long id;
     private final Submissions submissions;
 
@@ -75,16 +85,19 @@ final class ReplicaCore {
     private Founders founders = Founders.NONE;
     private long promised;
     private long lastCalled;
-    /** Whether this replica has called a meeting since the last view. */
+    /** Whether this replica has started an election since the last view. */
     private boolean hasCalled;
-    /** Since the last view. Each gives the next more time, or a state that is slow to write would never be sent. */
+    /**
+     * Number of elections since the last view. Each extends the timeout, or a snapshot that is slow to write would
+     * never be sent.
+     */
     private int meetings;
 
     private Member self;
     private List<Member> members = List.of();
-    /** The last one of this view, or {@code null}. */
+    /** The latest election in this view, or {@code null}. */
     private Meeting meeting;
-    /** What came of it, or {@code null}. */
+    /** The epoch that the latest election began, or {@code null}. */
     private Run run;
 
     ReplicaCore(final StateMachine machine, final MergeRule rule, final Outlet outlet, final LongSupplier random) {
@@ -96,7 +109,7 @@ final class ReplicaCore {
         submissions = new Submissions(id, this::sendCommand);
     }
 
-    /** Takes a command that is to be applied, or {@code null} for none. */
+    /** Submits a command, or a no-op if it is {@code null}. */
     Submission submit(final byte[] command) {
         final Submission submission = new Submission(command);
         submissions.add(submission);
@@ -106,27 +119,27 @@ final class ReplicaCore {
         return submission;
     }
 
-    /** Nobody waits for the answer. */
+    /** Records that the caller no longer waits for the submission's result. */
     void abandon(final Submission submission) {
         submissions.abandon(submission);
     }
 
-    /** Whether a replica can go on without this message of its own. */
+    /** Returns whether a message is a command, the only kind that a replica can fail to send and still continue. */
     static boolean isCommand(final ByteBuffer message) {
         return message.get(KIND_OFFSET) == COMMAND;
     }
 
-    /** The group does not take a command, and never will. */
+    /** Fails a command that the group has permanently rejected. */
     void refuse(final ByteBuffer command, final GatunException reason) {
         submissions.refuse(Entry.get(command.slice(HEAD, command.limit() - HEAD)).number(), reason);
     }
 
-    /** Nothing more is answered. */
+    /** Fails all pending submissions. */
     void refuseAll(final GatunException reason) {
         submissions.refuseAll(reason);
     }
 
-    /** Submissions of which something came since the last call. */
+    /** Returns the submissions that have completed or failed since the last call. */
     List<Submission> takeDone() {
         return submissions.takeDone();
     }
@@ -137,7 +150,7 @@ final class ReplicaCore {
         outlet.send(message.flip());
     }
 
-    /** The group has other members. */
+    /** Handles a change of the group's membership. */
     void view(final View view, final Member as) {
         members = view.members();
         self = as;
@@ -149,7 +162,7 @@ final class ReplicaCore {
         }
     }
 
-    /** There is no group before the next view: what is submitted waits for that, and can be abandoned. */
+    /** Handles the loss of the group. Until the next view, submissions are queued and can be abandoned. */
     void disconnect() {
         hasCalled = true;
         forget();
@@ -164,7 +177,7 @@ final class ReplicaCore {
         return of.put(ByteBuffer.allocate(HEAD + Epoch.LENGTH + length).putInt(MAGIC).put(kind));
     }
 
-    /** Some seconds have passed since the last view, or since the last call of this. */
+    /** Handles a timer tick, which comes a few seconds after the last view or the previous tick. */
     void remind() {
         if (meeting == null) {
             if (!hasCalled) {
@@ -181,12 +194,15 @@ final class ReplicaCore {
         }
     }
 
-    /** Whether this replica waits for something that another one has to do. */
+    /** Returns whether this replica is waiting for another one to act. */
     private boolean isWaiting() {
         return run == null ? !meeting.host.equals(self) : !run.isCurrent || run.settled < run.received;
     }
 
-    /** All that came before a reminder has come here. The first members call first, so that not all do. */
+    /**
+     * Handles this replica's own ECHO, which proves that all earlier messages have been delivered. Timeouts are
+     * staggered by member index so that not all members start an election.
+     */
     private void echo() {
         if (isWaiting() && ++meeting.quiet == QUIET_MAX * meetings + members.indexOf(self)) {
             meet();
@@ -199,7 +215,7 @@ final class ReplicaCore {
         outlet.send(message(MEET, new Epoch(lastCalled, random.getAsLong()), 0).flip());
     }
 
-    /** The next message of the group. One that is not from a replica changes nothing. */
+    /** Handles the next message from the group. Ignores messages that are not from a replica. */
     void message(final Member from, final ByteBuffer message) {
         if (message.remaining() < HEAD + Epoch.LENGTH || message.getInt() != MAGIC) {
             return;
@@ -232,7 +248,7 @@ final class ReplicaCore {
     }
 
     private void met(final Member from, final Epoch of) {
-        // One that was called again at once, for its number, has taken no time.
+        // An election that was restarted immediately because its number was too low does not extend the timeout.
         meetings += meeting == null || run != null || meeting.quiet > 0 ? 1 : 0;
         run = null;
         meeting = new Meeting(of, from, members, rule);
@@ -246,7 +262,7 @@ final class ReplicaCore {
             if (epoch.equals(Epoch.NONE)) {
                 throw new IllegalStateException(OTHER_VERSION + from);
             }
-            // It will see that itself.
+            // The sender will detect the version mismatch itself.
             return;
         }
         meeting.put(from, position);
@@ -260,8 +276,8 @@ final class ReplicaCore {
 
     private void preside(final Position latest) {
         if (latest.promised() >= meeting.epoch.number()) {
-            // It has promised to accept nothing of this epoch: the next one has to be later. One call is enough for all
-            // who have, or there would be ever more calls.
+            // The member has promised to reject this epoch, so a higher one is needed. Restart only once for all such
+            // members, or elections would multiply.
             lastCalled = Math.max(lastCalled, latest.promised());
             if (!meeting.isRepeated) {
                 meeting.isRepeated = true;
@@ -303,8 +319,10 @@ final class ReplicaCore {
     }
 
     /**
-     * Whether a member needs the leader's state. One that has promised to accept nothing of this epoch has to wait for
-     * the next.
+     * Compares a member's position with the start of the epoch. A member that has promised to reject this epoch must
+     * wait for the next.
+     *
+     * @return true if the member needs the leader's snapshot
      */
     private boolean place(final Member member, final Position position) {
         if (position.promised() >= run.epoch.number()) {
@@ -320,7 +338,7 @@ final class ReplicaCore {
         return !isCurrent;
     }
 
-    /** This replica has all that was accepted before the epoch, and what it has held since. */
+    /** Joins the epoch once this replica has everything accepted before it, and appends the entries buffered since. */
     private void adopt() {
         run.isCurrent = true;
         epoch = run.epoch;
@@ -332,7 +350,8 @@ final class ReplicaCore {
     }
 
     /**
-     * Tells what this replica has accepted; for a leader, all that has come. One such message at a time is under way.
+     * Announces how many entries this replica has accepted, which for the leader is all that it has received. At most
+     * one such message is in flight.
      */
     private void tell() {
         if (!run.isCurrent || run.isTelling) {
@@ -350,7 +369,7 @@ final class ReplicaCore {
 
     private void accepted(final Member from, final long count, final long sum) {
         if (from.nodeId() == self.nodeId() && !meeting.positions().containsKey(self)) {
-            // Another replica of this node speaks for it, and this one may never get what that has accepted.
+            // Another replica votes for this node, and this one may never receive what that one has accepted.
             epoch = Epoch.NONE;
             founders = Founders.NONE;
         }
@@ -411,7 +430,7 @@ final class ReplicaCore {
         final int offset = message.getInt();
         final int length = message.getInt();
         final ByteArrayOutputStream bytes = run.transfers.computeIfAbsent(transfer, key -> new ByteArrayOutputStream());
-        // One that had begun before this replica was placed is followed by another.
+        // Skip a transfer that began before this replica's position was known. Another will follow.
         if (bytes.size() == offset) {
             bytes.write(message.array(), message.arrayOffset() + message.position(), message.remaining());
             if (bytes.size() == length) {
@@ -422,7 +441,7 @@ final class ReplicaCore {
     }
 
     private void install(final byte[] bytes) {
-        // The leader had accepted some of this epoch when it wrote its state.
+        // The snapshot may already include entries of this epoch.
         if (!state.read(bytes, run.start.index() + run.held.size())) {
             beginAnew();
             return;
@@ -432,7 +451,7 @@ final class ReplicaCore {
         adopt();
     }
 
-    /** Something is missing here that the leader has. Others may lack it, too: all meet again. */
+    /** Starts a new election because this replica lacks entries that the leader has. Others may lack them too. */
     private void beginAnew() {
         forget();
         meet();

@@ -9,29 +9,34 @@ import java.util.List;
 import java.util.Map;
 import org.gatun.Member;
 
-/** What a replica knows of the epoch that its group is in. Counts begin at 0 with the epoch. One thread. */
+/** A replica's view of the current epoch. Counts start at 0 with each epoch. Not thread-safe. */
 final class Run {
     final Epoch epoch;
     final Member leader;
-    /** Where the leader was: what all have to have accepted before anything else. */
+    /** The leader's position when the epoch began, which every replica must reach first. */
     final Position start;
-    /** Whether this replica has what was accepted before. */
+    /** Whether this replica has everything that was accepted before the epoch. */
     boolean isCurrent;
-    /** Whether this replica's own position is known: then it knows that it lacks something. */
+    /**
+     * Whether this replica's own position has been compared with the start, so that it knows if it needs a snapshot.
+     */
     boolean isPlaced;
-    /** Commands that have come and are not accepted yet. */
+    /** Entries that have been received but not yet accepted. */
     final Deque<Entry> waiting = new ArrayDeque<>();
-    /** What was accepted while this replica was not current. */
+    /** Entries accepted while this replica was still catching up. */
     final List<Entry> held = new ArrayList<>();
-    /** Parts of states that have come. */
+    /** Partially received snapshots, by transfer id. */
     final Map<Long, ByteArrayOutputStream> transfers = new HashMap<>();
     long received;
     long receivedSum;
     long accepted;
     long acceptedSum;
-    /** On enough nodes; below 0 = not even the start. */
+    /** Number of entries that a quorum has accepted, or -1 until a quorum has reached the start of the epoch. */
     long settled = -1;
-    /** What this replica has last told the others to have accepted, and whether it has not heard that itself yet. */
+    /**
+     * The accepted count that this replica last announced. The next field is true until that announcement is delivered
+     * back.
+     */
     long told = -1;
     boolean isTelling;
     private final Meeting meeting;
@@ -46,7 +51,7 @@ final class Run {
         acceptedSum = epoch.line();
     }
 
-    /** Whether commands can take effect. */
+    /** Returns whether commands can be committed. */
     boolean isAtWork() {
         return settled >= 0;
     }
@@ -57,7 +62,11 @@ final class Run {
         receivedSum = entry.addTo(receivedSum);
     }
 
-    /** Takes what the leader has accepted; {@code null} if it is not what has come here. */
+    /**
+     * Accepts entries up to the leader's count.
+     *
+     * @return the newly accepted entries, or {@code null} if the count or checksum does not match what was received
+     */
     List<Entry> accept(final long count, final long sum) {
         final List<Entry> entries = new ArrayList<>();
         while (accepted < count && !waiting.isEmpty()) {
@@ -69,7 +78,11 @@ final class Run {
         return accepted == count && acceptedSum == sum ? entries : null;
     }
 
-    /** A member has accepted so many. Whether more are settled than before. */
+    /**
+     * Records a member's accepted count.
+     *
+     * @return true if the committed count increased
+     */
     boolean settle(final Member member, final long by) {
         acceptedBy.put(member, by);
         final long before = settled;

@@ -3,24 +3,24 @@ package org.gatun.replica;
 import java.util.concurrent.CompletableFuture;
 import org.gatun.GatunException;
 
-/** A command of this process, and what comes of it. */
+/** A command submitted by this process, and its outcome. */
 final class Submission {
-    /** {@code null} = a read, see {@link Entry#command}. */
+    /** The command, or {@code null} for a read; see {@link Entry#command}. */
     final byte[] command;
-    /** From when it is first sent: the replicas apply the numbers in order. */
+    /** Sequence number, assigned when the command is first sent. Replicas apply commands in this order. */
     long number;
-    /** {@code null} = nothing yet. */
+    /** The state machine's result, or {@code null} until the command has been applied. */
     byte[] answer;
-    /** Why there will be no answer, or {@code null}. */
+    /** The reason why the command failed, or {@code null}. */
     GatunException refusal;
-    /** For whoever waits. The core leaves it alone. */
+    /** The future that the caller waits on. The protocol core never touches it. */
     final CompletableFuture<byte[]> result = new CompletableFuture<>();
 
     Submission(final byte[] command) {
         this.command = command;
     }
 
-    /** Tells whoever waits what came of it. */
+    /** Completes the future with the result or the failure. */
     void tell() {
         if (refusal == null) {
             result.complete(answer);

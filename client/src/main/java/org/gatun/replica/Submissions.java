@@ -8,16 +8,16 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.gatun.GatunException;
 
-/** What this process has submitted, and what came of it. One thread. */
+/** Tracks the commands that this process has submitted until they complete. Not thread-safe. */
 final class Submissions {
-    /** This replica's, as long as its process lives. */
+    /** Id of this replica, valid for the lifetime of its process. */
     private final long replica;
     private final Consumer<Entry> outlet;
-    /** Those without an answer, by number. */
+    /** Submissions that were sent and have no result yet, by sequence number. */
     private final TreeMap<Long, Submission> sent = new TreeMap<>();
-    /** Those that wait for an epoch in which they can be sent, in order. */
+    /** Submissions waiting for an active epoch, in order. */
     private final Set<Submission> unsent = new LinkedHashSet<>();
-    /** Those of which something came since this was last asked for. */
+    /** Submissions that have completed or failed since they were last drained. */
     private List<Submission> done = new ArrayList<>();
     private long lastNumber;
 
@@ -30,7 +30,7 @@ final class Submissions {
         unsent.add(submission);
     }
 
-    /** Sends those that were never sent. */
+    /** Numbers and sends the submissions that have not been sent yet. */
     void sendNew() {
         for (final Submission submission : unsent) {
             submission.number = ++lastNumber;
@@ -40,7 +40,7 @@ final class Submissions {
         unsent.clear();
     }
 
-    /** Sends those again that were sent before: they may have been lost with their epoch. */
+    /** Resends all submissions in flight, which may have been lost in an epoch change. */
     void sendAgain() {
         sent.values().forEach(this::send);
     }
@@ -49,7 +49,7 @@ final class Submissions {
         outlet.accept(new Entry(replica, submission.number, sent.firstKey(), submission.command));
     }
 
-    /** One of them may have been applied. */
+    /** Completes the submission with this number if it has been applied. */
     void answer(final long number, final Answers answers) {
         final Submission submission = sent.get(number);
         if (submission != null) {
@@ -61,14 +61,14 @@ final class Submissions {
         }
     }
 
-    /** Any of them may have been applied. */
+    /** Completes every submission that has been applied. */
     void answerAll(final Answers answers) {
         List.copyOf(sent.keySet()).forEach(number -> answer(number, answers));
     }
 
     /**
-     * One cannot be sent, and never will be. Those after it were sent to be applied after it, so they go again. One
-     * that changes nothing has its number, or the replicas would wait for that.
+     * Fails a submission that can never be sent. A no-op takes over its number, or the replicas would wait for it, and
+     * later submissions are resent to preserve their order.
      */
     void refuse(final long number, final GatunException reason) {
         final Submission submission = sent.get(number);
@@ -82,7 +82,7 @@ final class Submissions {
         }
     }
 
-    /** None will have an answer. */
+    /** Fails all pending submissions. */
     void refuseAll(final GatunException reason) {
         unsent.addAll(sent.values());
         unsent.forEach(submission -> submission.refusal = reason);
@@ -91,14 +91,14 @@ final class Submissions {
         unsent.clear();
     }
 
-    /** Those of which something came since the last call. */
+    /** Returns the submissions that have completed or failed since the last call. */
     List<Submission> takeDone() {
         final List<Submission> taken = done;
         done = new ArrayList<>();
         return taken;
     }
 
-    /** Nobody waits for the answer. What was never sent takes no effect; the others have to be applied in order. */
+    /** Drops a submission if it has not been sent yet. One that has been sent must still be applied in order. */
     void abandon(final Submission submission) {
         unsent.remove(submission);
     }

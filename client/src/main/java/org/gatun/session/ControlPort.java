@@ -6,8 +6,8 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
 /**
- * An engine's configuration service. One thread at a time calls, beside the one that dispatches. Errors as of {@link
- * org.gatun.client.Cfg}.
+ * A connection to an engine's cfg service. One thread at a time may make requests, in addition to the dispatching
+ * thread. See {@link org.gatun.client.Cfg} for errors.
  */
 public interface ControlPort extends EventPort {
     int localNodeId() throws CsException;
@@ -20,9 +20,9 @@ public interface ControlPort extends EventPort {
 
     CsError tryShutdown(CfgShutdown kind);
 
-    /** Asks to be told of shutdowns, and to be waited for. */
+    /** Subscribes to shutdown requests. The engine then waits for this client's reply before shutting down. */
     void track() throws CsException;
 
-    /** Answers a shutdown that was told. */
+    /** Approves or vetoes a shutdown request. */
     CsError replyToShutdown(boolean isAgreed);
 }

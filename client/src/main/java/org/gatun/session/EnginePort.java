@@ -8,54 +8,55 @@ import org.gatun.client.QuorumListener;
 import org.gatun.client.VoteQuorumInfo;
 
 /**
- * An engine, as a session sees it. It may come and go: what was opened ends with it, and can be opened again when it is
- * back. Any thread opens; one at a time waits.
+ * A session's interface to the engine. The engine may stop and restart: open ports fail when it stops, and can be
+ * reopened once it is back. Any thread may open ports, but only one at a time may wait.
  */
 public interface EnginePort extends AutoCloseable {
     /**
-     * Opens what a membership in one group needs.
+     * Opens a connection for one membership in one group.
      *
-     * @throws CsException as all that opens: TRY_AGAIN = the engine has no ring yet; LIBRARY = it is not there; ACCESS
+     * @throws CsException like every method that opens a port: TRY_AGAIN if the engine has no ring yet, LIBRARY if it
+     *     is not running, or ACCESS
      */
     GroupPort openGroup(CpgListener listener) throws CsException;
 
     /**
-     * Opens the quorum service: the listener is told the state as it is and all changes. Where nobody counts votes, it
-     * is told once that the cluster is quorate, and {@link org.gatun.ipc.message.RingId#NONE} for the ring.
+     * Opens the quorum service. The listener receives the current state and all changes. Without a quorum provider, it
+     * is notified once that the cluster is quorate, with {@link org.gatun.ipc.message.RingId#NONE} as the ring.
      */
     EventPort openQuorum(QuorumListener listener) throws CsException;
 
-    /** Opens the keys. The listener is told changes after {@link KeysPort#track}; without that, there are no events. */
+    /** Opens the cmap service. The listener receives changes only after {@link KeysPort#track}. */
     KeysPort openKeys(CmapListener listener) throws CsException;
 
-    /**
-     * Opens the configuration service. The listener is asked after {@link ControlPort#track}; without that, there are
-     * no events.
-     */
+    /** Opens the cfg service. The listener receives shutdown requests only after {@link ControlPort#track}. */
     ControlPort openControl(CfgListener listener) throws CsException;
 
     /**
-     * The votes as this node sees them.
+     * Returns the vote counts as this node sees them.
      *
-     * @throws CsException NOT_EXIST = the cluster counts none
+     * @throws CsException NOT_EXIST if the cluster has no quorum provider
      */
     VoteQuorumInfo votes() throws CsException;
 
-    /** Whether the engine has ended and none will ever be back: it was one of this process. */
+    /** Returns whether the engine has stopped for good, which applies only to an embedded engine. */
     default boolean isOver() {
         return false;
     }
 
     /**
-     * Waits until something that was opened may have events, for {@link #wakeup}, or for the time. May return too
-     * early, never too late.
+     * Waits until an open port may have events, {@link #wakeup} is called, or the timeout expires. May return early,
+     * but never late.
      */
     void await(int timeoutMs);
 
-    /** Ends the {@link #await} that is under way, or else the next one. Any thread, also after {@link #close}. */
+    /**
+     * Makes the current {@link #await} return, or the next one if none is in progress. Thread-safe, and allowed after
+     * {@link #close}.
+     */
     void wakeup();
 
-    /** Nobody waits any more; what was opened is closed on its own. */
+    /** Closes this port once no thread waits on it. Ports opened from it must be closed separately. */
     @Override
     void close();
 }

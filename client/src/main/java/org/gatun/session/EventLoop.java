@@ -15,25 +15,34 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.replica.Events;
 
 /**
- * Keeps the subscriptions of a session going, and calls their listeners: on a thread of its own, or on those that poll,
- * one at a time. Any thread.
+ * Drives a session's subscriptions and calls their listeners, either on its own thread or on the threads that poll it,
+ * one at a time. Thread-safe.
  */
 final class EventLoop implements Events {
     private static final long FOREVER_NS = TimeUnit.DAYS.toNanos(365);
-    /** How long it takes to see that another thread has stopped to poll, or that a subscription may try again. */
+    /**
+     * Interval in milliseconds for checking whether another thread has stopped polling, or whether a subscription can
+     * reconnect.
+     */
     private static final int STEP_MS = 20;
-    /** A thread that waits for events looks so often whether it was interrupted: the wait itself does not end then. */
+    /**
+     * Interval at which a thread that waits for events checks for interruption, since the wait itself is not
+     * interruptible.
+     */
     private static final long INTERRUPT_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long ROOM_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private final EnginePort engine;
     private final List<Subscription<?>> subscriptions = new CopyOnWriteArrayList<>();
-    /** Who calls listeners now. */
+    /** The thread that currently calls listeners, or {@code null}. */
     private final AtomicReference<Thread> driver = new AtomicReference<>();
-    /** Who polls. Others drive only while nobody does, and make room for him. */
+    /**
+     * The thread that is polling, or {@code null}. Other threads drive the loop only while there is none, and yield to
+     * it.
+     */
     private final AtomicReference<Thread> poller = new AtomicReference<>();
     private final AtomicBoolean isWoken = new AtomicBoolean();
-    /** Threads wait here for what another one, which calls the listeners, brings about. Guards no field. */
+    /** Monitor on which threads wait for progress made by the dispatching thread. Guards no field. */
     private final Object changes = new Object();
     private final boolean hasThread;
     private volatile boolean isClosed;
@@ -43,7 +52,7 @@ final class EventLoop implements Events {
         this.hasThread = hasThread;
     }
 
-    /** Starts the thread, where there is one. */
+    /** Starts the loop's thread, unless the application polls. */
     void start() {
         if (hasThread) {
             Thread.ofPlatform().name("gatun-events").daemon().start(this::run);
@@ -56,7 +65,7 @@ final class EventLoop implements Events {
             turn(System.nanoTime() + FOREVER_NS, () -> false);
         } finally {
             if (!isClosed) {
-                // Nobody would hear of anything any more.
+                // Without this thread, no listener would ever be called again.
                 close();
             }
             leave();
@@ -67,7 +76,7 @@ final class EventLoop implements Events {
         return engine;
     }
 
-    /** Whether nobody but this thread can find an engine again for it. */
+    /** Returns whether reconnecting to the engine depends on the calling thread. */
     boolean dependsOnCaller() {
         return !hasThread || isDriver();
     }
@@ -103,7 +112,10 @@ final class EventLoop implements Events {
         closeEngine();
     }
 
-    /** Whoever comes last: the loop may be closed by one thread while another is in it. */
+    /**
+     * Closes the engine port if the loop is closed and idle. One thread may close the loop while another drives it, so
+     * the last one out does this.
+     */
     private void closeEngine() {
         if (isClosed && driver.get() == null) {
             engine.close();
@@ -134,9 +146,10 @@ final class EventLoop implements Events {
     }
 
     /**
-     * Goes on until the time, or until something is done; without an end where the loop has a thread.
+     * Dispatches events until the deadline passes, the condition holds or the loop is closed. A loop without its own
+     * thread also returns after the first pass that had events.
      *
-     * @return how many events there were
+     * @return the number of events in the last pass
      */
     private int turn(final long deadlineNs, final BooleanSupplier isDone) {
         while (true) {
@@ -154,21 +167,24 @@ final class EventLoop implements Events {
                 return events;
             }
             if (events == 0) {
-                // Rounded up, or it would be busy for the last millisecond.
+                // Round up to avoid spinning during the last millisecond.
                 final int waitMs = (int)Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(remainingNs) + 1);
                 engine.await(isAway ? Math.min(STEP_MS, waitMs) : waitMs);
             }
         }
     }
 
-    /** For when there are no more events of an engine that will not be back. */
+    /** Closes the loop if the engine has stopped for good. Called when there are no more events. */
     private void closeWithEngine() {
         if (engine.isOver()) {
             close();
         }
     }
 
-    /** Where nobody else would see what a listener throws, its subscription is told. */
+    /**
+     * Runs one step of a subscription. On the loop's own thread, where no caller would see it, a listener's exception
+     * is reported and passed to the subscription.
+     */
     private int step(final Subscription<?> subscription, final int timeoutMs) {
         if (!hasThread) {
             return subscription.step(timeoutMs);
@@ -187,11 +203,11 @@ final class EventLoop implements Events {
         try {
             thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
         } catch (final Throwable e) {
-            // Ignored, as the Java VM does with what handlers throw: the thread is for all listeners.
+            // Ignore it, as the JVM does for uncaught exception handlers, because this thread serves all listeners.
         }
     }
 
-    /** Something has changed that others may wait for. */
+    /** Wakes the threads that wait for a state change. */
     void changed() {
         synchronized (changes) {
             changes.notifyAll();
@@ -212,11 +228,11 @@ final class EventLoop implements Events {
     }
 
     /**
-     * Waits until something is so that a subscription brings about. A listener may do that with one that is not its
-     * own, which alone goes on meanwhile.
+     * Waits for a condition that depends on one subscription. A listener may wait for a subscription other than its
+     * own, and only that one is dispatched meanwhile.
      *
-     * @return whether it is so; {@code false} = not in time
-     * @throws GatunException INTERRUPT
+     * @return true if the condition holds, false on timeout
+     * @throws GatunException INTERRUPT if the thread is interrupted
      */
     boolean awaitFrom(final Subscription<?> subscription, final BooleanSupplier isDone, final long timeoutNs) {
         if (!isDriver()) {
@@ -237,8 +253,8 @@ final class EventLoop implements Events {
     }
 
     /**
-     * Waits until something is so that any of the subscriptions brings about, or another thread. As {@link #awaitFrom},
-     * but not for listeners.
+     * Waits for a condition that depends on any subscription or on another thread. Like {@link #awaitFrom}, but must
+     * not be called from a listener.
      */
     boolean await(final BooleanSupplier isDone, final long timeoutNs) {
         checkListener();
@@ -272,16 +288,16 @@ final class EventLoop implements Events {
         }
     }
 
-    /** Whether there is a subscription of this kind. */
+    /** Returns whether there is a subscription of the given type. */
     boolean has(final Class<? extends Subscription<?>> kind) {
         return subscriptions.stream().anyMatch(kind::isInstance);
     }
 
     /**
-     * Asks an engine something that it answers only after a subscription has had events: on another thread where this
-     * one may have to bring them.
+     * Makes a request that the engine completes only after a subscription has handled events. Runs it on a helper
+     * thread if the calling thread may have to dispatch those events.
      *
-     * @throws IllegalStateException if a listener calls it
+     * @throws IllegalStateException if called from a listener
      */
     <T> T askWithEvents(final Supplier<T> question) {
         checkListener();
@@ -291,7 +307,7 @@ final class EventLoop implements Events {
         final CompletableFuture<T> answer = CompletableFuture.supplyAsync(question,
             asking -> Thread.ofPlatform().name("gatun-question").daemon().start(asking));
         answer.whenComplete((value, failure) -> changed());
-        // A loop that is closed has no events that the engine could wait for.
+        // A closed loop has no events that the engine could be waiting on.
         await(() -> answer.isDone() || isClosed, Long.MAX_VALUE);
         try {
             return answer.join();
@@ -312,7 +328,7 @@ final class EventLoop implements Events {
         }
     }
 
-    /** An interrupt ends what waits, and stays for whoever called it. */
+    /** Throws if the current thread is interrupted, leaving its interrupt status set. */
     static void checkInterrupt() {
         if (Thread.currentThread().isInterrupted()) {
             throw new GatunException("interrupted", CsError.INTERRUPT);
@@ -323,14 +339,18 @@ final class EventLoop implements Events {
         return isClosed || engine.isOver();
     }
 
-    /** @throws GatunException BAD_HANDLE = it is closed */
+    /**
+     * Checks that the loop is open.
+     *
+     * @throws GatunException BAD_HANDLE if it is closed
+     */
     void checkOpen() {
         if (isClosed()) {
             throw new GatunException("closed", CsError.BAD_HANDLE);
         }
     }
 
-    /** Ends all subscriptions. */
+    /** Closes the loop and all its subscriptions. */
     void close() {
         isClosed = true;
         subscriptions.forEach(subscription -> subscription.end(null));

@@ -1,15 +1,16 @@
 package org.gatun.session;
 
 /**
- * Something opened that has events for its listener. One thread at a time dispatches; any thread closes, which ends
- * what others wait for.
+ * An open connection that delivers events to a listener. One thread at a time may dispatch. Any thread may close it,
+ * which aborts calls that are blocked in other threads.
  */
 public interface EventPort extends AutoCloseable {
     /**
-     * Hands events to the listener, in order.
+     * Delivers events to the listener, in order.
      *
-     * @param timeoutMs how long to wait for the first one; 0 does not wait
-     * @return how many there were; below 0 = this is of no use any more, and all its events were handed over
+     * @param timeoutMs how long to wait for the first event, or 0 not to wait
+     * @return the number of events, or a negative value if the connection is dead and all its events have been
+     *     delivered
      */
     int dispatch(int maxEvents, int timeoutMs);
 

@@ -3,7 +3,7 @@ package org.gatun.session;
 import org.gatun.GatunException;
 import org.gatun.client.CsException;
 
-/** From the errors of ports to those of users, with what can be done about them. Stateless. */
+/** Translates port errors into {@code GatunException}s with a hint at the likely cause. Stateless. */
 final class Failures {
     private Failures() {
     }

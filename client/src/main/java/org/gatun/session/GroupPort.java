@@ -6,22 +6,28 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
 /**
- * One membership in one group, once. One thread at a time calls, beside the one that dispatches. Errors as of {@link
- * org.gatun.client.Cpg}.
+ * A single-use connection for one membership in one group. One thread at a time may make requests, in addition to the
+ * dispatching thread. See {@link org.gatun.client.Cpg} for errors.
  */
 public interface GroupPort extends EventPort {
-    /** Of the node that this process joins from, unsigned. */
+    /** Returns the unsigned id of the local node. */
     int localNodeId() throws CsException;
 
-    /** Asks to join; the first change of the configuration says that it has come about. */
+    /** Requests to join a group. The first configuration change confirms the join. */
     CsError join(String group);
 
-    /** To be followed by {@link #close}: waits for an engine that hangs not for long, and only once. */
+    /**
+     * Leaves the group, and must be followed by {@link #close}. Waits only briefly, and only once, for a hung engine.
+     */
     CsError leave();
 
-    /** OK; TRY_AGAIN or INTERRUPT = nothing was sent, try again. */
+    /**
+     * Multicasts a message to the group.
+     *
+     * @return OK, or an error; after TRY_AGAIN or INTERRUPT nothing was sent and the call can be retried
+     */
     CsError multicast(Delivery delivery, MemorySegment message, long offset, int length);
 
-    /** Whether the engine is still there, as far as that is known without asking it. */
+    /** Returns whether the engine is still connected, as far as is known without a request. */
     boolean isConnected();
 }

@@ -29,17 +29,17 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RingId;
 
-/** A membership that outlives engines. */
+/** A group membership that rejoins automatically after an engine restart. */
 final class JoinedGroup extends Subscription<GroupPort> implements Group {
     private static final int PID = (int)ProcessHandle.current().pid();
-    /** Back pressure ends with a visit of the token, or much later. */
+    /** Initial backoff under backpressure, which ends either at the next token visit or much later. */
     private static final long PAUSE_MIN_NS = TimeUnit.MICROSECONDS.toNanos(20);
     private static final long PAUSE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** Whether the engines of the ring deliver safe messages as such; C corosync has no such key. */
+    /** The cmap key that reports whether all engines of the ring support safe delivery. C corosync has no such key. */
     private static final String SAFE_DELIVERY = "runtime.safe_delivery";
 
-    /** Of members that come and go with their nodes. */
+    /** Reasons for which members join or leave together with their node. */
     private static final Set<CpgReason> RING_REASONS = EnumSet.of(CpgReason.NODE_UP, CpgReason.NODE_DOWN);
 
     private final Keys keys;
@@ -47,20 +47,20 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     private final String name;
     private final Delivery asked;
     private final GroupListener listener;
-    /** A port takes requests of one thread at a time. */
+    /** Serializes requests, since a port accepts them from one thread at a time. */
     private final ReentrantLock requests = new ReentrantLock();
-    /** Messages since this process became a member: guarded by {@link #requests}. */
+    /** Number of messages sent since this process joined. Guarded by {@link #requests}. */
     private long sent;
-    /** Of these, those that came back; for the loop's thread. */
+    /** Number of sent messages that have been delivered back. Confined to the loop thread. */
     private long confirmed;
     private long lostNs;
-    /** The last one that the engine has named to this membership. For the loop's thread, as the next one. */
+    /** The last ring that the engine reported to this membership. Confined to the loop thread, as is the next field. */
     private RingId ring;
-    /** What a change of the ring has changed in the group so far, or {@code null}. */
+    /** The membership changes accumulated during the current ring change, or {@code null}. */
     private Change change;
     private volatile Member self;
     private volatile View view;
-    /** That of the last view. */
+    /** The ring of the last view. */
     private volatile RingId viewRing;
 
     JoinedGroup(final EventLoop loop, final Keys keys, final QuorumWatch quorum, final String name,
@@ -82,7 +82,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
             change = null;
             CsError error = group.join(name);
             if (error == CsError.EXIST && view != null) {
-                // The engine has not yet seen that the old connection is gone.
+                // The engine has not yet noticed that the old connection is closed.
                 error = CsError.TRY_AGAIN;
             }
             if (error != CsError.OK) {
@@ -122,7 +122,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
             }
         }
 
-        /** Comes when all is told that a change of the ring has changed. */
+        /** Called after all group changes caused by a ring change have been reported. */
         @Override
         public void totemConfigurationChange(final int ringNodeId, final long ringSequence, final int[] nodeIds) {
             ring = new RingId(ringNodeId, ringSequence);
@@ -136,7 +136,10 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         }
     }
 
-    /** What is different since the last view. An engine tells in two steps who went with the old ring and who came. */
+    /**
+     * The membership changes since the last view. The engine reports a ring change in two steps: first the members that
+     * left, then those that joined.
+     */
     private static final class Change {
         private final Map<Member, CpgReason> reasons = new HashMap<>();
         private final Set<Member> came = new HashSet<>();
@@ -189,7 +192,11 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         });
     }
 
-    /** Tells whether the same members are quorate, if that is new. */
+    /**
+     * Notifies the listener if quorum has changed while the members have not.
+     *
+     * @return true if the listener was notified
+     */
     private boolean tellQuorum() {
         if (isEnded() || quorum.isQuorate(ring) == view.isQuorate()) {
             return false;
@@ -199,7 +206,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         return true;
     }
 
-    /** Votes may be counted late, or again. */
+    /** Also checks for quorum changes, because votes may be counted late or recounted. */
     @Override
     int dispatch(final GroupPort group, final int timeoutMs) {
         final int events = super.dispatch(group, timeoutMs);
@@ -210,7 +217,10 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         return new View(last.members(), List.of(), List.of(), Map.of(), Optional.empty(), isQuorate);
     }
 
-    /** The engine tells what is new to it; this process had a view before. */
+    /**
+     * Builds the first view after a reconnect. Joins and leaves are computed from this process's previous view, which
+     * the new engine does not know.
+     */
     private View afterGap(final View before, final List<Member> members, final boolean isQuorate) {
         return new View(members, without(members, before.members()), without(before.members(), members), Map.of(),
             Optional.of(new Gap(Duration.ofNanos(System.nanoTime() - lostNs), unconfirmed())), isQuorate);
@@ -325,8 +335,8 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     }
 
     /**
-     * A leave tells the others that this process went of its own accord. Who sends a long message at this time keeps it
-     * from that.
+     * Leaves the group before closing, so that other members see a voluntary departure. The leave is skipped if another
+     * thread is busy sending a long message.
      */
     @Override
     void close(final GroupPort last) {

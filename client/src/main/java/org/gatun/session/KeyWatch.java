@@ -12,12 +12,15 @@ import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
-/** A watch of keys that outlives engines. Knows what it has told, and so what has changed when an engine is back. */
+/**
+ * A watch on cmap keys that survives engine restarts. It remembers the reported values, so that after a reconnect it
+ * reports only the differences.
+ */
 final class KeyWatch extends Subscription<KeysPort> implements Watch {
     private final String prefix;
     private final KeyWatcher watcher;
     private final Map<String, CmapValue> told = new TreeMap<>();
-    /** What is read while the changes since then have not all come; else {@code null}. */
+    /** The snapshot being read, while concurrent changes are still being merged into it. Otherwise {@code null}. */
     private Map<String, CmapValue> found;
 
     KeyWatch(final EventLoop loop, final String prefix, final KeyWatcher watcher) {
@@ -32,8 +35,8 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
     }
 
     /**
-     * Reads after it has asked for changes: those that come before the answers are of what was read, or of older values
-     * that others follow.
+     * Subscribes first and then reads the keys. A change that arrives before the read completes either matches the
+     * value read or is superseded by a later change.
      */
     @Override
     void opened(final KeysPort keys) throws CsException {
@@ -41,7 +44,7 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
         keys.track(prefix);
         found.putAll(read(keys, prefix));
         while (keys.dispatch(Integer.MAX_VALUE, 0) > 0) {
-            // They are put into what was found.
+            // The change handler merges these events into the snapshot.
         }
         final Map<String, CmapValue> now = found;
         found = null;
@@ -50,14 +53,14 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
         tellState(() -> all.forEach(key -> tell(key, now.get(key))));
     }
 
-    /** All keys that start so, and their values. */
+    /** Returns all keys with the given prefix, and their values. */
     static TreeMap<String, CmapValue> read(final KeysPort keys, final String prefix) throws CsException {
         final TreeMap<String, CmapValue> values = new TreeMap<>();
         for (final String key : keys.keys(prefix)) {
             try {
                 values.put(key, keys.get(key));
             } catch (final CsException e) {
-                // It has gone meanwhile.
+                // The key was deleted in the meantime.
                 if (e.error() != CsError.NOT_EXIST) {
                     throw e;
                 }
@@ -85,7 +88,7 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
         }
     }
 
-    /** Nothing is told: most of it will be the same when the engine is back. */
+    /** Reports nothing, because most keys will be unchanged when the engine is back. */
     @Override
     void lost() {
     }

@@ -6,19 +6,19 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
 /**
- * The keys of an engine. One thread at a time calls, beside the one that dispatches. Errors as of {@link
- * org.gatun.client.Cmap}.
+ * A connection to an engine's cmap service. One thread at a time may make requests, in addition to the dispatching
+ * thread. See {@link org.gatun.client.Cmap} for errors.
  */
 public interface KeysPort extends EventPort {
     CmapValue get(String key) throws CsException;
 
-    /** In ascending order. */
+    /** Returns the keys with the given prefix, in ascending order. */
     List<String> keys(String prefix) throws CsException;
 
     CsError set(String key, CmapValue value);
 
     CsError delete(String key);
 
-    /** Asks for all changes of keys that start so. */
+    /** Subscribes to all changes of keys with the given prefix. */
     void track(String prefix) throws CsException;
 }

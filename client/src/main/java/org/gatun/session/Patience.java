@@ -5,19 +5,19 @@ import java.util.concurrent.locks.LockSupport;
 import org.gatun.GatunException;
 import org.gatun.client.CsException;
 
-/** How long questions to an engine wait for it. Immutable. */
+/** Retries requests to the engine until a timeout expires. Immutable. */
 record Patience(long nanos) {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** What is asked of an engine, with the connection that it takes. */
+    /** A request to the engine, including opening the connection that it needs. */
     interface Question<T> {
         T ask() throws CsException;
     }
 
     /**
-     * Asks again for as long as the error may pass by itself.
+     * Executes a request, and retries it after transient errors until the timeout expires.
      *
-     * @throws GatunException as the question; INTERRUPT
+     * @throws GatunException with the request's error, or INTERRUPT
      */
     <T> T ask(final String what, final Question<T> question) {
         final long deadlineNs = System.nanoTime() + nanos;

@@ -13,28 +13,33 @@ import org.gatun.client.QuorumListener;
 import org.gatun.ipc.message.RingId;
 
 /**
- * A watch of quorum that outlives engines. When nodes come or go, an engine tells groups first, counts votes then, and
- * meanwhile answers with the verdict on the ring before. Watchers are not told that one.
+ * A quorum watch that survives engine restarts. On a membership change, the engine notifies groups first and counts
+ * votes afterwards, and meanwhile reports the previous ring's quorum state. Watchers do not receive that stale state.
  */
 class QuorumWatch extends Subscription<EventPort> implements Watch {
     private static final QuorumState NO_ENGINE = new QuorumState(false, List.of());
     /**
-     * Votes are counted within a few rotations of the token. Where a quorum device is asked, it may take longer: groups
-     * are told of that quorum later.
+     * How long to wait for a ring's quorum state. Counting votes takes a few token rotations. With a quorum device it
+     * may take longer, and groups are then notified later.
      */
     private static final long VERDICT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int STEP_MS = 1;
-    /** A listener may be slower than the ring changes: what is older than so many rings counts as not quorate. */
+    /**
+     * Number of rings whose quorum state is remembered for listeners that lag behind. Older rings count as not quorate.
+     */
     private static final int RINGS_MAX = 64;
 
     private final QuorumWatcher watcher;
-    /** The ring that the node is in, {@code null} where nobody counts votes. For the loop's thread, as the next two. */
+    /**
+     * The node's current ring, or {@code null} without a quorum provider. Confined to the loop thread, as are the next
+     * two fields.
+     */
     private RingId ring;
-    /** By ring, in their order. Where nobody counts votes, {@link RingId#NONE} stands for all rings. */
+    /** Quorum state by ring, oldest first. Without a quorum provider, {@link RingId#NONE} represents all rings. */
     private final SequencedMap<RingId, Boolean> verdicts = new LinkedHashMap<>();
-    /** A ring whose verdict one group has awaited in vain: the others need not wait, too. */
+    /** A ring whose quorum state one group has already timed out on, so that other groups do not wait too. */
     private RingId overdue;
-    /** That of the last verdict, if it is quorate, or {@code null}. */
+    /** The ring of the latest quorum state if that is quorate, otherwise {@code null}. */
     private volatile RingId quorateRing;
     private volatile QuorumState state;
 
@@ -43,12 +48,12 @@ class QuorumWatch extends Subscription<EventPort> implements Watch {
         this.watcher = watcher;
     }
 
-    /** The last one that was told. */
+    /** Returns the state last reported to the watcher. */
     QuorumState state() {
         return state;
     }
 
-    /** Whether the last verdict is that this ring is quorate. Any thread. */
+    /** Returns whether the latest quorum state is quorate and belongs to this ring. Thread-safe. */
     boolean isStillQuorate(final RingId of) {
         final RingId last = quorateRing;
         return last != null && (last.equals(of) || last.equals(RingId.NONE));
@@ -82,7 +87,7 @@ class QuorumWatch extends Subscription<EventPort> implements Watch {
 
     private void remember(final RingId of, final boolean isQuorate) {
         quorateRing = isQuorate ? of : null;
-        // Without a ring, "not quorate" says that votes have not been counted yet.
+        // Without a ring, "not quorate" means that votes have not been counted yet.
         if (isQuorate || !of.equals(RingId.NONE)) {
             verdicts.putLast(of, isQuorate);
             if (verdicts.size() > RINGS_MAX) {
@@ -99,18 +104,18 @@ class QuorumWatch extends Subscription<EventPort> implements Watch {
         }
     }
 
-    /** Whether the votes of a ring have been counted, and make it quorate. In the loop only. */
+    /** Returns whether a ring's votes have been counted and make it quorate. Call only on the loop thread. */
     boolean isQuorate(final RingId of) {
         return verdicts.getOrDefault(of, verdicts.containsKey(RingId.NONE));
     }
 
-    /** Whether the votes of a ring have been counted, or never will be, since another came. */
+    /** Returns whether a ring's votes have been counted, or never will be because a newer ring has replaced it. */
     private boolean isDecided(final RingId of) {
         return verdicts.containsKey(of) || verdicts.containsKey(RingId.NONE)
             || ring != null && ring.sequence() > of.sequence();
     }
 
-    /** Waits until the votes of a ring have been counted, but only for a moment. In the loop only. */
+    /** Waits briefly for a ring's votes to be counted. Call only on the loop thread. */
     void await(final RingId of) {
         final long deadlineNs = System.nanoTime() + VERDICT_NS;
         do {

@@ -15,7 +15,7 @@ import org.gatun.StateMachine;
 import org.gatun.client.CsException;
 import org.gatun.replica.GroupReplica;
 
-/** {@link Gatun} over any engine. */
+/** The implementation of {@link Gatun}, on top of any {@link EnginePort}. */
 public final class Session implements Gatun {
     private final EventLoop loop;
     private final long patienceNs;
@@ -31,15 +31,15 @@ public final class Session implements Gatun {
         nodes = new SessionNodes(loop, new Patience(patienceNs), keys);
     }
 
-    /** Makes the way to an engine. */
+    /** Opens the connection to an engine. */
     public interface Opening {
         EnginePort open() throws CsException;
     }
 
     /**
-     * Starts a session when there is an engine.
+     * Starts a session once an engine is available.
      *
-     * @param opening what it opens is closed with the session, or if there is no engine
+     * @param opening opens the engine port, which is closed with the session, or if no engine becomes available
      * @param patience how long calls wait for an engine
      */
     public static Gatun start(final Opening opening, final Duration patience, final boolean isPolledByCaller) {
@@ -59,7 +59,7 @@ public final class Session implements Gatun {
         return session;
     }
 
-    /** As {@link Duration#toNanos}, with the longest time for what is longer. */
+    /** Converts like {@link Duration#toNanos}, but saturates at {@code Long.MAX_VALUE}. */
     static long nanos(final Duration duration) {
         return duration.compareTo(Duration.ofNanos(Long.MAX_VALUE)) < 0 ? duration.toNanos() : Long.MAX_VALUE;
     }

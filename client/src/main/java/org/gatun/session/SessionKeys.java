@@ -12,11 +12,11 @@ import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
-/** Keys over one connection, which is made when it is needed, and again when the engine is another. */
+/** Implements {@link Keys} over a single connection, which is opened lazily and reopened after an engine restart. */
 final class SessionKeys implements Keys {
     private static final CmapListener NOBODY = (change, key, newValue, oldValue) -> { };
 
-    /** What is asked of an engine. */
+    /** A request to the engine's cmap service. */
     private interface Question<T> {
         T ask(KeysPort keys) throws CsException;
     }
@@ -68,7 +68,7 @@ final class SessionKeys implements Keys {
         }
     }
 
-    /** Waits for an engine that takes connections. */
+    /** Waits until an engine accepts connections. */
     void awaitEngine() {
         ask("connect", keys -> {
             disconnect();
@@ -110,7 +110,10 @@ final class SessionKeys implements Keys {
         });
     }
 
-    /** What may pass by itself is a {@link CsException}, and asked again. */
+    /**
+     * Converts an error code to an exception. Errors that may be transient become a {@link CsException}, so that the
+     * request is retried.
+     */
     private static CsError check(final String what, final CsError error) throws CsException {
         return switch (error) {
             case OK -> error;
@@ -129,7 +132,7 @@ final class SessionKeys implements Keys {
         return watch;
     }
 
-    /** After the loop: whoever connects now sees that it is closed, and whoever waits for an answer gets an error. */
+    /** Must be called after the loop is closed, so that new requests see the closed state and pending ones fail. */
     void close() {
         disconnect();
     }

@@ -19,12 +19,12 @@ import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
-/** Nodes, for which a connection is made each time that somebody wants something. */
+/** Implements {@link ClusterNodes}, opening a new connection for each request. */
 final class SessionNodes implements ClusterNodes {
     private static final String NODE_LIST = "nodelist.node.";
     private static final String NODE_ID = ".nodeid";
 
-    /** What is asked of an engine. */
+    /** A request to the engine's cfg service. */
     private interface Question<T> {
         T ask(ControlPort control) throws CsException;
     }
@@ -32,7 +32,7 @@ final class SessionNodes implements ClusterNodes {
     private final EventLoop loop;
     private final Patience patience;
     private final Keys keys;
-    /** Those that somebody waits for now. */
+    /** The connections that have a request in progress. */
     private final Set<ControlPort> asked = ConcurrentHashMap.newKeySet();
 
     SessionNodes(final EventLoop loop, final Patience patience, final Keys keys) {
@@ -56,12 +56,12 @@ final class SessionNodes implements ClusterNodes {
         });
     }
 
-    /** After the loop: whoever waits for an answer gets an error. */
+    /** Fails the requests in progress. Must be called after the loop is closed. */
     void close() {
         asked.forEach(ControlPort::close);
     }
 
-    /** Asks for something that must not happen twice: once the engine has the question, only TRY_AGAIN repeats it. */
+    /** Executes a non-idempotent request. Once the engine has received it, it is retried only after TRY_AGAIN. */
     private CsError order(final String what, final Question<CsError> question) {
         return ask(what, control -> {
             final CsError error = question.ask(control);
@@ -72,7 +72,11 @@ final class SessionNodes implements ClusterNodes {
         });
     }
 
-    /** @param reasons what some errors mean here */
+    /**
+     * Throws unless the result is OK.
+     *
+     * @param reasons explanations to append to the message for specific errors
+     */
     private static void check(final String what, final CsError error, final Map<CsError, String> reasons) {
         if (error != CsError.OK) {
             throw new GatunException(what + reasons.getOrDefault(error, ""), error);
@@ -95,7 +99,7 @@ final class SessionNodes implements ClusterNodes {
                 try {
                     states.add(state(control.nodeStatus(id)));
                 } catch (final CsException e) {
-                    // It has gone meanwhile.
+                    // The node was removed in the meantime.
                     if (e.error() != CsError.FAILED_OPERATION) {
                         throw e;
                     }
@@ -125,7 +129,7 @@ final class SessionNodes implements ClusterNodes {
         for (int i = 0; i < status.links().size(); i++) {
             final CfgNodeStatus.Link link = status.links().get(i);
             if (link.isEnabled()) {
-                // Without knet, the only address is the node's.
+                // Without knet, the only address is the node's own.
                 links.add(new NodeState.Link(i, link.destination().isEmpty() ? link.source() : link.destination(),
                     link.isConnected(), link.mtu()));
             }
@@ -152,7 +156,7 @@ final class SessionNodes implements ClusterNodes {
     public boolean shutDown(final CfgShutdown kind) {
         final String what = "shut down";
         final Supplier<CsError> order = () -> order(what, control -> control.tryShutdown(kind));
-        // The engine asks this program, too.
+        // The engine also sends the shutdown request to this process, which must be able to reply.
         final CsError error = kind != CfgShutdown.IMMEDIATE && loop.has(ShutdownWatch.class)
             ? loop.askWithEvents(order) : order.get();
         if (error == CsError.BUSY) {

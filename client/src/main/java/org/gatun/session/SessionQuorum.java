@@ -13,10 +13,10 @@ import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.ipc.message.CsError;
 
-/** Quorum, for which a connection is made each time that somebody wants to know. */
+/** Implements {@link ClusterQuorum}, opening a new connection for each query. */
 final class SessionQuorum implements ClusterQuorum {
     private static final String QUORUM = "quorum";
-    /** An engine that is there has told the state by then, unless nodes come or go. */
+    /** Time within which a running engine reports the quorum state, unless the membership is changing. */
     private static final long ANSWER_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final EventLoop loop;
@@ -51,7 +51,7 @@ final class SessionQuorum implements ClusterQuorum {
         }
     }
 
-    /** What all groups watch, from the first one on. */
+    /** Returns the quorum watch that all groups share, creating it on first use. */
     synchronized QuorumWatch ofGroups() {
         if (ofGroups == null || ofGroups.isEnded()) {
             ofGroups = new QuorumWatch(loop, state -> { }) {

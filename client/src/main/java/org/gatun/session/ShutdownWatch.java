@@ -6,7 +6,7 @@ import org.gatun.client.CfgShutdown;
 import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
-/** A watch of shutdowns that outlives engines. */
+/** A watch for shutdown requests that survives engine restarts. */
 final class ShutdownWatch extends Subscription<ControlPort> implements Watch {
     private final ShutdownWatcher watcher;
 
@@ -22,7 +22,7 @@ final class ShutdownWatch extends Subscription<ControlPort> implements Watch {
 
     private void asked(final CfgShutdown kind, final CsError error) {
         final ControlPort control = port();
-        // Other events tell that the time for an answer is over.
+        // Events with an error code only report that the time to reply has expired.
         if (control != null && error == CsError.OK) {
             boolean isAgreed = false;
             try {
@@ -33,7 +33,7 @@ final class ShutdownWatch extends Subscription<ControlPort> implements Watch {
         }
     }
 
-    /** It goes on: to an engine, the end of a watch is an agreement. */
+    /** Keeps the watch open, because the engine would treat closing it as approval of the shutdown. */
     @Override
     void failed(final Throwable failure) {
     }
@@ -46,7 +46,7 @@ final class ShutdownWatch extends Subscription<ControlPort> implements Watch {
 
     @Override
     void lost() {
-        // It is the next engine's shutdown that matters now.
+        // Nothing to report: the watch continues with the next engine.
     }
 
     @Override

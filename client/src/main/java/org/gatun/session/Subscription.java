@@ -10,19 +10,19 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
 /**
- * Something that has events for a listener, for as long as somebody wants them: when the engine ends, it is opened
- * again at the next one. The loop drives it; any thread ends it.
+ * A source of events for a listener, which reconnects after an engine restart until it is closed. The event loop drives
+ * it, and any thread may close it.
  *
- * @param <P> what it has open
+ * @param <P> the type of its connection
  */
 abstract class Subscription<P extends EventPort> {
     /**
-     * What passes by itself: there is no engine, it has no ring yet, or something that has just ended is not quite
-     * gone.
+     * Transient errors: the engine is not running or has no ring yet, or a connection that was just closed is still
+     * being cleaned up.
      */
     static final Set<CsError> PASSING =
         EnumSet.of(CsError.TRY_AGAIN, CsError.LIBRARY, CsError.BAD_HANDLE, CsError.BUSY, CsError.INTERRUPT);
-    /** Others have their turn then. */
+    /** Maximum number of events dispatched before other subscriptions are served. */
     static final int EVENTS_A_TURN = 256;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long REFUSED_NS = TimeUnit.SECONDS.toNanos(1);
@@ -41,22 +41,25 @@ abstract class Subscription<P extends EventPort> {
         this.loop = loop;
     }
 
-    /** Opens it, and asks for events; the listener is not called yet. */
+    /** Opens the connection and subscribes to events, without calling the listener yet. */
     abstract P open(EnginePort engine) throws CsException;
 
-    /** It is open: events come from now on. Where this throws, it is opened again. */
+    /** Called once the connection is open and can deliver events. If this throws, the connection is reopened. */
     void opened(final P opened) throws CsException {
     }
 
-    /** The engine ended whose state was told last. */
+    /** Called when the engine whose state was last reported has disconnected. */
     abstract void lost();
 
-    /** Closes what was open at the end. */
+    /** Closes the connection that was open when the subscription ended. */
     void close(final P last) {
         last.close();
     }
 
-    /** The listener has thrown this where nobody else would see it: it may have missed something. */
+    /**
+     * Handles a listener's exception that no caller would see. The listener may have missed events, so by default the
+     * subscription ends.
+     */
     void failed(final Throwable failure) {
         end(failure);
     }
@@ -65,12 +68,12 @@ abstract class Subscription<P extends EventPort> {
         return loop;
     }
 
-    /** Whether this thread calls its listener now. */
+    /** Returns whether the current thread is inside this subscription's listener. */
     final boolean isInListener() {
         return calls.isHeldByCurrentThread();
     }
 
-    /** What is open now, or {@code null}. */
+    /** Returns the current connection, or {@code null}. */
     final P port() {
         return port;
     }
@@ -79,24 +82,25 @@ abstract class Subscription<P extends EventPort> {
         return isEnded;
     }
 
-    /** Whether it is to be opened, and may have to wait for that. */
+    /** Returns whether the subscription is waiting to connect or reconnect. */
     final boolean isAway() {
         return port == null && !isEnded;
     }
 
-    /** Whether an attempt to open it has failed, if only for now. */
+    /** Returns whether a connection attempt has failed, even transiently. */
     final boolean isRefused() {
         return refusal != null;
     }
 
-    /** Whether the listener has been told the state of what is open now, or is being told. */
+    /** Returns whether the listener has received, or is receiving, the initial state of the current connection. */
     final boolean isReady() {
         return isReady;
     }
 
     /**
-     * Tells the listener the state as it is. A listener that throws counts as told: whoever polls gets the exception,
-     * and goes on. The first time, that ends the subscription, since nobody has it yet.
+     * Delivers the current state to the listener. If the listener throws, the state still counts as delivered, and the
+     * polling thread gets the exception and can continue. On the first delivery, an exception ends the subscription,
+     * since the application has no handle to it yet.
      */
     final void tellState(final Runnable call) {
         isReady = true;
@@ -115,9 +119,9 @@ abstract class Subscription<P extends EventPort> {
     }
 
     /**
-     * Lets the loop drive it, and waits until its listener has been told the state.
+     * Registers with the loop and waits until the listener has received the initial state.
      *
-     * @throws GatunException if that is refused, or not so in time
+     * @throws GatunException if the engine rejects the subscription or the timeout expires
      */
     final void start(final String what, final long patienceNs) {
         if (!start(what, () -> wasReady, patienceNs)) {
@@ -127,17 +131,17 @@ abstract class Subscription<P extends EventPort> {
     }
 
     /**
-     * Lets the loop drive it, and waits until something is so that it brings about, for as many engines as that takes.
+     * Registers with the loop and waits, across engine restarts, for a condition that depends on this subscription.
      *
-     * @return whether it is so; {@code false} = not in time
-     * @throws GatunException if it has ended before, as when it is refused
+     * @return true if the condition holds, false on timeout
+     * @throws GatunException if the subscription ends first, for example because it is rejected
      */
     final boolean start(final String what, final BooleanSupplier isDone, final long timeoutNs) {
         loop.add(this);
         return await(what, isDone, timeoutNs);
     }
 
-    /** As {@link #start(String, BooleanSupplier, long)}, for one that has been started. */
+    /** Waits like {@link #start(String, BooleanSupplier, long)}, for a subscription that is already registered. */
     final boolean await(final String what, final BooleanSupplier isDone, final long timeoutNs) {
         try {
             if (!loop.awaitFrom(this, () -> isDone.getAsBoolean() || isEnded, timeoutNs)) {
@@ -161,7 +165,11 @@ abstract class Subscription<P extends EventPort> {
         };
     }
 
-    /** Hands events over, or tries to open it; how many there were. Inside of the loop only. */
+    /**
+     * Connects if necessary and dispatches events. Call only on the loop thread.
+     *
+     * @return the number of events
+     */
     final int step(final int timeoutMs) {
         calls.lock();
         try {
@@ -183,12 +191,12 @@ abstract class Subscription<P extends EventPort> {
         }
     }
 
-    /** As {@link EventPort#dispatch}, for one turn. */
+    /** Dispatches one batch of events; see {@link EventPort#dispatch}. */
     int dispatch(final P now, final int timeoutMs) {
         return now.dispatch(EVENTS_A_TURN, timeoutMs);
     }
 
-    /** Whether it is to be tried again after such an error, though it has never been open. */
+    /** Returns whether to retry after this error even though the subscription has never been connected. */
     boolean isPassing(final CsError error) {
         return PASSING.contains(error);
     }
@@ -240,7 +248,12 @@ abstract class Subscription<P extends EventPort> {
         }
     }
 
-    /** Ends it, for a reason or {@code null}. {@code false} if it has ended before. Any thread. */
+    /**
+     * Ends the subscription. Thread-safe.
+     *
+     * @param reason the cause, or {@code null} for a normal close
+     * @return false if it had already ended
+     */
     final boolean end(final Throwable reason) {
         final P last;
         synchronized (this) {
@@ -260,7 +273,7 @@ abstract class Subscription<P extends EventPort> {
         return true;
     }
 
-    /** Waits until it has ended, and no listener is at work for it any more. */
+    /** Waits until the subscription has ended and its listener has returned. */
     final void awaitEnd(final String what) {
         if (isInListener()) {
             throw new IllegalStateException("a listener cannot wait for its own termination: " + what);

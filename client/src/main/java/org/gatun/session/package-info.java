@@ -1,6 +1,5 @@
 /**
- * How the interfaces of {@link org.gatun} work, over an engine behind the ports of this package: {@link
- * org.gatun.session.EnginePort} and what it opens. {@link org.gatun.session.library} has them for all engines; tests
- * have others.
+ * Implements the interfaces of {@link org.gatun} on top of {@link org.gatun.session.EnginePort} and the ports that it
+ * opens. {@link org.gatun.session.library} implements these ports for real engines, and tests provide in-memory ones.
  */
 package org.gatun.session;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.StateMachine;
 
-/** A state that shows all that was done to it: the list of its commands. The answer to one is its place. */
+/** A test state machine whose state is the list of applied commands. A command's result is its index. */
 final class LogMachine implements StateMachine {
     private final List<Long> log = new ArrayList<>();
     private boolean isUsed;
@@ -14,12 +14,12 @@ final class LogMachine implements StateMachine {
         return List.copyOf(log);
     }
 
-    /** Whether it has had a state that others had, too. */
+    /** Returns whether this machine has applied a command or restored a snapshot. */
     boolean isUsed() {
         return isUsed;
     }
 
-    /** Lets it count as one that has not, until it has again. */
+    /** Marks this machine as unused until it next applies a command or restores a snapshot. */
     void unuse() {
         isUsed = false;
     }

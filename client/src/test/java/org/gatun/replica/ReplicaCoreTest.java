@@ -20,22 +20,19 @@ import org.gatun.View;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Replicas of a list of commands, in a cluster that falls apart and whose processes are killed, judged as linearisable
- * or not.
- */
+/** Checks that replicas stay linearizable in a simulated cluster with partitions and process crashes. */
 class ReplicaCoreTest {
     private static final int SEEDS = 60;
     private static final int STEPS = 3000;
-    /** Steps between two changes of the cluster, by and large. */
+    /** Approximate numbers of steps between two faults. */
     private static final int[] CALM = {400, 100, 30};
     private static final int SETTLING_STEPS = 200_000;
-    /** So often are replicas reminded until nothing that they wait for can come any more. */
+    /** Number of ticks after which every protocol timeout has expired. */
     private static final int REMINDERS = 10;
-    /** By which a second replica on node 1 goes. */
+    /** Key that identifies a second replica on node 1. */
     private static final int SECOND = 100;
 
-    /** A call of a client: a command of its own, or a read. */
+    /** A client operation: a unique command, or a read. */
     private static final class Call {
         private final SimulatedGroup.Process process;
         private final long command;
@@ -43,7 +40,7 @@ class ReplicaCoreTest {
         private final long start;
         private long end = Long.MAX_VALUE;
         private boolean isAbandoned;
-        /** For a read, what it saw; for a command, all up to it. */
+        /** The log length that a read saw, or the length up to and including a command. */
         private int length;
         private List<Long> seen;
 
@@ -97,13 +94,17 @@ class ReplicaCoreTest {
         return partOfNode;
     }
 
-    /** @param isEverySide whether each part goes on, and loses what it has done if another one counts later */
+    /**
+     * Runs one random simulation.
+     *
+     * @param isEverySide whether every partition makes progress, and loses its commands if another wins the merge
+     */
     private void run(final long seed, final boolean isEverySide) {
         calls.clear();
         open.clear();
         final SplittableRandom random = new SplittableRandom(seed);
         final int nodes = 3 + 2 * random.nextInt(2);
-        // One comes to the cluster when there is a state already. It counts itself, and nobody else does.
+        // This node joins after the state exists. It counts itself as a voter, but no other node does.
         final int late = nodes + 1;
         final MergeRule rule = isEverySide ? MergeRule.everySide() : MergeRule.majority(nodes);
         final SimulatedGroup group = new SimulatedGroup(random, rule);
@@ -149,7 +150,7 @@ class ReplicaCoreTest {
                 final long others = group.running().stream().filter(process -> process.member.nodeId() != node
                     && process.member.nodeId() != late && process.machine.isUsed())
                     .mapToInt(process -> process.member.nodeId()).distinct().count();
-                // More must not lose their memory at a time.
+                // A quorum must keep its state at all times.
                 if (others >= rule.needed() && node == 1 && hasSecond && random.nextBoolean()) {
                     group.kill(SECOND);
                     group.startSecond(1, SECOND);
@@ -165,7 +166,7 @@ class ReplicaCoreTest {
             if (!hasSecond && random.nextInt(4 * calm) == 0) {
                 group.hang(group.running().get(random.nextInt(group.running().size())));
             }
-            // Nobody hangs who shares a node: the other one would speak for it.
+            // Do not hang a replica that shares a node, because the other one would vote for it.
             if (!step(group) || !hasSecond && random.nextInt(50) == 0) {
                 group.remind();
             }
@@ -264,7 +265,7 @@ class ReplicaCoreTest {
             }
             group.part(Map.of(1, 0, 2, 0, 3, 0));
             settle(group);
-            // The first one leads: it accepts alone what the others will not get.
+            // The first replica is the leader, and accepts commands that the others never receive.
             final List<SimulatedGroup.Process> all = group.running();
             for (int i = 0; i < 5; i++) {
                 call(all.get(0), false);
@@ -345,7 +346,7 @@ class ReplicaCoreTest {
         assertFalse(callOn(group, 1).isOpen());
         assertTrue(callOn(group, 3).isOpen());
         assertTrue(callOn(group, 4).isOpen());
-        // One that begins anew counts four, too, but goes by what the others know.
+        // A restarted replica is also configured for four nodes, but adopts the existing voter set.
         group.kill(2);
         group.start(2, MergeRule.majority(4));
         group.part(Map.of(1, 0, 2, 0, 3, 0, 4, 1));
@@ -449,7 +450,7 @@ class ReplicaCoreTest {
         group.part(Map.of(1, 0, 2, 0, 3, 1));
         call(all.getFirst(), false);
         for (int i = 0; i < 10; i++) {
-            // The second one on node 1 says nothing.
+            // The second replica on node 1 stays silent.
             group.rush(all.getFirst());
             group.rush(all.get(2));
         }

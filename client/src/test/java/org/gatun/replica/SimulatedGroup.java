@@ -21,15 +21,15 @@ import org.gatun.View;
 import org.gatun.ipc.message.CsError;
 
 /**
- * A group whose cluster falls into parts, with the promises of extended virtual synchrony and no more: members that go
- * from one view to the next together get the same messages before it; others may have got more, or less, or lack one in
- * the middle. One thread, all from a seed.
+ * A simulated process group that can be partitioned and gives only the guarantees of extended virtual synchrony.
+ * Members that move to the next view together deliver the same messages before it; others may deliver more, fewer, or
+ * miss one in the middle. Deterministic for a seed. Not thread-safe.
  */
 final class SimulatedGroup {
     private record Sent(Member from, ByteBuffer message) {
     }
 
-    /** A process with a replica. */
+    /** A simulated process that runs a replica. */
     final class Process implements ReplicaCore.Outlet {
         final Member member;
         final LogMachine machine = new LogMachine();
@@ -67,7 +67,7 @@ final class SimulatedGroup {
         }
     }
 
-    /** Commands of that length are refused, and longer ones. */
+    /** Length in bytes from which commands are rejected. */
     static final int TOO_LONG = 100;
     private static final int SLOWNESS = 20;
 
@@ -85,7 +85,7 @@ final class SimulatedGroup {
         this.rule = rule;
     }
 
-    /** Those that run, by node. */
+    /** Returns the running processes, ordered by node. */
     List<Process> running() {
         return processes.values().stream().sorted(Comparator.comparing(process -> process.member)).toList();
     }
@@ -94,12 +94,15 @@ final class SimulatedGroup {
         return processes.containsKey(node);
     }
 
-    /** Breaks the promises: one in so many messages does not come to one of its receivers, whatever it is. 0 = none. */
+    /**
+     * Violates the delivery guarantees by dropping one in {@code oneIn} deliveries, of any message kind. 0 disables
+     * loss.
+     */
     void lose(final int oneIn) {
         lossOneIn = oneIn;
     }
 
-    /** Lets it be in no view before the next {@link #part}. */
+    /** Starts a process, which joins a view at the next {@link #part}. */
     void start(final int node) {
         start(node, rule);
     }
@@ -108,19 +111,22 @@ final class SimulatedGroup {
         processes.put(node, new Process(new Member(node, nextPid++), own));
     }
 
-    /** Starts a second one on a node, which goes by this number from now on. */
+    /** Starts a second process on a node, identified by {@code number} from then on. */
     void startSecond(final int node, final int number) {
         processes.put(number, new Process(new Member(node, nextPid++), rule));
     }
 
-    /** From the next {@link #part} on, there is a member on this node that is no replica. It is before any replica. */
+    /**
+     * Adds a member on this node that is not a replica, effective at the next {@link #part}. It sorts before the node's
+     * replicas.
+     */
     void observe(final int node) {
         observers.add(new Member(node, 0));
     }
 
     /**
-     * The others see it at the next {@link #part}. Another one on its node gets all that it has got: they have one
-     * engine.
+     * Kills a process, which the others notice at the next {@link #part}. Another process on its node shares the
+     * engine, and so delivers everything that the killed one did.
      */
     void kill(final int node) {
         final Process killed = processes.remove(node);
@@ -135,7 +141,7 @@ final class SimulatedGroup {
         }
     }
 
-    /** Lets it do nothing before the next {@link #part}, or until it is resumed. */
+    /** Suspends a process until the next {@link #part} or until it is resumed. */
     void hang(final Process process) {
         hung.add(process);
     }
@@ -144,12 +150,12 @@ final class SimulatedGroup {
         hung.clear();
     }
 
-    /** Time passes for all. */
+    /** Delivers a timer tick to every process that is not hung. */
     void remind() {
         running().stream().filter(process -> !hung.contains(process)).forEach(process -> process.core.remind());
     }
 
-    /** Makes parts of the cluster: nodes with the same number are together from now on. */
+    /** Partitions the cluster. Nodes that map to the same number form one partition. */
     void part(final Map<Integer, Integer> partOfNode) {
         final Map<List<Sent>, Map<Integer, List<Process>>> together = new IdentityHashMap<>();
         final Map<Integer, List<Process>> parts = new TreeMap<>();
@@ -159,7 +165,7 @@ final class SimulatedGroup {
             together.computeIfAbsent(process.order, key -> new TreeMap<>()).computeIfAbsent(part,
                 key -> new ArrayList<>()).add(process);
         }
-        // Their order does not matter to anybody, but the random numbers have to be the same each time.
+        // Sort only so that random numbers are drawn in a reproducible order.
         final List<List<Process>> all = new ArrayList<>();
         together.values().forEach(groups -> all.addAll(groups.values()));
         all.sort(Comparator.comparing(group -> group.getFirst().member));
@@ -171,7 +177,7 @@ final class SimulatedGroup {
         running().stream().filter(process -> random.nextInt(3) == 0).forEach(slow::add);
     }
 
-    /** Those that stay together get the same last messages of their view. */
+    /** Delivers the same final messages of the old view to processes that stay together. */
     private void finish(final List<Process> group) {
         final List<Sent> order = group.getFirst().order;
         final int common = group.stream().mapToInt(process -> process.delivered).max().orElseThrow();
@@ -207,7 +213,8 @@ final class SimulatedGroup {
     }
 
     /**
-     * One process sends and gets all that it can, while the others get nothing: as just before the cluster falls apart.
+     * Lets one process send and deliver all it can while the others deliver nothing, as can happen just before a
+     * partition.
      */
     void rush(final Process process) {
         while (!process.isIdle()) {
@@ -215,7 +222,7 @@ final class SimulatedGroup {
         }
     }
 
-    /** Sends or delivers one message; {@code false} = there is none. */
+    /** Sends or delivers one message. Returns {@code false} if there is none. */
     boolean step() {
         final List<Process> busy = running().stream()
             .filter(process -> !process.isIdle() && !hung.contains(process)).toList();
@@ -224,7 +231,7 @@ final class SimulatedGroup {
         }
         Process process = busy.get(random.nextInt(busy.size()));
         if (slow.contains(process) && random.nextInt(SLOWNESS) > 0) {
-            // Another one, most of the time.
+            // Usually pick again instead of running a slow process.
             process = busy.get(random.nextInt(busy.size()));
         }
         step(process);

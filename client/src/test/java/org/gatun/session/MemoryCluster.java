@@ -27,7 +27,7 @@ import org.gatun.client.VoteQuorumInfo;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RingId;
 
-/** A cluster whose engines are a few lists: all that happens is an event for somebody at once. Any thread. */
+/** An in-memory fake of a cluster, in which every action immediately queues its events. Thread-safe. */
 final class MemoryCluster {
     private static final int PID = (int)ProcessHandle.current().pid();
     private static final int GONE = -CsError.LIBRARY.code();
@@ -38,7 +38,10 @@ final class MemoryCluster {
     private final List<String> orders = new ArrayList<>();
     private Delivery lastDelivery;
 
-    /** What {@link Engine}s answer to messages and to those who connect, until it is {@link #accept}ed again. */
+    /**
+     * Makes every {@link Engine} fail connections, messages and commands with this error, until {@link #accept} is
+     * called.
+     */
     synchronized void refuse(final CsError error) {
         refusals.add(error);
     }
@@ -47,12 +50,12 @@ final class MemoryCluster {
         refusals.clear();
     }
 
-    /** What engines were told to do. */
+    /** Returns the administrative commands that the engines have executed. */
     synchronized List<String> orders() {
         return List.copyOf(orders);
     }
 
-    /** Of the last message that was sent. */
+    /** Returns the delivery guarantee of the last message sent. */
     synchronized Delivery lastDelivery() {
         return lastDelivery;
     }
@@ -87,12 +90,12 @@ final class MemoryCluster {
             member.listener.configurationChange(now, isJoined ? List.of() : changed, isJoined ? changed : List.of())));
     }
 
-    /** A node has come or gone, and all groups have been told. */
+    /** Installs a new ring after a node has joined or left and all groups have been notified. */
     private void ringChanged() {
         engines.stream().filter(engine -> engine.isRunning && !engine.isGathering).forEach(Engine::form);
     }
 
-    /** The engine of a node, which may be stopped and started. */
+    /** The fake engine of one node, which can be stopped and restarted. */
     final class Engine implements EnginePort {
         private final int nodeId;
         private final Semaphore signals = new Semaphore(0);
@@ -100,7 +103,7 @@ final class MemoryCluster {
         private final List<Keys> trackers = new ArrayList<>();
         private final SortedMap<String, CmapValue> values = new TreeMap<>();
         private boolean isRunning = true;
-        /** Whether it was gone: its members come with the node. */
+        /** Whether the engine has been restarted, so that its members join with reason NODE_UP. */
         private boolean isBack;
         private boolean isQuorate = true;
         private boolean isGathering;
@@ -117,7 +120,7 @@ final class MemoryCluster {
             return isClosed;
         }
 
-        /** Ends the engine as a crash does. */
+        /** Stops the engine as if it had crashed. */
         void stop() {
             synchronized (MemoryCluster.this) {
                 isRunning = false;
@@ -138,21 +141,21 @@ final class MemoryCluster {
             }
         }
 
-        /** What its clients have not been told yet, they never will be. */
+        /** Discards the events that have not been dispatched to clients yet. */
         void loseEvents() {
             synchronized (MemoryCluster.this) {
                 opened.forEach(connection -> connection.events.clear());
             }
         }
 
-        /** Nodes come and go in one change of the ring, until {@link #form}. */
+        /** Combines all node joins and leaves into one ring change, until {@link #form}. */
         void gather() {
             synchronized (MemoryCluster.this) {
                 isGathering = true;
             }
         }
 
-        /** The node is in another ring, where votes are counted at once, unless it synchronises. */
+        /** Installs a new ring, and counts its votes immediately unless the engine is synchronizing. */
         void form() {
             synchronized (MemoryCluster.this) {
                 isGathering = false;
@@ -164,7 +167,7 @@ final class MemoryCluster {
             }
         }
 
-        /** Counts no votes in the rings to come, until {@link #quorate}. */
+        /** Defers vote counting for new rings until {@link #quorate} is called. */
         void synchronise() {
             synchronized (MemoryCluster.this) {
                 isSynchronising = true;
@@ -389,7 +392,7 @@ final class MemoryCluster {
                 if (error == CsError.OK) {
                     final MemorySegment copy =
                         MemorySegment.ofArray(message.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
-                    // The bytes are the engine's: they are others by the time of the next message.
+                    // The engine owns the buffer and reuses it for the next message, so overwrite it after delivery.
                     members(name).forEach(member -> member.add(() -> {
                         final MemorySegment event = MemorySegment.ofArray(copy.toArray(ValueLayout.JAVA_BYTE));
                         member.listener.deliver(engine.nodeId, PID, event, 0, length);
@@ -475,7 +478,7 @@ final class MemoryCluster {
         }
     }
 
-    /** It knows the nodes 1 and 2, and that only the first is there. */
+    /** A fake cfg service with nodes 1 and 2 configured, of which only node 1 is reachable. */
     private final class Control extends Events implements ControlPort {
         private final CfgListener listener;
         private boolean isTracker;
@@ -523,7 +526,7 @@ final class MemoryCluster {
                 return CsError.NOT_EXIST;
             }
             final CsError error = order("kill " + nodeId + ", " + reason);
-            // It is gone before it can answer.
+            // An engine that kills itself exits before it can reply.
             return nodeId == engine.nodeId ? CsError.LIBRARY : error;
         }
 
@@ -567,7 +570,7 @@ final class MemoryCluster {
             }
         }
 
-        /** Who goes away agrees, as with any engine. */
+        /** Closing the connection approves a pending shutdown, as with a real engine. */
         @Override
         public void close() {
             super.close();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Replicas with their threads, on a {@link MemoryCluster}. */
+/** Tests replicas with their real threads on a {@link MemoryCluster}. */
 @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReplicaTest {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -47,7 +47,9 @@ class ReplicaTest {
         sessions.forEach(Gatun::close);
     }
 
-    /** All texts, one after the other; a large one, so that a snapshot has several parts. */
+    /**
+     * A state machine that concatenates its commands. The initial text is large, so that a snapshot has several chunks.
+     */
     private static class Text implements StateMachine {
         private final StringBuilder text = new StringBuilder("x".repeat(600_000));
 
@@ -154,7 +156,7 @@ class ReplicaTest {
         assertEquals("ac", awaited.join());
     }
 
-    /** Long commands are sent by the thread that also sees that nothing is done. */
+    /** Long commands are sent by the same thread that detects a lack of progress. */
     @Tag("slow")
     @Test
     void shouldGoOnWithoutOneThatHangsWhileLongCommandsCome() throws InterruptedException {
@@ -170,7 +172,7 @@ class ReplicaTest {
                 return super.apply(command);
             }
         });
-        // The text would grow to megabytes, which each command copies.
+        // Otherwise the text would grow to megabytes, and every command would copy it.
         final class Forgetful extends Text {
             @Override
             public byte[] apply(final ByteBuffer command) {
@@ -271,7 +273,7 @@ class ReplicaTest {
         });
         sessions.get(2).join("users", (from, message) -> {
         });
-        // The state has to have begun, which takes all three.
+        // Wait for the initial state, which needs all three replicas.
         assertEquals("", one.submit(""));
         assertEquals("", two.read(text2::tail));
         engines.get(2).stop();

@@ -44,7 +44,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sessions on a {@link MemoryCluster}; most of them are polled by the test, so that everything has its order. */
+/**
+ * Tests sessions on a {@link MemoryCluster}. The test polls most of them itself, so that events have a deterministic
+ * order.
+ */
 @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SessionTest {
     private static final int PID = (int)ProcessHandle.current().pid();
@@ -56,7 +59,7 @@ class SessionTest {
     private final MemoryCluster.Engine engine1 = cluster.engine(1);
     private final MemoryCluster.Engine engine2 = cluster.engine(2);
 
-    /** Writes down what it is told, in words. */
+    /** A listener that records each event as text. */
     private static final class Told implements GroupListener {
         private final List<String> all = Collections.synchronizedList(new ArrayList<>());
         private final List<View> views = Collections.synchronizedList(new ArrayList<>());
@@ -86,7 +89,7 @@ class SessionTest {
             return members.stream().map(Member::nodeId).toList();
         }
 
-        /** Whether each view was quorate. */
+        /** Returns whether each recorded view was quorate. */
         private List<Boolean> quorum() {
             return views.stream().map(View::isQuorate).toList();
         }
@@ -106,16 +109,16 @@ class SessionTest {
         return Session.start(() -> engine, PATIENCE, false);
     }
 
-    /** All that has happened so far. */
+    /** Dispatches all pending events. */
     private static void pollAll(final Gatun... sessions) {
         for (final Gatun session : sessions) {
             while (session.poll(Duration.ZERO) > 0) {
-                // Go on.
+                // Poll until no events are left.
             }
         }
     }
 
-    /** Both are in a group, and the first one has forgotten how it came about. */
+    /** Joins both sessions to a group, and clears the events that the first has recorded. */
     private static Group meet(final Gatun gatun1, final Told told, final Gatun gatun2) {
         final Group group = gatun1.join("g", told);
         gatun2.join("g", new Told());
@@ -132,7 +135,7 @@ class SessionTest {
         }
     }
 
-    /** The thread of a session closes the engine, when it is out of it. */
+    /** Waits until the session's thread has left the event loop and closed the engine port. */
     private static void awaitEnd(final MemoryCluster.Engine engine) {
         while (!engine.isClosed()) {
             Thread.onSpinWait();
@@ -219,7 +222,7 @@ class SessionTest {
             group2.close();
             engine1.start();
             while (gatun1.poll(PATIENCE) == 0) {
-                // It tries again.
+                // Wait for the reconnect.
             }
             assertEquals(List.of("[1] +[] -[2]"), one.take());
             assertEquals(0, one.views.getLast().gap().orElseThrow().unconfirmed());
@@ -229,7 +232,7 @@ class SessionTest {
         }
     }
 
-    /** The first member of a quorate view leads, and others may lead by then. */
+    /** The first member of a quorate view is the leader, and another member may have taken over by then. */
     @Test
     void shouldHaveNoQuorateViewOutsideOfTheGroup() {
         try (Gatun gatun = polled(engine1)) {
@@ -239,7 +242,7 @@ class SessionTest {
             assertFalse(group.view().isQuorate());
             engine1.start();
             while (gatun.poll(PATIENCE) == 0) {
-                // It tries again.
+                // Wait for the reconnect.
             }
             assertTrue(group.view().isQuorate());
             group.close();
@@ -414,7 +417,7 @@ class SessionTest {
         final GroupListener failing = new GroupListener() {
             @Override
             public void onMessage(final Member from, final ByteBuffer message) {
-                // There is none.
+                // No messages are sent.
             }
 
             @Override
@@ -610,7 +613,7 @@ class SessionTest {
         }
     }
 
-    /** The builder's patience is for calls that have no time of their own. */
+    /** The builder's connect timeout applies only to calls without a timeout of their own. */
     @Test
     void shouldAwaitQuorumAlsoWithoutAnEngine() {
         final Duration moment = Duration.ofMillis(50);
@@ -632,7 +635,7 @@ class SessionTest {
         CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS).execute(action);
     }
 
-    /** An engine tells groups who came and went before it has counted votes. */
+    /** The engine reports joins and leaves to groups before it has counted votes. */
     @Test
     void shouldTellAViewWithTheVerdictOnItsRing() {
         final Told told = new Told();
@@ -651,7 +654,10 @@ class SessionTest {
         }
     }
 
-    /** Both sides of a cut are told that the others have left, and then that they have come: nobody was alone. */
+    /**
+     * After a brief partition, the engine reports that the other side left and then that it joined. No view may show a
+     * member alone.
+     */
     @Test
     void shouldTellOneViewForOneChangeOfTheRing() {
         final Told told = new Told();
@@ -671,7 +677,7 @@ class SessionTest {
         }
     }
 
-    /** The cluster may be whole again before it hears of the parts. */
+    /** The partition may have healed before the listener learns of it. */
     @Test
     void shouldTellASlowListenerWhatWasSoAtEachView() {
         final MemoryCluster.Engine engine3 = cluster.engine(3);
@@ -682,7 +688,7 @@ class SessionTest {
             engine1.synchronise();
             engine2.stop();
             engine1.quorate(false);
-            // The next ring comes before votes are counted.
+            // The next ring forms before the votes are counted.
             engine1.synchronise();
             engine3.stop();
             engine3.start();
@@ -719,7 +725,7 @@ class SessionTest {
             engine1.quorate(true);
             pollAll(gatun1);
             told.forEach(one -> assertEquals(List.of("[1] +[] -[2]", "[1] quorate"), one.take()));
-            // The next one is awaited again.
+            // The next ring's quorum state is awaited again.
             engine1.synchronise();
             engine1.gather();
             engine2.start();
@@ -731,7 +737,7 @@ class SessionTest {
         }
     }
 
-    /** Nobody has come or gone who is in the group. */
+    /** The ring changes, but no member of the group joins or leaves. */
     @Test
     void shouldTellTheVerdictBeforeWhatComesInTheNextRing() {
         final Told told = new Told();
@@ -746,7 +752,10 @@ class SessionTest {
         }
     }
 
-    /** Whoever leads as of a message does what it asks for, though the ring has changed since. */
+    /**
+     * The member that is leader at a message's position in the order must act on it, even if the ring has changed
+     * since.
+     */
     @Test
     void shouldGiveAListenerTheViewOfItsPlaceInTheOrder() {
         final AtomicReference<Group> joined = new AtomicReference<>();
@@ -774,7 +783,7 @@ class SessionTest {
         }
     }
 
-    /** Threads ask for the view before each piece of work. */
+    /** Worker threads check the view before each task. */
     @Test
     void shouldHaveNoQuorateViewHoweverFarTheListenerHasCome() {
         final Told told = new Told();
@@ -821,7 +830,7 @@ class SessionTest {
         }
     }
 
-    /** A listener may be slower than those who send, for as long as they do. */
+    /** A listener may lag behind the senders indefinitely. */
     @Test
     void shouldTellQuorumWhereMessagesAlwaysWait() {
         final Told told = new Told();
@@ -982,7 +991,7 @@ class SessionTest {
         assertEquals(List.of(), cluster.orders());
     }
 
-    /** Such an engine is a socket at which somebody listens, and nothing more. */
+    /** The hung engine is a listening socket that never responds. */
     @Test
     void shouldNotWaitForAnEngineThatHangs(@TempDir final Path directory) throws IOException {
         try (ServerSocketChannel hung = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

@@ -7,18 +7,19 @@ import org.gatun.engine.runtime.EmbeddedEngine;
 import org.gatun.ipc.ClientEndpoint;
 
 /**
- * A node of the cluster in this process, with C corosync and Gatun's daemon as its peers.
- * {@snippet :
+ * A cluster node embedded in this process. It interoperates with C corosync and the Gatun daemon.
+ * <pre>{@code
  * try (GatunEngine engine = GatunEngine.builder().node(1, "10.0.0.1").node(2, "10.0.0.2").self(1).key(key).start();
- *      Gatun gatun = engine.connect()) {
+ *      Gatun gatun = engine.connect())
+ * {
  *     gatun.quorum().await();
  * }
- * }
+ * }</pre>
  *
- * <p>It has threads of its own, which do not keep the program alive and never wait for it. Several engines run in one
- * process, each as another node, or in another cluster. The process stays the program's: the engine logs through SLF4J,
- * with corosync's names of subsystems ({@code TOTEM}, {@code CPG} …), and neither ends the process nor changes its
- * priority, signals or memory. Any thread.
+ * <p>The engine runs on its own daemon threads, which never block on the application. One process can run several
+ * engines, as different nodes or in different clusters. The engine logs through SLF4J under corosync's subsystem names
+ * ({@code TOTEM}, {@code CPG} …). It never exits the process or changes its priority, signal handling or memory
+ * settings. Thread-safe.
  */
 public final class GatunEngine implements AutoCloseable {
     private final EmbeddedEngine engine;
@@ -27,47 +28,45 @@ public final class GatunEngine implements AutoCloseable {
         this.engine = engine;
     }
 
-    /** Says what the cluster is, and which node of it this will be. */
+    /** Returns a builder for configuring the cluster and choosing the local node. */
     public static GatunEngineBuilder builder() {
         return new GatunEngineBuilder();
     }
 
     /**
-     * Connects to this engine, without a socket in between. Waits up to ten seconds for its ring, which may have this
-     * node alone until it has met the others: see {@link org.gatun.ClusterQuorum#await}.
+     * Connects to this engine in-process, without a socket. Waits up to ten seconds for a ring, which at first may
+     * contain only this node; see {@link org.gatun.ClusterQuorum#await}.
      *
-     * @return to be closed by the caller; it closes by itself when the engine ends
-     * @throws GatunException TRY_AGAIN = there is no ring yet; BAD_HANDLE = the engine has ended
+     * @return a connection that the caller must close. It closes automatically when the engine stops
+     * @throws GatunException TRY_AGAIN if no ring has formed yet; BAD_HANDLE if the engine has stopped
      */
     public Gatun connect() {
         return Gatun.builder().endpoint(endpoint()).connect();
     }
 
     /**
-     * Where this engine is, for {@link org.gatun.GatunBuilder#endpoint} and the classes of {@code org.gatun.client}.
+     * Returns this engine's endpoint, for {@link org.gatun.GatunBuilder#endpoint} and the {@code org.gatun.client}
+     * classes.
      */
     public ClientEndpoint endpoint() {
         return engine.endpoint();
     }
 
-    /** The id of this node, unsigned. */
+    /** Returns the local node id, unsigned. */
     public int nodeId() {
         return engine.nodeId();
     }
 
     /**
-     * Done when the engine has ended and released everything. That is after {@link #close} or when somebody has shut
-     * this node down with {@code corosync-cfgtool}; and with an exception when the engine failed, or another node has
-     * ended it. What is chained to it must not block.
+     * Returns a stage that completes when the engine has stopped and released its resources. It completes normally
+     * after {@link #close} or a shutdown by {@code corosync-cfgtool}, and exceptionally if the engine failed or another
+     * node killed it. Dependent actions must not block.
      */
     public CompletionStage<Void> ended() {
         return engine.ended();
     }
 
-    /**
-     * Leaves the cluster, which takes up to half a second, and releases all threads, sockets and files. A second call
-     * does nothing.
-     */
+    /** Leaves the cluster, which takes up to half a second, and releases all threads, sockets and files. Idempotent. */
     @Override
     public void close() {
         engine.close();

@@ -24,8 +24,8 @@ import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.Processes;
 
 /**
- * The configuration of an engine in this process. It means what the same settings mean in {@code corosync.conf}, and
- * all nodes of a cluster must agree on it as on that. One thread.
+ * Configures an embedded engine. Settings have the same meaning as in {@code corosync.conf}, and must be equally
+ * consistent across the cluster. Not thread-safe.
  */
 public final class GatunEngineBuilder {
     private static final String NAME = "GatunEngine";
@@ -33,7 +33,7 @@ public final class GatunEngineBuilder {
     private static final String LOG = "logging is configured by the application's SLF4J provider";
     private static final String DAEMON = "it applies only to the daemon";
     private static final List<KeySection> KEYS = KeySection.all();
-    /** Keys of the file that would change nothing here, by how they start, and why. */
+    /** Prefixes of the keys that have no effect in an embedded engine, each with the reason. */
     private static final Map<String, String> NO_SETTINGS = Map.ofEntries(
         Map.entry("nodelist.", "use node(…) instead"),
         Map.entry("totem.key", "use key(…) instead"),
@@ -51,7 +51,7 @@ public final class GatunEngineBuilder {
 
     private final Map<Integer, String[]> nodes = new LinkedHashMap<>();
     private final Map<String, String> settings = new LinkedHashMap<>();
-    /** The methods that were called, of those whose place a file takes. */
+    /** The builder methods called so far that conflict with a configuration file. */
     private final Set<String> said = new TreeSet<>();
     private Path file;
     private Path stateDirectory;
@@ -67,11 +67,11 @@ public final class GatunEngineBuilder {
     }
 
     /**
-     * Adds a node of the cluster, this one among them.
+     * Adds a node to the cluster. The local node must be added too.
      *
-     * @param nodeId 1..65535
-     * @param addresses one for each link, up to eight: IP addresses or names. In one process nodes may have 127.0.0.1,
-     *     127.0.0.2 and so on; no two have the same, since all use one {@link #port}.
+     * @param nodeId the node id, 1..65535
+     * @param addresses an IP address or host name for each of up to eight links. Addresses must be unique, since all
+     *     nodes use the same {@link #port}. Nodes in one process can use 127.0.0.1, 127.0.0.2 and so on
      */
     public GatunEngineBuilder node(final int nodeId, final String... addresses) {
         checkNumber("node id", nodeId);
@@ -104,7 +104,7 @@ public final class GatunEngineBuilder {
         }
     }
 
-    /** Which of the nodes this engine is. Without it, the one that has an address of this host. */
+    /** Selects the local node. The default is the node that has an address of this host. */
     public GatunEngineBuilder self(final int nodeId) {
         if (nodeId == 0) {
             throw new IllegalArgumentException("invalid node id: nodeId=0");
@@ -114,9 +114,9 @@ public final class GatunEngineBuilder {
     }
 
     /**
-     * The UDP port of the first link, 5405 if not set; further links have those that follow.
+     * Sets the UDP port of the first link, 5405 by default. Further links use the following ports.
      *
-     * @param number the same on all nodes, so there is none that means any free port
+     * @param number the port, which must be the same on all nodes, so ephemeral ports are not supported
      */
     public GatunEngineBuilder port(final int number) {
         checkNumber("port", number);
@@ -126,9 +126,9 @@ public final class GatunEngineBuilder {
     }
 
     /**
-     * Encrypts the network with AES-256 and SHA-256, unless {@link #set} says otherwise.
+     * Enables encryption with AES-256 and SHA-256, unless {@link #set} selects other algorithms.
      *
-     * @param secret the same on all nodes, 128 to 4096 bytes: what {@code corosync-keygen} writes
+     * @param secret the shared key of all nodes, 128 to 4096 bytes, as written by {@code corosync-keygen}
      */
     public GatunEngineBuilder key(final byte[] secret) {
         if (secret.length < CryptoReader.KEY_LENGTH_MIN || secret.length > CryptoReader.KEY_LENGTH_MAX) {
@@ -143,12 +143,12 @@ public final class GatunEngineBuilder {
     }
 
     /**
-     * Sets anything else that {@code corosync.conf} has, but what is for a daemon only. Settings of {@code
-     * totem.interface} are the first link's.
+     * Sets any other {@code corosync.conf} option, except those that apply only to a daemon. Options in
+     * {@code totem.interface} apply to the first link.
      *
-     * @param name section and key, as {@code totem.token} or {@code quorum.two_node}
-     * @param value as in the file
-     * @throws IllegalArgumentException if there is no such setting
+     * @param name the section and key, such as {@code totem.token} or {@code quorum.two_node}
+     * @param value the value as written in the file
+     * @throws IllegalArgumentException if there is no such option
      */
     public GatunEngineBuilder set(final String name, final String value) {
         if (!name.matches("[a-z_]+(\\.[a-z_]+)+") || value.matches("(?s).*[\\n{}].*")) {
@@ -168,8 +168,8 @@ public final class GatunEngineBuilder {
     }
 
     /**
-     * Takes a {@code corosync.conf}, as a daemon would. It is in place of nodes, port, key, state directory and
-     * settings, which must not be given then.
+     * Uses a {@code corosync.conf} file, like a daemon. Nodes, port, key, state directory and other options must then
+     * not be set on this builder.
      */
     public GatunEngineBuilder configuration(final Path corosyncConf) {
         file = Objects.requireNonNull(corosyncConf);
@@ -177,9 +177,11 @@ public final class GatunEngineBuilder {
     }
 
     /**
-     * Where the node keeps the number of its last ring, so that it never uses one again, and the votes of {@code
-     * quorum.expected_votes_tracking}. Without it, numbers are made from the clock: that is as good unless the clock is
-     * set back between two lives of the node. Votes are then tracked for this life alone.
+     * Sets the directory that stores the last ring sequence number, so that it is never reused, and the votes for
+     * {@code quorum.expected_votes_tracking}.
+     *
+     * <p>Without a directory, sequence numbers are derived from the clock, which is equally safe unless the clock is
+     * set back between restarts. Tracked votes are then lost on restart.
      */
     public GatunEngineBuilder stateDirectory(final Path directory) {
         stateDirectory = Objects.requireNonNull(directory);
@@ -188,8 +190,8 @@ public final class GatunEngineBuilder {
     }
 
     /**
-     * Lets other programs of this host connect, as to a daemon: those of root and of this user. One engine of a host
-     * can have the usual names of sockets; others have {@code gatun.ipc_name_suffix} {@link #set}.
+     * Lets other local processes of root and of this user connect, as they would to a daemon. Only one engine per host
+     * can use the default socket names; others must {@link #set} {@code gatun.ipc_name_suffix}.
      */
     public GatunEngineBuilder serveLocalClients() {
         servesPrograms = true;
@@ -197,12 +199,12 @@ public final class GatunEngineBuilder {
     }
 
     /**
-     * Starts the engine. Its ring forms meanwhile; {@link GatunEngine#connect} waits for it. While another process has
-     * the node's address and port, the node is alone, and the log says so.
+     * Starts the engine. The ring forms in the background, and {@link GatunEngine#connect} waits for it. While another
+     * process is bound to the node's address and port, the node stays isolated and logs the problem.
      *
-     * @throws GatunException INVALID_PARAM = the configuration cannot be used; INIT = the network cannot, or another
-     *     engine serves this host's programs
-     * @throws IllegalStateException if there is a {@link #configuration} and something that it is in place of
+     * @throws GatunException INVALID_PARAM if the configuration is invalid; INIT if the network cannot be set up or
+     *     another engine already serves local clients
+     * @throws IllegalStateException if {@link #configuration} is combined with an option that the file replaces
      */
     public GatunEngine start() {
         if (file != null && !said.isEmpty()) {
@@ -264,7 +266,7 @@ public final class GatunEngineBuilder {
         return text.toString();
     }
 
-    /** A section, whose name may be that of one inside of another. */
+    /** Appends a section. A dotted name produces nested sections. */
     private static void section(final StringBuilder text, final String name, final String content) {
         final String[] names = name.split("\\.");
         text.append(String.join(" {\n", names)).append(" {\n").append(content).append('\n')

@@ -1,2 +1,2 @@
-/** The whole engine in a program's own process: {@link org.gatun.embedded.GatunEngine}. */
+/** Runs a complete engine inside an application's process; see {@link org.gatun.embedded.GatunEngine}. */
 package org.gatun.embedded;

@@ -82,7 +82,7 @@ class GatunEngineTest {
         await("threads end", () -> threads().isEmpty());
     }
 
-    /** Of engines and of what is connected to them. */
+    /** Returns the names of all engine and client library threads. */
     private static List<String> threads() {
         return Thread.getAllStackTraces().keySet().stream().map(Thread::getName)
             .filter(name -> name.startsWith("gatun-")
@@ -97,7 +97,7 @@ class GatunEngineTest {
         }
     }
 
-    /** Writes down what it is told. */
+    /** A listener that records messages and the latest view. */
     private static final class Told implements GroupListener {
         private final List<String> messages = Collections.synchronizedList(new ArrayList<>());
         private volatile View view;
@@ -159,7 +159,7 @@ class GatunEngineTest {
         }
     }
 
-    /** Groups hear of other nodes before votes are counted. */
+    /** Groups learn about new nodes before their votes are counted. */
     @Test
     void shouldTellAViewWhetherItsNodesAreQuorate() {
         final Told told = new Told();
@@ -198,7 +198,7 @@ class GatunEngineTest {
             isBusy.await();
             final Group group = quick.join("quick", told);
             final Group sender = keys.join("other", told);
-            // The process is in a group once, so the slow one gets its own.
+            // A process can join a group only once, so the slow listener has a group to itself.
             assertEquals(CsError.EXIST, assertThrows(GatunException.class, () -> keys.join("slow", told)).error());
             sender.send("x");
             group.send("y");
@@ -226,7 +226,7 @@ class GatunEngineTest {
         assertTrue(descriptors() <= before, "descriptors: before=" + before + ", now=" + descriptors());
     }
 
-    /** Each question takes a connection, and most are over long before the garbage collector comes. */
+    /** Each query opens a connection, and most are closed long before the next garbage collection. */
     @Test
     void shouldGiveTheMemoryOfConnectionsBack() throws IOException {
         try (Gatun gatun = start(builder(1)).connect()) {
@@ -239,7 +239,7 @@ class GatunEngineTest {
         }
     }
 
-    /** What the kernel may have to find for this process. */
+    /** Returns the size of this process's data segments (VmData) in KiB. */
     private static long memoryKb() throws IOException {
         return Files.readAllLines(Path.of("/proc/self/status")).stream().filter(line -> line.startsWith("VmData:"))
             .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
@@ -343,7 +343,7 @@ class GatunEngineTest {
         }
     }
 
-    /** Of a node alone, without a quorum provider. */
+    /** Writes the configuration of a single node without a quorum provider. */
     private Path file(final Path directory) throws IOException {
         return Files.writeString(directory.resolve("corosync.conf"), """
             totem {
@@ -381,7 +381,7 @@ class GatunEngineTest {
         assertEquals(CsError.BAD_HANDLE, assertThrows(GatunException.class, engine::connect).error());
     }
 
-    /** The thread that would hear of the end is the one that sends. */
+    /** The sending thread is the one that would detect the engine's shutdown. */
     @Test
     void shouldNotLetAListenerWaitForAnEngineThatHasEnded() {
         final GatunEngine engine = start(builder(1));

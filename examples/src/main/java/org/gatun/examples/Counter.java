@@ -8,8 +8,8 @@ import org.gatun.Replica;
 import org.gatun.StateMachine;
 
 /**
- * A number that the nodes of a cluster count together: each process that runs adds one a second. They begin when all
- * nodes have one.
+ * A replicated counter. Each running process increments it once per second. Counting starts once every node runs a
+ * replica.
  */
 public final class Counter implements StateMachine {
     private long value;
@@ -21,7 +21,7 @@ public final class Counter implements StateMachine {
             value += Long.parseLong(text);
             return snapshot();
         } catch (final NumberFormatException e) {
-            // All replicas get the command: if this threw, it would end them all.
+            // Every replica applies this command, so an exception would stop them all.
             return ("not a number: " + text).getBytes(UTF_8);
         }
     }

@@ -10,16 +10,16 @@ import org.gatun.StateMachine;
 import org.gatun.View;
 
 /**
- * A lock that one process of the cluster has at a time. Each that runs takes it for a second, again and again. When its
- * holder dies, those who wait for it see that, and release it.
+ * A distributed lock with fencing tokens. Each running process repeatedly acquires it and holds it for one second. If
+ * the holder crashes, the waiting processes detect this and release the lock.
  */
 public final class Lock implements StateMachine {
-    /** Nobody = it is free. */
+    /** The current holder, or empty if the lock is free. */
     private String holder = "";
-    /** How often it has been taken. */
+    /** The fencing token: the number of times that the lock has been acquired. */
     private long number;
 
-    /** Takes "take HOLDER" and "release NUMBER", and answers with number and holder as they are then. */
+    /** Applies "take HOLDER" or "release TOKEN", and returns the resulting fencing token and holder. */
     @Override
     public byte[] apply(final ByteBuffer command) {
         final String text = UTF_8.decode(command).toString();
@@ -55,10 +55,10 @@ public final class Lock implements StateMachine {
                     Thread.sleep(1000);
                     lock.submit("release " + taken[0]);
                 }
-                // Time for the others, and for the view to tell of a holder that has only just joined.
+                // Give other processes a chance, and let the view catch up with a holder that has just joined.
                 Thread.sleep(200);
                 final View view = users.view();
-                // Who is cut off does not see the holder either, and must not release what that still has.
+                // A minority partition cannot see the holder either, and must not release a lock that is still held.
                 if (view.isQuorate() && view.members().stream().noneMatch(user -> user.toString().equals(taken[1]))) {
                     lock.submit("release " + taken[0]);
                 }

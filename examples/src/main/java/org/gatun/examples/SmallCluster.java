@@ -4,7 +4,10 @@ import org.gatun.Gatun;
 import org.gatun.Replica;
 import org.gatun.embedded.GatunEngine;
 
-/** A cluster in one process, as tests of a program may have it: two nodes count together, without a daemon. */
+/**
+ * Runs a two-node cluster in one process without a daemon, as an application's tests might. Both nodes increment a
+ * replicated counter.
+ */
 public final class SmallCluster {
     private SmallCluster() {
     }

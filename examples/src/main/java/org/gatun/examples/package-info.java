@@ -1,2 +1,5 @@
-/** Small programs that show how the library is used. Each runs as it stands, on a node of a cluster; {@link org.gatun.examples.SmallCluster} anywhere. */
+/**
+ * Example programs for the library. Each runs unchanged on a cluster node; {@link org.gatun.examples.SmallCluster}
+ * needs no cluster.
+ */
 package org.gatun.examples;

@@ -9,7 +9,7 @@ import org.gatun.ipc.ClientEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.session.ControlPort;
 
-/** A handle of the configuration service. */
+/** A {@link ControlPort} backed by a {@link Cfg} connection. */
 final class LibraryControl implements ControlPort {
     private final LibraryPort engine;
     private final Cfg cfg;
@@ -51,7 +51,7 @@ final class LibraryControl implements ControlPort {
         if (error != CsError.OK) {
             throw new CsException("track shutdowns", error);
         }
-        // Only now, as of LibraryKeys.
+        // Add the descriptor to the epoll set only now, for the reason given in LibraryKeys.
         engine.watch(cfg.fd());
     }
 

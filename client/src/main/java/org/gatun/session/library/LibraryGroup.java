@@ -9,7 +9,7 @@ import org.gatun.ipc.ClientEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.session.GroupPort;
 
-/** A handle of closed process groups. */
+/** A {@link GroupPort} backed by a {@link Cpg} connection. */
 final class LibraryGroup implements GroupPort {
     private final LibraryPort port;
     private final Cpg cpg;

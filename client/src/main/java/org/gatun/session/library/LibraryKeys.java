@@ -11,7 +11,7 @@ import org.gatun.ipc.ClientEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.session.KeysPort;
 
-/** A handle of the map of configuration and state. */
+/** A {@link KeysPort} backed by a {@link Cmap} connection. */
 final class LibraryKeys implements KeysPort {
     private final LibraryPort engine;
     private final Cmap cmap;
@@ -47,7 +47,8 @@ final class LibraryKeys implements KeysPort {
     @Override
     public void track(final String prefix) throws CsException {
         cmap.trackPrefix(prefix, EnumSet.allOf(Cmap.Event.class), listener);
-        // Only now: others have no events, and nobody looks whether they are lost.
+        // Add the descriptor to the epoll set only now. An untracked connection is never dispatched, so its hang-up
+        // would never be handled.
         engine.watch(cmap.fd());
     }
 

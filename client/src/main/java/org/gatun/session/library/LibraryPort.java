@@ -25,12 +25,14 @@ import org.gatun.session.GroupPort;
 import org.gatun.session.KeysPort;
 
 /**
- * An engine behind its sockets, or in this process. All connections whose events somebody dispatches are in one epoll
- * set, which the kernel takes them out of when they are closed.
+ * An {@link EnginePort} for an engine in another process or embedded in this one. All connections whose events are
+ * dispatched share one epoll set, from which the kernel removes them when they are closed.
  */
 public final class LibraryPort implements EnginePort {
     private static final int EVENTS_MAX = 16;
-    /** After that, who connects to an engine that hangs sees whether he still wants to. */
+    /**
+     * Response timeout in milliseconds, after which a caller connecting to a hung engine can decide whether to retry.
+     */
     private static final int ANSWER_MS = 2000;
 
     private final ClientEndpoint endpoint;
@@ -38,7 +40,7 @@ public final class LibraryPort implements EnginePort {
     private final MemorySegment wakeups = Arena.ofAuto().allocate(8, 8);
     private final int epollFd;
     private final int wakeFd;
-    /** Whether the last leave had no answer, and the engine has not been heard of since. */
+    /** Whether the last leave request timed out and the engine has not responded since. */
     private volatile boolean isSilent;
     private boolean isClosed;
 
@@ -48,7 +50,7 @@ public final class LibraryPort implements EnginePort {
         this.wakeFd = wakeFd;
     }
 
-    /** Makes what waiting needs; connects to nothing yet. */
+    /** Creates the epoll set and the wake-up eventfd. Does not connect yet. */
     public static LibraryPort open(final ClientEndpoint endpoint) throws CsException {
         final int epollFd = check("epoll_create1", Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC));
         final int wakeFd = Events.eventfd(0, Events.EFD_CLOEXEC | Events.EFD_NONBLOCK);
@@ -67,21 +69,21 @@ public final class LibraryPort implements EnginePort {
         return result;
     }
 
-    /** Has {@link #await} end for events of a connection. */
+    /** Registers a connection so that its events make {@link #await} return. */
     synchronized void watch(final int fd) throws CsException {
-        // After the close the number of the epoll set may be another file's.
+        // After the close, the epoll descriptor's number may have been reused.
         if (isClosed) {
             throw new CsException("engine", CsError.BAD_HANDLE);
         }
         check("epoll_ctl", Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, fd));
     }
 
-    /** Something that connects to a service. */
+    /** Opens a connection to a service. */
     interface Opening<T> {
         T open() throws CsException;
     }
 
-    /** Where sockets are files, one that is not there means what one means that nobody listens at. */
+    /** Opens a connection, and treats a missing socket file like a socket without a listener. */
     private static <T> T open(final Opening<T> opening) throws CsException {
         try {
             return opening.open();
@@ -107,12 +109,15 @@ public final class LibraryPort implements EnginePort {
         return watched(group, group.fd());
     }
 
-    /** How long to wait for the answer to a leave: who has many groups should not wait for each. */
+    /**
+     * Returns the timeout in milliseconds for a leave request. It is 0 while the engine is unresponsive, so that
+     * closing many groups does not wait once for each.
+     */
     int lastWaitMs() {
         return isSilent ? 0 : ANSWER_MS;
     }
 
-    /** Whether the engine has answered. */
+    /** Records whether the engine has responded. */
     void heard(final boolean hasAnswered) {
         isSilent = !hasAnswered;
     }
@@ -135,7 +140,7 @@ public final class LibraryPort implements EnginePort {
 
     @Override
     public VoteQuorumInfo votes() throws CsException {
-        // Without a provider there is no such service, as without an engine.
+        // Without a quorum provider, the votequorum service is missing, which would look like a missing engine.
         try (Quorum quorum = open(() -> Quorum.open(endpoint, QuorumModel.V1, new QuorumListener() { }))) {
             if (!quorum.hasProvider()) {
                 throw new CsException("votes", CsError.NOT_EXIST);

@@ -10,7 +10,7 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RingId;
 import org.gatun.session.EventPort;
 
-/** A handle of the quorum service that tracks. */
+/** A connection to the quorum service that tracks changes. */
 final class LibraryQuorum implements EventPort {
     private final Quorum quorum;
     private final QuorumListener listener;

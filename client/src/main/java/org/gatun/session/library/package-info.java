@@ -1,2 +1,4 @@
-/** The ports of a session to an engine in any process, over the classes of {@link org.gatun.client}. */
+/**
+ * Implements a session's ports with the classes of {@link org.gatun.client}, for an engine in this or another process.
+ */
 package org.gatun.session.library;

@@ -24,10 +24,10 @@ import org.gatun.session.GroupPort;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** An engine's port at a server in this process. */
+/** Tests {@link LibraryPort} against an in-process IPC server. */
 @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LibraryPortTest {
-    /** One of groups, with a message for whoever asks for the node. */
+    /** A fake CPG service that sends a message event to each client that requests the local node id. */
     private static final class Services implements IpcHandler, IpcReports, AutoCloseable {
         private static final int TURN_MS = 5;
 
