@@ -1,4 +1,4 @@
-/** Thin typed wrappers on the kernel calls and native libraries that Gatun uses. */
+/** Thin, typed wrappers for the system calls and native libraries that Gatun uses. */
 module org.gatun.natives {
     requires jdk.unsupported;
     exports org.gatun.natives.crypto;

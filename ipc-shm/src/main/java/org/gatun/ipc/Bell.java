@@ -9,8 +9,9 @@ import org.gatun.natives.linux.Files;
 import org.gatun.natives.linux.LinuxException;
 
 /**
- * Wakes a thread that waits for descriptors. However often it is rung until that thread looks, it costs both one system
- * call. Any thread rings, also after it is closed; one hears.
+ * An eventfd that wakes a thread polling file descriptors. Signals are coalesced: until the consumer reacts, any number
+ * of them costs each side one system call. Any thread may signal, even after {@link #close}; only one thread may
+ * consume.
  */
 public final class Bell {
     private final int fd;
@@ -18,21 +19,21 @@ public final class Bell {
     private final Gate ringers = new Gate();
     private final MemorySegment counter = Arena.ofAuto().allocate(Long.BYTES, Long.BYTES);
 
-    /** @throws LinuxException if there is no descriptor left */
+    /** @throws LinuxException if no file descriptor is available */
     public Bell() {
         fd = Errno.check("eventfd", Events.eventfd(0, Events.EFD_CLOEXEC | Events.EFD_NONBLOCK));
     }
 
-    /** Readable while it is rung. */
+    /** Returns the eventfd, which is readable while a signal is pending. */
     public int fd() {
         return fd;
     }
 
-    /** To be called after what it tells of is there to be seen. */
+    /** Wakes the consumer. Call this after publishing the state that the consumer should see. */
     public void ring() {
         if (!isRung.get() && !isRung.getAndSet(true) && ringers.enter()) {
             if (Events.eventfdWrite(fd, 1) < 0) {
-                // Whoever rings next tries again.
+                // The next signal retries the write.
                 isRung.set(false);
             }
             if (ringers.leave()) {
@@ -41,12 +42,16 @@ public final class Bell {
         }
     }
 
-    /** Whether it was rung; what it told of is to be looked for after this. */
+    /**
+     * Consumes a pending signal. The caller must check for new state afterwards.
+     *
+     * @return true if a signal was pending
+     */
     public boolean hear() {
         if (!isRung.get()) {
             return false;
         }
-        // Where the ringer has not written yet, it stays rung: the descriptor will be readable for it.
+        // If the producer has not written yet, stay signalled: the descriptor is about to become readable.
         if (Events.eventfdRead(fd, counter) == 0) {
             isRung.set(false);
         }
@@ -54,14 +59,14 @@ public final class Bell {
     }
 
     /**
-     * In place of {@link #hear}, for a reader that watches the descriptor edge-triggered and so need not make it
-     * unreadable: he looks for what it told of after this.
+     * Clears the signal without reading the eventfd. Replaces {@link #hear} for a consumer that polls edge-triggered.
+     * The caller must check for new state afterwards.
      */
     void answer() {
         isRung.set(false);
     }
 
-    /** Once. */
+    /** Closes the eventfd once no thread is signalling it. Must be called only once. */
     public void close() {
         if (ringers.close()) {
             Files.close(fd);

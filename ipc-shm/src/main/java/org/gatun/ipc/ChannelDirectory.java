@@ -7,11 +7,11 @@ import org.gatun.natives.linux.Files;
 import org.gatun.natives.linux.Processes;
 
 /**
- * The directory of a connection's files in shared memory: {@code qb-<server pid>-<client pid>-<socket>-<6 random
+ * The directory that holds a connection's shared-memory files: {@code qb-<server pid>-<client pid>-<socket>-<6 random
  * characters>}.
  *
- * <p>It is the engine's alone while files are made in it, so that a client cannot put a link in their place, and the
- * client's afterwards.
+ * <p>Only the engine has access while the files are created, so that a client cannot plant a symlink. Ownership then
+ * passes to the client.
  */
 final class ChannelDirectory {
     private static final int MODE = 0770;
@@ -40,7 +40,10 @@ final class ChannelDirectory {
         return path + "/" + file;
     }
 
-    /** Gives the directory to the client. Without the rights for it, an engine serves its own user only. */
+    /**
+     * Transfers ownership of the directory to the client. An engine that is not allowed to do so can serve only its own
+     * user.
+     */
     void handOver() throws IpcException {
         final int rc = Files.chmod(path, MODE);
         if (rc < 0) {
@@ -52,7 +55,7 @@ final class ChannelDirectory {
         }
     }
 
-    /** Removes it, if it is empty. */
+    /** Removes the directory if it is empty. */
     void remove() {
         Files.rmdir(path);
     }

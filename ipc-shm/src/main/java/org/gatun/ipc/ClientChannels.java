@@ -3,39 +3,52 @@ package org.gatun.ipc;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The client's end of the three channels. One thread at a time sends and receives responses, and one, which may be
- * another, receives events. Results are ≥ 0 or a negative errno.
+ * The client side of a connection's request, response and event channels. One thread at a time may send requests and
+ * receive responses, and one thread at a time, possibly another, may receive events. Results are non-negative on
+ * success, or a negative errno.
  */
 interface ClientChannels {
-    /** 0; -EAGAIN = no room; -ENOTCONN. */
+    /**
+     * Sends a request made of a head and a body.
+     *
+     * @return 0, -EAGAIN if the channel is full, or -ENOTCONN
+     */
     int send(MemorySegment head, long headOffset, int headLength, MemorySegment body, long bodyOffset, int bodyLength);
 
-    /** The value by which the server keeps clients from sending, 0 = send freely; -ENOTCONN. */
+    /** Returns the server's flow control value (0 if the client may send), or -ENOTCONN. */
     int flowControl();
 
-    /** Length of the response; -ENOBUFS = longer than {@code capacity}, it stays; -ETIMEDOUT or -EAGAIN. */
+    /**
+     * Receives a response.
+     *
+     * @return its length; -ENOBUFS if it exceeds {@code capacity} and remains queued; -ETIMEDOUT or -EAGAIN on timeout
+     */
     int receiveResponse(MemorySegment buffer, long offset, int capacity, int timeoutMs);
 
-    /** Length of the oldest event, which stays until {@link #releaseEvent}; -EAGAIN = none in time; -ENOTCONN. */
+    /**
+     * Waits for the oldest event, which remains queued until {@link #releaseEvent}.
+     *
+     * @return its length, -EAGAIN on timeout, or -ENOTCONN
+     */
     int peekEvent(int timeoutMs);
 
-    /** Where the peeked event lies. */
+    /** Returns the segment that holds the peeked event. */
     MemorySegment eventSegment();
 
-    /** Where the peeked event lies in {@link #eventSegment}. */
+    /** Returns the offset of the peeked event in {@link #eventSegment}. */
     long eventOffset();
 
     void releaseEvent();
 
-    /** Readable when there are events. */
+    /** Returns a file descriptor that is readable while events are pending. */
     int fd();
 
     /**
-     * Ends what other threads wait for here, once the {@link Lifeline} is cut: they find the connection broken. Any
-     * thread.
+     * Wakes threads blocked on these channels, which then see a broken connection. Call after shutting down the
+     * {@link Lifeline}. Thread-safe.
      */
     void interrupt();
 
-    /** @param serverDied whether what the server owned is to be removed in its stead */
+    /** @param serverDied whether the server has crashed, so that the client must remove the server's files */
     void close(boolean serverDied);
 }

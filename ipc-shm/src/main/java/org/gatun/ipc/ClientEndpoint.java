@@ -1,27 +1,28 @@
 package org.gatun.ipc;
 
 /**
- * Where clients find the services of an engine: behind sockets ({@link IpcEndpoint}), or in their own process ({@link
- * InProcessEndpoint}). Any thread.
+ * The address at which clients reach an engine's services: Unix sockets ({@link IpcEndpoint}) or the same process
+ * ({@link InProcessEndpoint}). Thread-safe.
  */
 public interface ClientEndpoint {
     /**
-     * Connects to a service. Waits for the engine's answer.
+     * Connects to a service, blocking until the engine responds.
      *
-     * @param maxMessageSize longest message to be sent or received, in bytes; the engine may agree on more
-     * @throws IpcException with ECONNREFUSED or ENOENT: nobody listens; EAGAIN: the engine is not ready; EACCES:
-     *     denied; ENOSYS: not loaded; ENOTCONN: it closed without an answer
+     * @param maxMessageSize the maximum size of a message in either direction, in bytes; the engine may grant more
+     * @throws IpcException with ECONNREFUSED or ENOENT if no engine is listening, EAGAIN if it is not ready, EACCES if
+     *     access is denied, ENOSYS if the service is not loaded, or ENOTCONN if the engine closed the connection
+     *     without responding
      */
     IpcClient connect(String service, int maxMessageSize) throws IpcException;
 
     /**
-     * The same for clients who do not wait longer for an engine that hangs: {@link #connect} then throws an {@link
-     * IpcException} with ETIMEDOUT.
+     * Returns an equivalent endpoint whose {@link #connect} throws an {@link IpcException} with ETIMEDOUT if the engine
+     * does not respond in time.
      */
     default ClientEndpoint answeringWithin(final int timeoutMs) {
         return this;
     }
 
-    /** Whether the engine has ended and no other one can ever be found here. */
+    /** Returns whether the engine has stopped and no other engine can ever appear at this endpoint. */
     boolean isClosed();
 }

@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Who may have how much of what connections use up: descriptors, and room in shared memory, shared as {@link
- * UserShares} has it. One thread.
+ * Per-user quotas for the file descriptors and shared memory that connections consume, following the rule in
+ * {@link UserShares}. Not thread-safe.
  */
 final class ClientShares {
     /**
-     * Connections for which root has room in shared memory. Others fill it, too: a share of a large one would never be
-     * left.
+     * The shared memory reserved for root is capped at this many connections. Other programs use the file system too,
+     * so a fixed fraction of a large one might never be free.
      */
     private static final int ROOT_CONNECTIONS = 32;
 
@@ -27,9 +27,9 @@ final class ClientShares {
     }
 
     /**
-     * @param descriptors for all clients
-     * @param sharedMemory bytes of the file system of the queues, 0 if it has no limit
-     * @param freeSharedMemory those that are free now
+     * @param descriptors the number of file descriptors available to all clients
+     * @param sharedMemory supplies the size of the queues' file system in bytes, or 0 if it is unlimited
+     * @param freeSharedMemory supplies the bytes currently free in that file system
      */
     ClientShares(final int descriptors, final LongSupplier sharedMemory, final LongSupplier freeSharedMemory) {
         this.descriptors = descriptors;
@@ -37,21 +37,21 @@ final class ClientShares {
         this.freeSharedMemory = freeSharedMemory;
     }
 
-    /** Descriptors for all clients. */
+    /** Returns the number of file descriptors available to all clients. */
     int descriptors() {
         return descriptors;
     }
 
     /**
-     * Whether there are descriptors for one more of anybody's.
+     * Returns whether at least one more file descriptor is available.
      *
-     * @param others in use besides those of connections
+     * @param others the number of descriptors in use in addition to those of connections
      */
     boolean hasRoom(final int others) {
         return taken + others < descriptors;
     }
 
-    /** Why a user can't have a connection, {@code null} if he can. */
+    /** Returns the reason why a new connection would exceed the user's quota, or {@code null} if it is allowed. */
     String refusal(final int uid, final Transport transport, final int maxMessageSize) {
         if (uid == 0) {
             return null;
@@ -67,7 +67,7 @@ final class ClientShares {
         final long all = sharedMemory.getAsLong();
         final long reserve =
             Math.min(UserShares.reserve(all), ROOT_CONNECTIONS * transport.sharedMemory(Handshake.MAX_MESSAGE_SIZE));
-        // Containers have 64 MiB by default, of which the daemons of one user may need half.
+        // Containers have 64 MiB by default, and the daemons of one user may need half of that.
         final boolean isLittle = held + wanted <= all / 2 && wanted <= free - reserve;
         if (all != 0 && !isLittle && !UserShares.isFair(held, wanted, free, reserve)) {
             return "it has " + share(share) + " and the remaining space in " + IpcEndpoint.SHARED_MEMORY + " is reserved for other users";

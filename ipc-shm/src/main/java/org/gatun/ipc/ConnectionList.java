@@ -2,7 +2,7 @@ package org.gatun.ipc;
 
 import java.util.Arrays;
 
-/** Connections that wait for something, in order. Allocates only when it grows. One thread. */
+/** An ordered, array-backed list of connections. Allocates only when it grows. Not thread-safe. */
 final class ConnectionList<T extends IpcConnection> {
     private IpcConnection[] items = new IpcConnection[16];
     private int size;
@@ -41,7 +41,7 @@ final class ConnectionList<T extends IpcConnection> {
         }
     }
 
-    /** Takes out the items from {@code from} up to, not including, {@code to}. */
+    /** Removes the items from index {@code from}, inclusive, to {@code to}, exclusive. */
     void cut(final int from, final int to) {
         System.arraycopy(items, to, items, from, size - to);
         Arrays.fill(items, size - (to - from), size, null);

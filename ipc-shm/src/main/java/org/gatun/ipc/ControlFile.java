@@ -5,7 +5,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 
 /**
- * The control file of the socket transport.
+ * The shared control file of the socket transport.
  * <pre>
  *  offset  size  field
  *       0     4  requests sent and not yet received
@@ -15,7 +15,8 @@ import java.lang.invoke.VarHandle;
  *      16     4  events sent and not yet received
  *      20     4
  * </pre>
- * Both processes count; nobody decides anything by the counts here. Source: libqb {@code lib/ipc_socket.c}, 2.0.6.
+ * Both processes update the counters, but Gatun bases no decision on them. Source: libqb 2.0.6,
+ * {@code lib/ipc_socket.c}.
  */
 final class ControlFile {
     static final int REQUESTS = 0;
@@ -61,7 +62,7 @@ final class ControlFile {
         return file.path();
     }
 
-    /** Removes the file, which the other end may have done. */
+    /** Unmaps the file and removes it, unless the other side already has. */
     void closeAndRemove() {
         file.unlink();
         file.unmap();

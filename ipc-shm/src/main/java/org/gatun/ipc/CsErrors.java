@@ -4,8 +4,8 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.natives.linux.Errno;
 
 /**
- * From the results of channel operations to the errors of the libraries. Source: corosync {@code
- * common_lib/error_conversion.c}.
+ * Maps the results of IPC operations to corosync's {@code cs_error_t} codes. Source: corosync
+ * {@code common_lib/error_conversion.c}.
  */
 public final class CsErrors {
     private static final int EBADE = 52;
@@ -14,7 +14,7 @@ public final class CsErrors {
     private CsErrors() {
     }
 
-    /** The error of a result that is ≥ 0 or a negative errno. */
+    /** Returns the error code for a result, which is non-negative on success or a negative errno. */
     public static CsError ofResult(final int result) {
         if (result >= 0) {
             return CsError.OK;

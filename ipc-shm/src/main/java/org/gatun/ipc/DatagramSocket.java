@@ -10,8 +10,8 @@ import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * One of the socket transport's abstract datagram sockets, bound to its own name and connected to the other end's when
- * that is there. Messages are one datagram each. One thread.
+ * A Unix datagram socket of the socket transport, in the abstract namespace. It is bound to its own name and connects
+ * to the peer's once that exists. Each message is one datagram. Not thread-safe.
  */
 final class DatagramSocket {
     private final Arena arena = Arena.ofAuto();
@@ -28,8 +28,9 @@ final class DatagramSocket {
     }
 
     /**
-     * @param passCredentials whether each datagram tells its sender's credentials
-     * @param maxMessageSize the buffers are made to hold at least one such message, as far as the system allows
+     * @param passCredentials whether received datagrams carry the sender's credentials
+     * @param maxMessageSize the socket buffers are enlarged to hold one message of this size, as far as the system
+     *     allows
      */
     static DatagramSocket open(final String name, final String peerName, final boolean passCredentials,
         final int maxMessageSize) throws IpcException {
@@ -56,7 +57,7 @@ final class DatagramSocket {
     private static void widen(final int fd, final int option, final int force, final int size) {
         if (Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, option) <= size
             && Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, force, size) < 0) {
-            // Cut to the system's limit without the right to force it; longer messages then fail with EMSGSIZE.
+            // Without privileges the size is capped at the system limit; longer messages then fail with EMSGSIZE.
             Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, option, size);
         }
     }
@@ -65,7 +66,11 @@ final class DatagramSocket {
         return fd;
     }
 
-    /** 0; -ECONNREFUSED: the other end has not bound its name yet, or has closed. */
+    /**
+     * Connects to the peer, unless already connected.
+     *
+     * @return 0, or -ECONNREFUSED if the peer has not bound its name yet or has closed
+     */
     int connect() {
         if (connected) {
             return 0;
@@ -76,7 +81,11 @@ final class DatagramSocket {
         return rc;
     }
 
-    /** Sends one datagram of two parts: 0, -EAGAIN = the other end's queue is full, -ECONNREFUSED, -EMSGSIZE. */
+    /**
+     * Sends a head and a body as one datagram.
+     *
+     * @return 0, -EAGAIN if the peer's queue is full, -ECONNREFUSED or -EMSGSIZE
+     */
     int send(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
         final long bodyOffset, final int bodyLength) {
         final int rc = connect();
@@ -91,17 +100,21 @@ final class DatagramSocket {
         MessageHeaders.setIovecs(message, 0, iovecs.address(), bodyLength > 0 ? 2 : 1);
         MessageHeaders.setControl(message, 0, 0, 0);
         final long sent = Sockets.sendmsg(fd, message, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
-        // ENOBUFS: no memory in the kernel now.
+        // ENOBUFS means that the kernel is temporarily out of memory.
         return sent >= 0 ? 0 : sent == -Errno.ENOBUFS || sent == -Errno.EINTR ? -Errno.EAGAIN : (int)sent;
     }
 
-    /** Receives one datagram; longer ones are cut. Bytes, or -EAGAIN. */
+    /**
+     * Receives one datagram, truncated to {@code capacity}.
+     *
+     * @return the number of bytes, or -EAGAIN
+     */
     int receive(final MemorySegment buffer, final long offset, final int capacity) {
         final long count = Sockets.recv(fd, buffer, offset, capacity, Sockets.MSG_DONTWAIT);
         return (int)count;
     }
 
-    /** As {@link #receive}; {@link #senderUid} then tells who sent it. */
+    /** Like {@link #receive}, but also receives the credentials for {@link #senderUid}. */
     int receiveWithSender(final MemorySegment buffer, final int capacity) {
         MessageHeaders.setIovec(iovecs, 0, buffer.address(), capacity);
         MessageHeaders.setName(message, 0, 0, 0);
@@ -110,7 +123,7 @@ final class DatagramSocket {
         return (int)Sockets.recvmsg(fd, message, Sockets.MSG_DONTWAIT);
     }
 
-    /** The user id of the last datagram's sender as an unsigned number, -1 if the kernel did not tell. */
+    /** Returns the unsigned user id of the last datagram's sender, or -1 if it carried no credentials. */
     long senderUid() {
         final long at =
             MessageHeaders.findControl(control, MessageHeaders.controlLength(message, 0), SocketOptions.SOL_SOCKET,
@@ -118,7 +131,7 @@ final class DatagramSocket {
         return at < 0 ? -1 : Integer.toUnsignedLong(control.get(java.lang.foreign.ValueLayout.JAVA_INT, at + 4));
     }
 
-    /** Ends the waiting of other threads for it; the descriptor stays. */
+    /** Wakes threads blocked on the socket, without closing the descriptor. */
     void shutdown() {
         Sockets.shutdown(fd, Sockets.SHUT_RDWR);
     }

@@ -4,8 +4,8 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.natives.linux.Memory;
 
 /**
- * The memory of all events that wait for clients which do not read, in chunks whose sizes are powers of two. It is the
- * kernel's while nobody needs it, except for a little that is kept for the next burst. One thread.
+ * A pool of native memory for the events queued for slow clients, in chunks whose sizes are powers of two. Unused
+ * chunks are returned to the kernel, except for a small reserve for the next burst. Not thread-safe.
  */
 final class EventMemory {
     static final int SMALLEST = 64 * 1024;
@@ -18,7 +18,7 @@ final class EventMemory {
     private long idleBytes;
     private long mappedBytes;
 
-    /** A piece of memory, and the next one of its queue or of those that are idle. */
+    /** A block of memory, linked to the next chunk in its queue or free list. */
     static final class Chunk {
         private final MemorySegment bytes;
         private Chunk next;
@@ -44,12 +44,15 @@ final class EventMemory {
         }
     }
 
-    /** @param limit most bytes that all clients together may have, the idle ones included */
+    /** @param limit the maximum number of bytes for all clients together, including free chunks */
     EventMemory(final long limit) {
         this.limit = limit;
     }
 
-    /** A chunk of this size, a power of two; {@code null} if that passes the limit or the system has no more. */
+    /**
+     * Returns a chunk of the given size, which must be a power of two, or {@code null} if the limit is reached or the
+     * system is out of memory.
+     */
     Chunk take(final int size) {
         final int kind = kind(size);
         final Chunk chunk = idle[kind];
@@ -81,12 +84,15 @@ final class EventMemory {
         idleBytes += chunk.size();
     }
 
-    /** Whether more is idle than is kept: {@link #unmapOne} is to be called, in a turn that has time for it. */
+    /**
+     * Returns whether the free chunks exceed the reserve. If so, {@link #unmapOne} should be called in a duty cycle
+     * that has time left.
+     */
     boolean hasSurplus() {
         return idleBytes > KEPT;
     }
 
-    /** Gives one of the largest idle chunks back to the system; there must be any. */
+    /** Unmaps one of the largest free chunks. At least one must exist. */
     void unmapOne() {
         int kind = SIZES - 1;
         while (idle[kind] == null) {
@@ -99,7 +105,7 @@ final class EventMemory {
         Memory.munmap(chunk.bytes.address(), chunk.size());
     }
 
-    /** Gives all idle chunks back to the system. */
+    /** Unmaps all free chunks. */
     void close() {
         while (idleBytes > 0) {
             unmapOne();

@@ -3,17 +3,21 @@ package org.gatun.ipc;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * Counts who is inside of something that any thread may close at any time: who has entered can use it until he leaves,
- * and nobody waits. Any thread.
+ * A lock-free reference count for a resource that any thread may close. After {@link #close}, no new reference can be
+ * taken, and the last holder frees the resource. Thread-safe.
  */
 final class Gate {
     private static final int CLOSED = Integer.MIN_VALUE;
-    /** Bytes before and behind the count keep it out of the cache lines of others, who may be as busy. */
+    /** Index of the counter. The array elements around it are padding against false sharing. */
     private static final int COUNT = 32;
 
     private final AtomicIntegerArray state = new AtomicIntegerArray(2 * COUNT);
 
-    /** {@code false} if it is closed; else to be followed by one {@link #leave}. */
+    /**
+     * Takes a reference, which must be released by one call to {@link #leave}.
+     *
+     * @return false if the resource has been closed
+     */
     boolean enter() {
         int count = state.get(COUNT);
         while (count >= 0 && !state.compareAndSet(COUNT, count, count + 1)) {
@@ -22,12 +26,20 @@ final class Gate {
         return count >= 0;
     }
 
-    /** Whether the gate is closed, and this was the last one inside. */
+    /**
+     * Releases a reference.
+     *
+     * @return true if the resource is closed and this was the last reference
+     */
     boolean leave() {
         return state.decrementAndGet(COUNT) == CLOSED;
     }
 
-    /** Lets nobody in any more, once; whether nobody is inside. */
+    /**
+     * Prevents new references. Must be called only once.
+     *
+     * @return true if no reference is held
+     */
     boolean close() {
         return state.getAndAdd(COUNT, CLOSED) == 0;
     }

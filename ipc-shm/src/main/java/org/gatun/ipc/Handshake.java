@@ -9,11 +9,12 @@ import org.gatun.natives.linux.MessageHeaders;
 import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
-/** An accepted socket until its connection request of 24 bytes is complete and answered. */
+/** The server-side state of an accepted socket, until its 24-byte connection request has been read and responded to. */
 final class Handshake implements Pollable {
     private static final long TIMEOUT_NS = 10_000_000_000L;
     /**
-     * No service has longer messages, so who asks for more is offered this: a connection's three queues are that big.
+     * Upper limit for the negotiated message size, in bytes. No service needs more, and each of a connection's three
+     * queues has this size.
      */
     static final int MAX_MESSAGE_SIZE = 1024 * 1024;
     private static final int MIN_MESSAGE_SIZE = SetupMessages.RESPONSE_LENGTH;
@@ -28,7 +29,7 @@ final class Handshake implements Pollable {
     private int received;
     private Peer peer;
 
-    /** @param uid who connected */
+    /** @param uid the user id of the connecting process */
     Handshake(final IpcServer server, final IpcService service, final int socket, final int uid, final long nowNs) {
         this.server = server;
         this.service = service;
@@ -38,7 +39,11 @@ final class Handshake implements Pollable {
         pollData = server.polls().enter(this);
     }
 
-    /** Has the socket watched; {@code false} when that is not possible. */
+    /**
+     * Registers the socket with epoll.
+     *
+     * @return false if that fails
+     */
     boolean watch() {
         return server.polls().add(socket, Epoll.EPOLLIN, pollData) == 0;
     }
@@ -58,7 +63,7 @@ final class Handshake implements Pollable {
     @Override
     public void ready(final int events, final long nowNs) {
         if (server.budget().isSpent()) {
-            // Level-triggered: it is told again in the next turn.
+            // The socket is level-triggered, so it is reported again in the next duty cycle.
             return;
         }
         final SetupBuffers buffers = server.setupBuffers();
@@ -139,7 +144,7 @@ final class Handshake implements Pollable {
         server.handshakeEnded(this);
     }
 
-    /** Ends it without an answer. */
+    /** Closes the socket without sending a response. */
     void close() {
         leave();
         server.closeSocket(socket);

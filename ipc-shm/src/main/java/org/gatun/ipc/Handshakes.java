@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Accepted sockets that have not asked for a connection yet, the oldest first. A client asks at once; so when there are
- * too many, the oldest give way, of the same user if he has his share. Root's are left alone. One thread.
+ * The accepted sockets that have not yet sent a connection request, oldest first. A well-behaved client sends it
+ * immediately, so the oldest handshake is closed when there are too many: the same user's if that user is at its limit,
+ * otherwise any user's. Root's handshakes are never evicted. Not thread-safe.
  */
 final class Handshakes {
     private static final int USER_MAX = 512;
@@ -17,7 +18,7 @@ final class Handshakes {
     private final int userMax;
     private final int max;
 
-    /** @param descriptors for all clients */
+    /** @param descriptors the number of file descriptors available to all clients */
     Handshakes(final int descriptors) {
         userMax = Math.clamp(descriptors / USER_SHARE, 1, USER_MAX);
         max = Math.clamp(descriptors / SHARE, 1, MAX);
@@ -65,7 +66,7 @@ final class Handshakes {
         open.remove(handshake);
     }
 
-    /** Whether the oldest has had its time. */
+    /** Returns whether the oldest handshake has timed out. */
     boolean isOverdue(final long nowNs) {
         return !open.isEmpty() && open.getFirst().isOverdue(nowNs);
     }
@@ -74,7 +75,7 @@ final class Handshakes {
         open.getFirst().close();
     }
 
-    /** Closes those of a service, or of all for {@code null}. */
+    /** Closes the handshakes of a service, or all handshakes if it is {@code null}. */
     void close(final IpcService service) {
         for (int i = open.size() - 1; i >= 0; i--) {
             if (service == null || open.get(i).belongsTo(service)) {

@@ -10,11 +10,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.gatun.natives.linux.Errno;
 
-/** What the host lets this process have, read when the process starts. Stateless; any thread. */
+/** Reads the host's resource limits for this process at startup. Stateless and thread-safe. */
 final class HostLimits {
-    /** Descriptors that the engine needs for itself: links, log files, what it reads. */
+    /** File descriptors reserved for the engine itself: links, log files and files that it reads. */
     private static final int OWN_DESCRIPTORS = 128;
-    /** Mappings of a connection's three queues. */
+    /** Number of memory mappings for a connection's three queues. */
     private static final int MAPPINGS = 9;
     private static final long MEMORY_SHARE = 4;
     private static final long KIB = 1024;
@@ -23,7 +23,10 @@ final class HostLimits {
     private HostLimits() {
     }
 
-    /** How many descriptors clients may have. The Java VM has raised the soft limit to the hard one. */
+    /**
+     * Returns the number of file descriptors available to clients. The JVM has already raised the soft limit to the
+     * hard limit.
+     */
     static int clientDescriptors() {
         final long descriptors = number("/proc/self/limits", "Max open files +(\\d+)", 1024);
         final long mappings = number("/proc/sys/vm/max_map_count", "(\\d+)", 65_530);
@@ -31,8 +34,8 @@ final class HostLimits {
     }
 
     /**
-     * How many bytes may wait for clients: a quarter of the memory that the process can have, which is locked and
-     * cannot be swapped.
+     * Returns the limit for events queued for slow clients, in bytes: a quarter of the memory available to the process,
+     * because its memory is locked and cannot be swapped.
      */
     static long eventMemory() {
         return Math.min(number("/proc/meminfo", "MemTotal: +(\\d+) kB", Long.MAX_VALUE / KIB) * KIB,
@@ -40,12 +43,12 @@ final class HostLimits {
     }
 
     /**
-     * The memory that the control groups of a process let it have: the least that its own and those around it have, of
-     * either version.
+     * Returns the cgroup memory limit of a process in bytes: the lowest limit of its cgroup and that group's ancestors,
+     * for cgroup v1 or v2.
      *
-     * @param groups of the process, a line each: number, controllers, path
-     * @param mounts where their file systems are. In a container that is its own group, and the paths may be the
-     *     host's.
+     * @param groups the file that lists the process's cgroups, one per line: id, controllers, path
+     * @param mounts the cgroup mount point. In a container this is the container's own group, while the listed paths
+     *     may be the host's.
      */
     static long groupMemory(final Path groups, final Path mounts) {
         long least = Long.MAX_VALUE;
@@ -59,7 +62,7 @@ final class HostLimits {
                 }
             }
         } catch (final IOException e) {
-            // A kernel without control groups.
+            // The kernel has no cgroup support.
         }
         return least;
     }
@@ -75,19 +78,20 @@ final class HostLimits {
 
     private static long number(final String file, final String pattern, final long otherwise) {
         try (InputStream in = new FileInputStream(file)) {
-            // In one piece: a file of /proc/sys ends at the second read.
+            // Use a single read: a second read of a /proc/sys file returns EOF.
             final byte[] bytes = new byte[READ_MAX];
             final Matcher matcher = Pattern.compile(pattern).matcher(new String(bytes, 0, Math.max(0, in.read(bytes)),
                 StandardCharsets.US_ASCII));
             return matcher.find() ? Long.parseLong(matcher.group(1)) : otherwise;
         } catch (final IOException | NumberFormatException e) {
-            // No /proc, or no limit.
+            // /proc is not mounted, or the value is unlimited.
             return otherwise;
         }
     }
 
     /**
-     * What the administrator can do about an error of the kernel, to be put behind its name; empty if there is nothing.
+     * Returns advice for the administrator to append to the description of an errno, or an empty string if there is
+     * none.
      */
     static String remedy(final int errno) {
         return switch (errno) {

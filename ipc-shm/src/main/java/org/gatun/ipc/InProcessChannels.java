@@ -6,7 +6,7 @@ import org.gatun.natives.linux.Clock;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Files;
 
-/** The client's end of a connection inside of one process. */
+/** The client side of an in-process connection. */
 final class InProcessChannels implements ClientChannels {
     private final InProcessLink link;
     private final PollFd eventPoll;
@@ -44,7 +44,7 @@ final class InProcessChannels implements ClientChannels {
         }
         final int length = link.responses.peek();
         if (length < 0) {
-            // Woken for the end.
+            // Woken because the connection was closed.
             return -Errno.ENOTCONN;
         }
         if (length > capacity) {
@@ -60,13 +60,13 @@ final class InProcessChannels implements ClientChannels {
     public int peekEvent(final int timeoutMs) {
         int length = link.events.peek();
         while (length < 0) {
-            // In this order: what the bell was rung for is there to be seen after it was heard.
+            // Order matters: consume the signal first, so that the state it announced is visible to the checks below.
             final boolean wasRung = link.news.hear();
             final boolean wasOver = isOver();
             length = link.events.peek();
             if (length >= 0) {
                 if (wasRung) {
-                    // There may be more, and the descriptor is readable as long as there is.
+                    // Keep the descriptor readable, because more events may be pending.
                     link.news.ring();
                 }
             } else if (wasOver) {
@@ -105,6 +105,6 @@ final class InProcessChannels implements ClientChannels {
 
     @Override
     public void close(final boolean serverDied) {
-        // The link has all there is to close.
+        // The link owns all resources.
     }
 }

@@ -3,7 +3,7 @@ package org.gatun.ipc;
 import java.lang.foreign.MemorySegment;
 import org.gatun.natives.linux.Errno;
 
-/** The server's end of a connection inside of one process. */
+/** The server side of an in-process connection. */
 final class InProcessConnection extends IpcConnection {
     private final InProcessEndpoint endpoint;
     private final InProcessLink link;
@@ -15,7 +15,7 @@ final class InProcessConnection extends IpcConnection {
         this.link = link;
     }
 
-    /** Some client has called. */
+    /** Checks for requests or a disconnect, after any in-process client has signalled the server. */
     void look() {
         if (link.hasClientLeft()) {
             hungUp();
@@ -83,7 +83,7 @@ final class InProcessConnection extends IpcConnection {
 
     @Override
     void clearWakeUps() {
-        // One bell is for all of them.
+        // All in-process connections share one signal, so there is nothing to drain.
     }
 
     @Override

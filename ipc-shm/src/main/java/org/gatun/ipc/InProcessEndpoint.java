@@ -8,8 +8,11 @@ import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Processes;
 
 /**
- * The services of an engine for clients in its own process: messages go through queues in memory, and nobody is asked
- * who he is. Any thread connects, but the engine's own, which would wait for itself. All else is the server's.
+ * Connects clients to an engine in the same process through in-memory queues. Clients have the credentials of the
+ * process itself.
+ *
+ * <p>Any thread may connect except the server's thread, which would deadlock. All other state is confined to the
+ * server's thread.
  */
 public final class InProcessEndpoint implements ClientEndpoint {
     private final IpcServer server;
@@ -20,11 +23,11 @@ public final class InProcessEndpoint implements ClientEndpoint {
     private final ConnectionList<InProcessConnection> connections = new ConnectionList<>();
     private volatile boolean isClosed;
 
-    /** Somebody who waits for a connection. */
+    /** A pending connection request. */
     private record Caller(String service, int maxMessageSize, CompletableFuture<Answer> answer) {
     }
 
-    /** Either a connection, or a negative errno. */
+    /** The result of a connection request: either a link or a negative errno. */
     private record Answer(InProcessLink link, int error) {
     }
 
@@ -58,7 +61,7 @@ public final class InProcessEndpoint implements ClientEndpoint {
         return new IpcException("connect to service " + service + " of an engine in this process", error);
     }
 
-    /** Whether the engine has ended. */
+    /** Returns whether the engine has stopped. */
     @Override
     public boolean isClosed() {
         return isClosed;
@@ -70,7 +73,7 @@ public final class InProcessEndpoint implements ClientEndpoint {
             try {
                 caller.answer().complete(answer(caller));
             } finally {
-                // Where that has thrown, he does not wait for ever.
+                // If the call above threw, do not leave the client blocked forever.
                 caller.answer().complete(new Answer(null, -Errno.ENOMEM));
             }
         }
@@ -106,7 +109,7 @@ public final class InProcessEndpoint implements ClientEndpoint {
         connections.remove(connection);
     }
 
-    /** After the services. */
+    /** Closes the endpoint and rejects pending requests. Must be called after the services have been closed. */
     void close() {
         isClosed = true;
         for (Caller caller = callers.poll(); caller != null; caller = callers.poll()) {

@@ -5,25 +5,25 @@ import java.lang.foreign.MemorySegment;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.gatun.natives.linux.LinuxException;
 
-/** What the two ends of a connection inside of one process share. Each field says who writes it. */
+/** The state shared by the client and server sides of an in-process connection. Each field names its writer. */
 final class InProcessLink implements Lifeline {
-    /** By the client. */
+    /** The request queue, written by the client. */
     final MessageQueue requests;
-    /** By the server. */
+    /** The response queue, written by the server. */
     final MessageQueue responses;
-    /** By the server. */
+    /** The event queue, written by the server. */
     final MessageQueue events;
-    /** Counts the responses, and wakes who waits for one. */
+    /** Counts pending responses and wakes the thread that waits for one. */
     final MemorySegment semaphore = Arena.ofAuto().allocate(QueueSemaphore.SIZE, Long.BYTES);
-    /** Rung by the server for events, and at its end. */
+    /** Signalled by the server when it sends an event or disconnects. */
     final Bell news;
-    /** The server's own bell. */
+    /** Wakes the server's thread. */
     private final Bell server;
-    /** By the server. */
+    /** The flow control value, written by the server. */
     private volatile int flowControl;
     private volatile boolean hasServerLeft;
     private volatile boolean hasClientLeft;
-    /** Those that may still use the queues. */
+    /** The number of sides that may still use the queues. */
     private final AtomicInteger ends = new AtomicInteger(2);
 
     InProcessLink(final int maxMessageSize, final Bell server) throws IpcException {
@@ -47,24 +47,27 @@ final class InProcessLink implements Lifeline {
         flowControl = value;
     }
 
-    /** The client has sent something. */
+    /** Notifies the server that the client has sent a request. */
     void callServer() {
         server.ring();
     }
 
-    /** Wakes whoever waits at the client's end. */
+    /** Wakes all client threads that wait for a response or an event. */
     void wakeClient() {
         QueueSemaphore.post(semaphore, 0);
         news.ring();
     }
 
-    /** The server's end goes. */
+    /** Marks the server side as closed and wakes the client. */
     void endServer() {
         hasServerLeft = true;
         wakeClient();
     }
 
-    /** One end uses the queues no more. The garbage collector does not know how much memory they take. */
+    /**
+     * Releases one side's reference. The last one frees the queues explicitly, because the garbage collector does not
+     * account for their native memory.
+     */
     void release() {
         if (ends.decrementAndGet() == 0) {
             requests.giveBack();

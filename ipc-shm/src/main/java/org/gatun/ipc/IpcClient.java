@@ -9,16 +9,17 @@ import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.natives.linux.Errno;
 
 /**
- * The client's end of one connection to one service, of a Gatun or a C engine, over the transport that the engine
- * chose, or in this process.
+ * A client connection to one service of a Gatun or C corosync engine, either in-process or over the IPC transport that
+ * the engine selected.
  *
- * <p>Results are ≥ 0 or a negative errno; {@link CsErrors#ofResult} gives the library's error. After -ENOTCONN the
- * connection is of no use but to be closed; once it is closed, every call answers -EBADF. One thread at a time sends
- * requests and receives responses; one, which may be another, receives events. Any thread may {@link #close}. Nothing
- * allocates after {@link #connect}.
+ * <p>Results are non-negative on success, or a negative errno that {@link CsErrors#ofResult} maps to a library error.
+ * After -ENOTCONN the connection can only be closed. After closing, every call returns -EBADF.
+ *
+ * <p>One thread at a time may send requests and receive responses, and one thread at a time, possibly another, may
+ * receive events. Any thread may {@link #close}. Allocation-free after {@link #connect}.
  */
 public final class IpcClient implements AutoCloseable {
-    /** What all of corosync's libraries ask for, in bytes. */
+    /** The maximum message size that all of corosync's libraries request, in bytes. */
     public static final int DEFAULT_MESSAGE_SIZE = 1_048_576;
 
     private static final int LIVENESS_MS = 2000;
@@ -30,13 +31,13 @@ public final class IpcClient implements AutoCloseable {
     private final Gate events = new Gate();
     private final AtomicBoolean isClosed = new AtomicBoolean();
     /**
-     * Who may still use the channels: those inside of each gate, and the one that closes them. The last one releases
-     * what they hold.
+     * References to the channels: one for the request side, one for the event side and one for the closing thread. The
+     * last to be released frees the channels.
      */
     private final AtomicInteger users = new AtomicInteger(3);
     private int flowControlMax = 1;
     private volatile boolean isBroken;
-    /** How long the last requests wait for their answers; below 0 = others follow. */
+    /** The response timeout during shutdown in milliseconds, or negative before {@link #hurry} is called. */
     private volatile int lastWaitMs = -1;
 
     IpcClient(final Lifeline lifeline, final int maxMessageSize, final ClientChannels channels) {
@@ -45,30 +46,33 @@ public final class IpcClient implements AutoCloseable {
         this.channels = channels;
     }
 
-    /** As {@link ClientEndpoint#connect} with {@link #DEFAULT_MESSAGE_SIZE}. */
+    /** Connects with {@link #DEFAULT_MESSAGE_SIZE}; see {@link ClientEndpoint#connect}. */
     public static IpcClient connect(final ClientEndpoint endpoint, final String service) throws IpcException {
         return endpoint.connect(service, DEFAULT_MESSAGE_SIZE);
     }
 
-    /** The agreed limit of a message, in bytes. */
+    /** Returns the negotiated maximum message size in bytes. */
     public int maxMessageSize() {
         return maxMessageSize;
     }
 
-    /** The engine's process id, 0 if it is not in this pid namespace. */
+    /** Returns the engine's process id, or 0 if it is in another PID namespace. */
     public int serverPid() {
         return lifeline.serverPid();
     }
 
     /**
-     * For an application's own poll loop: readable when there are events, or when the engine is gone; -1 after {@link
-     * #close}.
+     * Returns a file descriptor for the application's poll loop, or -1 after {@link #close}. It is readable when events
+     * are pending or the engine has disconnected.
      */
     public int fd() {
         return isClosed.get() ? -1 : channels.fd();
     }
 
-    /** Whether the engine is there, and keeps the connection. Events may wait all the same. Any thread. */
+    /**
+     * Returns whether the engine is running and has not closed the connection. Events may still be pending if it has.
+     * Thread-safe.
+     */
     public boolean isConnected() {
         if (isClosed.get() || isBroken || !events.enter()) {
             return false;
@@ -81,9 +85,9 @@ public final class IpcClient implements AutoCloseable {
     }
 
     /**
-     * Up to which value of the engine's flow control requests are refused with -EAGAIN: 1 (default), or 2. With
-     * 2 they are also refused during a synchronisation and while the send queue is full; others wait for the engine
-     * then.
+     * Sets the highest engine flow control value at which requests fail with -EAGAIN: 1 (the default) or 2. With 2,
+     * requests also fail during synchronization and while the engine's send queue is full. With 1, they wait for the
+     * engine in those cases.
      */
     public void setFlowControlMax(final int max) {
         if (max < 1 || max > 2) {
@@ -93,19 +97,20 @@ public final class IpcClient implements AutoCloseable {
     }
 
     /**
-     * For the last requests before {@link #close}: an engine that does not answer in time counts as gone from now on.
-     * Any thread.
+     * Sets a response timeout for the last requests before {@link #close}. From now on, an engine that does not respond
+     * in time counts as disconnected. Thread-safe.
      *
-     * @param timeoutMs up to 2000
+     * @param timeoutMs at most 2000
      */
     public void hurry(final int timeoutMs) {
         lastWaitMs = timeoutMs;
     }
 
     /**
-     * Sends a request of two parts without waiting for an answer; the second may be {@code null} with length 0.
+     * Sends a request made of a head and a body, without waiting for a response. The body may be {@code null} with
+     * length 0.
      *
-     * @return 0; -EAGAIN = flow control or no room, nothing was sent; -EMSGSIZE; -ENOTCONN
+     * @return 0; -EAGAIN if nothing was sent because of flow control or a full queue; -EMSGSIZE; or -ENOTCONN
      */
     public int send(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
         final long bodyOffset, final int bodyLength) {
@@ -120,9 +125,9 @@ public final class IpcClient implements AutoCloseable {
     }
 
     /**
-     * Sends a request and waits for the answer as long as the engine lives.
+     * Sends a request and blocks until the response arrives or the engine disconnects.
      *
-     * @return length of the response, at least 24; or what {@link #send} and {@link #receiveResponse} answer
+     * @return the response length, at least 24, or an error from {@link #send} or {@link #receiveResponse}
      */
     public int call(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
         final long bodyOffset, final int bodyLength, final MemorySegment response, final long responseOffset,
@@ -139,10 +144,10 @@ public final class IpcClient implements AutoCloseable {
     }
 
     /**
-     * Waits for a response as long as the engine lives.
+     * Blocks until a response arrives or the engine disconnects.
      *
-     * @return its length, at least 24; -ENOBUFS = longer than {@code capacity}, and with shared memory it stays there;
-     *     -EBADMSG; -ENOTCONN
+     * @return the response length, at least 24; -ENOBUFS if it exceeds {@code capacity}, in which case it stays queued
+     *     with the shared-memory transport; -EBADMSG; or -ENOTCONN
      */
     public int receiveResponse(final MemorySegment response, final long offset, final int capacity) {
         if (!requests.enter()) {
@@ -189,11 +194,11 @@ public final class IpcClient implements AutoCloseable {
     }
 
     /**
-     * The oldest event, which stays where it is until {@link #releaseEvent}: at {@link #eventOffset} of {@link
-     * #eventSegment}.
+     * Waits for the oldest event without copying it. It is at {@link #eventOffset} in {@link #eventSegment} until
+     * {@link #releaseEvent}.
      *
-     * @param timeoutMs 0 does not wait, -1 waits as long as the engine lives
-     * @return its length; -EAGAIN = none in time; -ENOTCONN, after the last event was received; -EBADMSG
+     * @param timeoutMs 0 to return immediately, or -1 to wait until the engine disconnects
+     * @return the event length; -EAGAIN on timeout; -ENOTCONN if disconnected and no events remain; or -EBADMSG
      */
     public int peekEvent(final int timeoutMs) {
         if (!events.enter()) {
@@ -211,19 +216,19 @@ public final class IpcClient implements AutoCloseable {
     }
 
     /**
-     * See {@link #peekEvent}. Who uses it after {@link #close} gets an {@link IllegalStateException}, or the event as
-     * it was.
+     * Returns the segment that holds the event from {@link #peekEvent}. After {@link #close}, accessing it either
+     * throws {@link IllegalStateException} or reads the unchanged event.
      */
     public MemorySegment eventSegment() {
         return channels.eventSegment();
     }
 
-    /** See {@link #peekEvent}; a multiple of 4. */
+    /** Returns the offset of the event from {@link #peekEvent}, a multiple of 4. */
     public long eventOffset() {
         return channels.eventOffset();
     }
 
-    /** Gives the space of the peeked event back; once for each event. */
+    /** Releases the peeked event. Must be called exactly once per event. */
     public void releaseEvent() {
         try {
             channels.releaseEvent();
@@ -256,19 +261,19 @@ public final class IpcClient implements AutoCloseable {
         }
     }
 
-    /** As {@link #close(int)}, without a last request. */
+    /** Closes the connection without a final request; see {@link #close(int)}. */
     @Override
     public void close() {
         close(-1);
     }
 
     /**
-     * Ends the connection, at once for those who wait inside of another call; an engine that hangs delays that by 2 s.
-     * If the engine died without cleaning up, its files are removed. A second call does nothing. Any thread, also one
-     * that handles an event.
+     * Closes the connection and immediately wakes threads blocked in other calls. An unresponsive engine delays this by
+     * up to 2 seconds. If the engine crashed, its files are removed. Idempotent and thread-safe; may be called while
+     * handling an event.
      *
-     * @param lastRequest id of a request without content to be answered before, if nobody else is sending one; below 0
-     *     = none
+     * @param lastRequest the id of an empty request to complete before closing, unless another thread is sending;
+     *     negative for none
      */
     public void close(final int lastRequest) {
         if (!isClosed.compareAndSet(false, true)) {

@@ -9,17 +9,21 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.natives.linux.Errno;
 
 /**
- * A client's connection, as its service sees it. Only for the thread that drives the {@link IpcServer}. A connection
- * that has ended ignores every call.
+ * The server side of a client connection, as seen by its service. A closed connection ignores all calls. Confined to
+ * the thread that drives the {@link IpcServer}.
  *
- * <p>Events keep their order: while the client does not read, they wait in memory, up to the server's limit; a client
- * that passes it is disconnected, and the owner told. Responses go their own way beside the events.
+ * <p>Events are delivered in order. While the client does not read them, they are queued in memory up to the server's
+ * limit. A client that exceeds the limit is disconnected and reported to {@link IpcReports}. Responses use a separate
+ * channel.
  */
 public abstract class IpcConnection {
     private static final int PROC_NAME_MAX = 31;
-    /** How long the requests of a client that has gone are still served: others learn of its end only then. */
+    /**
+     * How long the remaining requests of a disconnected client are still served. Other clients learn of the disconnect
+     * only afterwards.
+     */
     private static final long LAST_REQUESTS_NS = 100_000_000L;
-    /** A look at the clock is worth so many requests. */
+    /** Number of requests served between two checks of the clock. */
     private static final int REQUESTS_A_LOOK = 4;
 
     final IpcServer server;
@@ -64,27 +68,27 @@ public abstract class IpcConnection {
             final int to = stat.lastIndexOf(')');
             return from > 0 && to >= from ? stat.substring(from, Math.min(to, from + PROC_NAME_MAX)) : "";
         } catch (final IOException e) {
-            // Ended already, or of another pid namespace: it has no name to tell.
+            // The process has exited or is in another PID namespace.
             return "";
         }
     }
 
-    /** Process id by the kernel's word, 0 if it is not in this pid namespace. */
+    /** Returns the client's process id from its socket credentials, or 0 if it is in another PID namespace. */
     public final int pid() {
         return pid;
     }
 
-    /** User id by the kernel's word. */
+    /** Returns the client's user id from its socket credentials. */
     public final int uid() {
         return uid;
     }
 
-    /** Group id by the kernel's word; supplementary groups are not known. */
+    /** Returns the client's group id from its socket credentials. Supplementary groups are not available. */
     public final int gid() {
         return gid;
     }
 
-    /** The client's command name when it connected, at most 15 characters with Linux. */
+    /** Returns the client's command name at connection time, which Linux limits to 15 characters. */
     public final String procName() {
         return procName;
     }
@@ -105,12 +109,12 @@ public abstract class IpcConnection {
         return statistics;
     }
 
-    /** Whether events wait in memory. */
+    /** Returns whether events are waiting in the overflow queue. */
     public final boolean isQueueing() {
         return !overflow.isEmpty();
     }
 
-    /** How many events wait in memory. */
+    /** Returns the number of events in the overflow queue. */
     public final int queued() {
         return overflow.count();
     }
@@ -119,17 +123,17 @@ public abstract class IpcConnection {
         return !ended;
     }
 
-    /** The agreed limit of a message, in bytes. */
+    /** Returns the negotiated maximum message size in bytes. */
     public final int maxMessageSize() {
         return maxMessageSize;
     }
 
-    /** The value that the client sees: 0 = it may send. */
+    /** Returns the flow control value published to the client; 0 means that it may send. */
     public final int flowControl() {
         return flowControl;
     }
 
-    /** Sets what the client sees; while it is not 0 its requests are not read. */
+    /** Publishes a flow control value to the client. Its requests are not read while the value is nonzero. */
     public final void setFlowControl(final int value) {
         if (ended || value == flowControl) {
             return;
@@ -148,7 +152,7 @@ public abstract class IpcConnection {
         }
     }
 
-    /** Answers a request. Copies the bytes. */
+    /** Sends the response to a request. The bytes are copied. */
     public final void respond(final MemorySegment message, final long offset, final int length) {
         if (ended || gone) {
             return;
@@ -169,7 +173,7 @@ public abstract class IpcConnection {
         }
     }
 
-    /** Sends an event of two parts, the second of which may be {@code null} with length 0. Copies the bytes. */
+    /** Sends an event made of a head and a body. The body may be {@code null} with length 0. The bytes are copied. */
     public final void event(final MemorySegment head, final long headOffset,
         final int headLength, final MemorySegment body, final long bodyOffset, final int bodyLength) {
         if (ended || gone) {
@@ -198,7 +202,7 @@ public abstract class IpcConnection {
         }
     }
 
-    /** Bytes of memory that hold its waiting events. */
+    /** Returns the memory used by the overflow queue, in bytes. */
     final long heldMemory() {
         return overflow.held();
     }
@@ -207,7 +211,11 @@ public abstract class IpcConnection {
         drop("client is not reading its events: queued=" + overflow.count() + ", bytes=" + overflow.held());
     }
 
-    /** 0, -EAGAIN, or an error after which the connection has ended. */
+    /**
+     * Tries to send an event without queueing it.
+     *
+     * @return 0, -EAGAIN if the channel is full, or another error after closing the connection
+     */
     private int trySendEvent(final MemorySegment head, final long headOffset,
         final int headLength, final MemorySegment body, final long bodyOffset, final int bodyLength) {
         final int rc;
@@ -230,9 +238,14 @@ public abstract class IpcConnection {
         return rc;
     }
 
-    /** Moves waiting events on; {@code false} when none waits any more. Counts nothing for those that find no room. */
+    /**
+     * Moves events from the overflow queue to the client's channel. Attempts that find it full are not counted as
+     * retries.
+     *
+     * @return true if events remain queued
+     */
     final boolean flushQueue() {
-        // A queue's worth at most: what the client reads meanwhile makes room without end.
+        // Send at most one channel's capacity, because a fast reader could keep this loop running indefinitely.
         for (long left = maxMessageSize; left > 0 && !ended && !overflow.isEmpty(); ) {
             left -= overflow.length();
             final long retries = statistics.sendRetries;
@@ -253,7 +266,7 @@ public abstract class IpcConnection {
         return false;
     }
 
-    /** Ends the connection; {@link IpcHandler#disconnected} follows when the current call has returned. */
+    /** Closes the connection. {@link IpcHandler#disconnected} is called after the current callback returns. */
     public final void close() {
         if (!ended) {
             ended = true;
@@ -262,7 +275,7 @@ public abstract class IpcConnection {
         }
     }
 
-    /** Ends it for a reason that the owner shall know. */
+    /** Closes the connection and reports the reason to {@link IpcReports}. */
     final void drop(final String reason) {
         if (!ended) {
             close();
@@ -274,7 +287,7 @@ public abstract class IpcConnection {
         drop("shared memory file was truncated: " + error.getMessage());
     }
 
-    /** The client is there, and its answer is sent. */
+    /** Passes the connection to its service, after the handshake response has been sent. */
     final void start() {
         connected = true;
         service.add(this);
@@ -285,7 +298,7 @@ public abstract class IpcConnection {
         }
     }
 
-    /** The end of an ended connection: the hang-up, the service, then the files. */
+    /** Tears down a closed connection: disconnects the client, notifies the service, then removes the files. */
     final void finish() {
         hangUp();
         if (connected) {
@@ -300,7 +313,7 @@ public abstract class IpcConnection {
         server.shares().giveBack(uid, transport, maxMessageSize);
     }
 
-    /** Has the server serve the connection in its next turn. */
+    /** Schedules the connection to be served in the server's next duty cycle. */
     final void markReady() {
         if (!inReady && !ended) {
             inReady = true;
@@ -308,7 +321,11 @@ public abstract class IpcConnection {
         }
     }
 
-    /** One turn of a connection that was marked ready; {@code false} when it has nothing more. */
+    /**
+     * Serves one batch of requests of a connection that was marked ready.
+     *
+     * @return true if it should be served again
+     */
     final boolean turn() {
         if (!ended && flowControl == 0) {
             serve(batch());
@@ -327,7 +344,7 @@ public abstract class IpcConnection {
         return gone && System.nanoTime() - goneNs > LAST_REQUESTS_NS;
     }
 
-    /** Serves requests at once if the turn has time for it, and what remains in the next turns. */
+    /** Serves a batch of requests now if the duty cycle has time left, and schedules the rest for later cycles. */
     final void serveNow() {
         if (!ended && flowControl == 0 && !inReady) {
             if (server.budget().isSpent()) {
@@ -341,12 +358,12 @@ public abstract class IpcConnection {
         }
     }
 
-    /** Whether the rest of a batch must wait for the next turn. */
+    /** Returns whether the cycle budget is spent, so that the rest of the batch must wait for the next duty cycle. */
     final boolean isTurnOver(final int served) {
         return served % REQUESTS_A_LOOK == REQUESTS_A_LOOK - 1 && server.budget().isSpent();
     }
 
-    /** Now and then: what {@link #clearWakeUps} does, and the requests that were missed for want of it. */
+    /** Periodic maintenance: calls {@link #clearWakeUps} and schedules requests whose wake-up was lost. */
     final void refresh() {
         if (!ended) {
             clearWakeUps();
@@ -356,15 +373,12 @@ public abstract class IpcConnection {
         }
     }
 
-    /**
-     * Takes wake-ups without requests off the client's socket: it fills up with them, and those that matter find no
-     * room.
-     */
+    /** Drains stale wake-up bytes from the client's socket. They would otherwise fill it and block new wake-ups. */
     abstract void clearWakeUps();
 
     /**
-     * The client closed or died. Programs send and exit, so what it had sent is still served if it may be read now, in
-     * its turns as before, but not for long. Nobody is there to be answered.
+     * Handles a client that closed the connection or crashed. Programs often send and exit, so pending requests are
+     * still served for a short time, subject to flow control. Responses are discarded.
      */
     final void hungUp() {
         if (!gone) {
@@ -375,7 +389,10 @@ public abstract class IpcConnection {
         }
     }
 
-    /** A connection made while its service is off is not held up until the rate is set again. */
+    /**
+     * Returns the number of requests to serve per duty cycle. It is at least 1, so that a connection made while the
+     * service's rate is off does not stall.
+     */
     private int batch() {
         return Math.max(1, service.rate().batch());
     }
@@ -401,9 +418,9 @@ public abstract class IpcConnection {
     }
 
     /**
-     * Checks a request that the client cannot change any more and hands it to the service.
+     * Validates a request and passes it to the service. The client must no longer be able to modify the bytes.
      *
-     * @param length as the transport gives it
+     * @param length the length reported by the transport
      */
     final void dispatch(final MemorySegment message, final long offset, final int length) {
         if (length < RequestHeader.LENGTH) {
@@ -427,26 +444,41 @@ public abstract class IpcConnection {
         }
     }
 
-    /** 0, -EAGAIN = no room, or an error that ends the connection. */
+    /**
+     * Writes a response to the client's channel.
+     *
+     * @return 0, -EAGAIN if the channel is full, or an error that closes the connection
+     */
     abstract int sendResponse(MemorySegment message, long offset, int length);
 
-    /** 0, -EAGAIN = no room now, or an error that ends the connection. */
+    /**
+     * Writes an event to the client's channel.
+     *
+     * @return 0, -EAGAIN if the channel is full, or an error that closes the connection
+     */
     abstract int sendEvent(MemorySegment head, long headOffset, int headLength, MemorySegment body, long bodyOffset,
         int bodyLength);
 
     abstract void publishFlowControl(int value);
 
-    /** Reads at most {@code most} requests and {@link #dispatch}es them, until there is none or reading must stop. */
+    /**
+     * Reads and {@linkplain #dispatch dispatches} up to {@code most} requests. Stops early if none is left or reading
+     * must pause.
+     */
     abstract void serveRequests(int most);
 
     abstract boolean requestsWaiting();
 
-    /** Has its descriptors watched, once the client has its answer: 0, or a negative errno. */
+    /**
+     * Registers the connection's descriptors with epoll, after the handshake response has been sent.
+     *
+     * @return 0, or a negative errno
+     */
     abstract int watch();
 
-    /** Closes what the client sees as the connection's end. */
+    /** Closes the channel through which the client detects the disconnect. */
     abstract void hangUp();
 
-    /** Removes files and mappings. */
+    /** Removes the connection's files and mappings. */
     abstract void release();
 }

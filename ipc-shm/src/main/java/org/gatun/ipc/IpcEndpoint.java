@@ -7,21 +7,18 @@ import java.util.Objects;
 import org.gatun.natives.linux.SocketAddresses;
 
 /**
- * Where the sockets of an engine's services are: how a service's name becomes the address of its listening socket.
- * Immutable; any thread.
+ * Maps service names to the addresses of an engine's listening Unix sockets. Immutable.
  *
- * <p>An abstract name, padded with zeros to the whole of {@code sockaddr_un} as libqb does it, in the network namespace
- * of the process; or a file {@code socketDirectory/name}. Prefix and suffix are put round the service's name, so that
- * several engines fit into one network namespace; C engines and C clients use neither.
+ * <p>An address is either an abstract name in the process's network namespace, zero-padded to the full
+ * {@code sockaddr_un} as in libqb, or the file {@code socketDirectory/name}. An optional prefix and suffix around the
+ * service name let several engines share a network namespace. C corosync and its clients use neither.
  */
 public final class IpcEndpoint implements ClientEndpoint {
-    /**
-     * libqb uses files as sockets, and not abstract names, if this file exists when the process first needs to know.
-     */
+    /** If this file exists when libqb first checks, it uses socket files instead of abstract names. */
     public static final Path FORCE_FILESYSTEM_SOCKETS = Path.of("/etc/libqb/force-filesystem-sockets");
-    /** Where Debian's libqb puts socket files; upstream's default is {@code /var/run}. */
+    /** The directory in which Debian's libqb creates socket files. The upstream default is {@code /var/run}. */
     public static final Path DEFAULT_SOCKET_DIRECTORY = Path.of("/tmp");
-    /** Where queues and control files are made. */
+    /** The directory in which queues and control files are created. */
     public static final String SHARED_MEMORY = "/dev/shm";
 
     private static final int ABSTRACT_NAME_MAX = 106;
@@ -30,7 +27,7 @@ public final class IpcEndpoint implements ClientEndpoint {
     private final Path socketDirectory;
     private final String prefix;
     private final String suffix;
-    /** How long an engine may take to answer who connects; -1 = for ever, as with the C libraries. */
+    /** The connect timeout in milliseconds, or -1 to wait indefinitely, as the C libraries do. */
     private final int answerMs;
 
     private IpcEndpoint(final Path socketDirectory, final String prefix, final String suffix, final int answerMs) {
@@ -40,22 +37,22 @@ public final class IpcEndpoint implements ClientEndpoint {
         this.answerMs = answerMs;
     }
 
-    /** As the C libraries of this machine do it, the force file included. */
+    /** Returns the endpoint that this host's C libraries use, honoring {@link #FORCE_FILESYSTEM_SOCKETS}. */
     public static IpcEndpoint standard() {
         return Files.exists(FORCE_FILESYSTEM_SOCKETS) ? filesystem(DEFAULT_SOCKET_DIRECTORY) : abstractNames();
     }
 
-    /** Abstract names. */
+    /** Returns an endpoint that uses abstract socket names. */
     public static IpcEndpoint abstractNames() {
         return new IpcEndpoint(null, "", "", -1);
     }
 
-    /** Socket files in a directory that exists. */
+    /** Returns an endpoint that uses socket files in an existing directory. */
     public static IpcEndpoint filesystem(final Path socketDirectory) {
         return new IpcEndpoint(Objects.requireNonNull(socketDirectory), "", "", -1);
     }
 
-    /** The same with text before and behind the names of the services. */
+    /** Returns a copy of this endpoint with the given prefix and suffix around service names. */
     public IpcEndpoint withNames(final String before, final String behind) {
         return new IpcEndpoint(socketDirectory, before, behind, answerMs);
     }
@@ -70,28 +67,27 @@ public final class IpcEndpoint implements ClientEndpoint {
         return SetupSocket.connect(this, service, maxMessageSize, answerMs);
     }
 
-    /** Never: the next engine may take its names. */
+    /** Returns false, because another engine may later bind the same addresses. */
     @Override
     public boolean isClosed() {
         return false;
     }
 
-    /** Whether services have socket files. */
+    /** Returns whether this endpoint uses socket files. */
     public boolean isFilesystem() {
         return socketDirectory != null;
     }
 
-    /**
-     * The socket file of a service, {@code null} for an abstract name.
-     */
+    /** Returns the socket file of a service, or {@code null} if abstract names are used. */
     public Path socketFile(final String service) {
         return socketDirectory == null ? null : socketDirectory.resolve(prefix + service + suffix);
     }
 
     /**
-     * Writes the address of a service's listening socket; answers its length.
+     * Writes the address of a service's listening socket.
      *
-     * @throws IllegalArgumentException if it is too long
+     * @return the address length
+     * @throws IllegalArgumentException if the name is too long
      */
     int address(final MemorySegment sockaddr, final String service) {
         final Path file = socketFile(service);
@@ -102,7 +98,7 @@ public final class IpcEndpoint implements ClientEndpoint {
         if (file == null) {
             return SocketAddresses.setUnixAbstract(sockaddr, 0, name);
         }
-        // libqb's length does not count the terminating zero; the kernel takes both for the same file.
+        // libqb's address length excludes the terminating NUL; the kernel resolves both forms to the same file.
         return SocketAddresses.setUnixPath(sockaddr, 0, name);
     }
 

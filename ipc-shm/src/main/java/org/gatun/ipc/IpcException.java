@@ -3,27 +3,30 @@ package org.gatun.ipc;
 import org.gatun.ipc.message.CsError;
 import org.gatun.natives.linux.Errno;
 
-/** A connection or a listening socket could not be made, or its files could not be. */
+/** Thrown when a connection, a listening socket or one of their files cannot be created. */
 public final class IpcException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final int errno;
 
     /**
-     * @param what the step that failed, with its object
-     * @param result the negative errno of the step
+     * @param what the operation that failed and its operand
+     * @param result the negative errno of the operation
      */
     public IpcException(final String what, final int result) {
         super(Errno.describe(what, result));
         this.errno = -result;
     }
 
-    /** The error number, above 0: EAGAIN = the engine is not ready, EACCES = denied, ECONNREFUSED = nobody listens. */
+    /**
+     * Returns the positive errno. EAGAIN means that the engine is not ready, EACCES that access is denied, and
+     * ECONNREFUSED that no engine is listening.
+     */
     public int errno() {
         return errno;
     }
 
-    /** What the C libraries return for it. */
+    /** Returns the error code that the C libraries return for this failure. */
     public CsError error() {
         return CsErrors.ofResult(-errno);
     }

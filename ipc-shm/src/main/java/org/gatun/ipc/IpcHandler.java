@@ -2,24 +2,28 @@ package org.gatun.ipc;
 
 import java.lang.foreign.MemorySegment;
 
-/** What a service does with its clients. Called on the thread that drives the {@link IpcServer}; must not block. */
+/**
+ * The callbacks through which a service handles its clients. Called on the thread that drives the {@link IpcServer};
+ * must not block.
+ */
 public interface IpcHandler {
     /**
-     * Decides on a connection by the credentials that the kernel gives.
+     * Decides whether to accept a connection, based on the peer's socket credentials.
      *
-     * @return 0 = accepted, or a negative errno that the client gets
+     * @return 0 to accept, or a negative errno to send to the client
      */
     int accept(int pid, int uid, int gid);
 
-    /** The client has its answer: events may be sent from now on. */
+    /** Called when the handshake is complete. Events may be sent from now on. */
     void connected(IpcConnection connection);
 
     /**
-     * One request. The bytes are a private copy and valid until this returns; the size in the header is {@code length},
-     * at least 16. Answered by {@link IpcConnection#respond}, now or later, if the request's kind has an answer.
+     * Handles a request. The bytes are a private copy, valid only during this call. {@code length} equals the size in
+     * the header and is at least 16. If the request type has a response, send it with {@link IpcConnection#respond},
+     * now or later.
      */
     void request(IpcConnection connection, MemorySegment message, long offset, int length);
 
-    /** The connection has ended, once for each that was {@link #connected}; the object does nothing more. */
+    /** Called once when a connection that was {@link #connected} has closed. The connection ignores further calls. */
     void disconnected(IpcConnection connection);
 }

@@ -1,13 +1,16 @@
 package org.gatun.ipc;
 
-/** How fast the connections of a service are served, and what their clients are told. */
+/** The rate at which a service's requests are served, and the flow control value published to its clients. */
 public enum IpcRate {
     FAST(50, 0),
     NORMAL(5, 0),
     SLOW(1, 0),
-    /** Nothing is read; no client may send. */
+    /** Requests are not read, and no client may send. */
     OFF(0, 1),
-    /** Nothing is read; clients that ask for it may not send, the others' requests wait in the queue. */
+    /**
+     * Requests are not read. Clients that opted in to this level may not send; the requests of others wait in their
+     * queues.
+     */
     OFF_2(0, 2);
 
     private final int batch;
@@ -18,12 +21,12 @@ public enum IpcRate {
         this.flowControl = flowControl;
     }
 
-    /** Most requests of one connection in one turn. */
+    /** Returns the maximum number of requests served per connection and duty cycle. */
     int batch() {
         return batch;
     }
 
-    /** What stands in the request queue for the client to see. */
+    /** Returns the flow control value published to clients in the request queue. */
     int flowControl() {
         return flowControl;
     }

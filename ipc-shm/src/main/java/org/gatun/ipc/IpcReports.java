@@ -1,19 +1,16 @@
 package org.gatun.ipc;
 
-/**
- * What a server tells its owner besides the clients' requests, for the log. Called on the thread that drives the
- * {@link IpcServer}.
- */
+/** Listener for IPC server events that should be logged. Called on the thread that drives the {@link IpcServer}. */
 public interface IpcReports {
-    /** A connection was ended by this side because of {@code reason}. */
+    /** Called when the server has closed a connection for the given reason. */
     void dropped(IpcConnection connection, String reason);
 
-    /** The user of {@link #failed} if no single one is meant. */
+    /** The uid passed to {@link #failed} when the failure concerns no particular user. */
     int NOBODY = -1;
 
-    /** A connection could not be set up. */
+    /** Called when a connection could not be established. */
     void failed(String service, int uid, String reason);
 
-    /** All events that had waited because the client did not read them are in its queue now. */
+    /** Called when a slow client's overflow queue has been drained into its event channel. */
     void queueEmpty(IpcConnection connection, int queued, int sent);
 }

@@ -14,29 +14,29 @@ import org.gatun.natives.linux.Files;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * The engine's end of the local protocol: the services' listening sockets, their connections and the queues of slow
- * readers. It has no thread and owns no loop: the owner waits on its own epoll descriptor, passes events on, and runs
- * {@link #doWork} in each cycle.
+ * The server side of libqb IPC: the services' listening sockets, their connections, and the overflow queues of slow
+ * clients. It has no thread or event loop of its own. The owner waits on its epoll descriptor, forwards the events, and
+ * calls {@link #doWork} in each duty cycle.
  * <pre>{@code
  *  n = Epoll.epollWait(epollFd, events, timeout from server.nextDeadlineNs(now));
  *  for each event: if (server.owns(data)) server.onReady(data, bits, now);
- *  … whatever else makes events …
- *  server.doWork(now);          // wakes the clients that got events since the last time
+ *  … other work that may send events …
+ *  server.doWork(now);          // wakes the clients that were sent events since the last call
  * }</pre>
  *
- * <p>One thread for everything. Nothing blocks, and a turn, which is what happens from one {@link #doWork} to the next,
- * takes a time that no client can stretch ({@link TurnBudget}): whatever is left waits for the next turn. What clients
- * do is never an exception: the connection ends and {@link IpcReports} tells why.
+ * <p>No method blocks. A duty cycle lasts from one {@link #doWork} to the next, and clients cannot prolong it beyond
+ * the {@link TurnBudget}; remaining work is deferred to the next cycle. A misbehaving client never causes an exception:
+ * its connection is closed and reported to {@link IpcReports}. Not thread-safe.
  */
 public final class IpcServer implements AutoCloseable {
-    /** Default of what may wait for one slow reader, in bytes. */
+    /** Default limit of the events queued for one slow client, in bytes. */
     public static final long DEFAULT_QUEUE_LIMIT = 256L * 1024 * 1024;
 
     private static final long SLOW_TICK_NS = 1_000_000_000L;
     private static final long PAUSE_NS = 100_000_000L;
     private static final long QUEUE_POLL_NS = 1_000_000L;
     private static final int WAKE_BYTES = 4096;
-    /** Most memory for waiting events, in multiples of what one reader may have. */
+    /** Total memory limit for queued events, as a multiple of the per-client limit. */
     private static final int QUEUE_LIMITS = 4;
 
     private final PollTable polls;
@@ -70,11 +70,11 @@ public final class IpcServer implements AutoCloseable {
     private long closedConnections;
 
     /**
-     * @param epollFd the owner's, which outlives the server
-     * @param group 1..65535, in the upper 16 bits of everything that the server registers there
-     * @param queueLimit most bytes of memory for the events that wait for one client; all clients together may have
-     *     four times as much, but not more than a quarter of the host's memory
-     * @param closer frees the files of connections that have ended, which takes long when the client has enlarged them
+     * @param epollFd the owner's epoll descriptor, which must outlive the server
+     * @param group a tag from 1 to 65535, stored in the upper 16 bits of the data of the server's epoll registrations
+     * @param queueLimit the maximum bytes of queued events per client; all clients together may use four times as much,
+     *     but at most a quarter of the host's memory
+     * @param closer deletes the files of closed connections, which is slow if the client has enlarged them
      */
     public IpcServer(final int epollFd, final int group, final IpcEndpoint endpoint, final Transport transport,
         final long queueLimit, final IpcReports reports, final Executor closer) {
@@ -96,9 +96,9 @@ public final class IpcServer implements AutoCloseable {
     }
 
     /**
-     * Opens a service, and its listening socket where other processes may connect.
+     * Opens a service and, if other processes may connect, its listening socket.
      *
-     * @throws IpcException if its name is taken or its directory does not exist
+     * @throws IpcException if the name is in use or the socket directory does not exist
      */
     public IpcService open(final String name, final IpcHandler handler) throws IpcException {
         final IpcService service = new IpcService(this, endpoint, name, handler);
@@ -107,9 +107,9 @@ public final class IpcServer implements AutoCloseable {
     }
 
     /**
-     * The way to the services for clients in this process, from now on and until {@link #close}.
+     * Returns the endpoint for clients in this process, creating it on first use. It is valid until {@link #close}.
      *
-     * @throws IpcException if there is no descriptor for it
+     * @throws IpcException if its descriptor cannot be registered
      */
     public InProcessEndpoint inProcess() throws IpcException {
         if (inProcess == null) {
@@ -118,7 +118,7 @@ public final class IpcServer implements AutoCloseable {
         return inProcess;
     }
 
-    /** The open service of this name, or {@code null}. */
+    /** Returns the open service with the given name, or {@code null}. */
     IpcService service(final String name) {
         for (final IpcService service : services) {
             if (service.name().equals(name)) {
@@ -128,16 +128,16 @@ public final class IpcServer implements AutoCloseable {
         return null;
     }
 
-    /** Whether an event of the owner's epoll set is for {@link #onReady}. */
+    /** Returns whether an epoll event with this data should be passed to {@link #onReady}. */
     public boolean owns(final long data) {
         return polls.owns(data);
     }
 
     /**
-     * An event of the owner's epoll set.
+     * Handles an event from the owner's epoll instance.
      *
-     * @param data as registered
-     * @param events EPOLL* bits
+     * @param data the user data of the event
+     * @param events the EPOLL* bits
      */
     public void onReady(final long data, final int events, final long nowNs) {
         final Pollable pollable = polls.find(data);
@@ -148,11 +148,10 @@ public final class IpcServer implements AutoCloseable {
     }
 
     /**
-     * What was put off: requests beyond the turn's share, events that wait for a reader, the wake-up bytes of the
-     * turn's events, the ends of connections. Something of each is done in every turn, and more as long as there is
-     * time.
+     * Runs deferred work: remaining requests, queued events, client wake-ups and connection teardown. Each kind makes
+     * some progress in every cycle, and more while the budget lasts.
      *
-     * @return how much was done, 0 = nothing
+     * @return the amount of work done, or 0 if idle
      */
     public int doWork(final long nowNs) {
         budget.renew(nowNs);
@@ -166,15 +165,15 @@ public final class IpcServer implements AutoCloseable {
         return done;
     }
 
-    /** Whether there is time for more of a kind of which so much was done. */
+    /** Returns whether another task of one kind may run. The first always may; later ones need budget. */
     private boolean mayDoMore(final int done) {
         return done == 0 || !budget.isSpent();
     }
 
     /**
-     * When {@link #doWork} is to be called at the latest if no descriptor has events before.
+     * Returns the latest time at which {@link #doWork} must be called if no descriptor becomes ready first.
      *
-     * @return {@code nowNs} if there is work at once, {@link Long#MAX_VALUE} if there is none at all
+     * @return {@code nowNs} if work is pending, or {@link Long#MAX_VALUE} if nothing is scheduled
      */
     public long nextDeadlineNs(final long nowNs) {
         if (!ready.isEmpty() || !wakes.isEmpty() || !ended.isEmpty() || !toRefresh.isEmpty() || eventMemory.hasSurplus()
@@ -182,7 +181,7 @@ public final class IpcServer implements AutoCloseable {
             return nowNs;
         }
         if (!queueing.isEmpty()) {
-            // A reader tells nobody that it has made room.
+            // Clients do not signal that they have freed queue space, so poll.
             return nowNs + QUEUE_POLL_NS;
         }
         if (!paused.isEmpty()) {
@@ -219,8 +218,8 @@ public final class IpcServer implements AutoCloseable {
     }
 
     /**
-     * Wakes the clients that got events since the last time, as {@link #doWork} does; for owners who wait for their
-     * answers before that.
+     * Wakes the clients that were sent events since the last wake-up. For owners that need the clients' replies before
+     * the next {@link #doWork}.
      */
     public void wakeClients(final long nowNs) {
         budget.goOn(nowNs);
@@ -245,7 +244,7 @@ public final class IpcServer implements AutoCloseable {
         return done;
     }
 
-    /** What nobody waits for. */
+    /** Runs low-priority housekeeping and returns the amount of work done. */
     private int tidy(final long nowNs) {
         int done = 0;
         while (eventMemory.hasSurplus() && mayDoMore(done)) {
@@ -276,9 +275,9 @@ public final class IpcServer implements AutoCloseable {
     }
 
     /**
-     * Ends the connection of the client for which most memory is held, so that there is some for others.
+     * Disconnects the client with the largest overflow queue, to free memory for the others.
      *
-     * @return {@code false} if that is {@code reader} itself
+     * @return false, without disconnecting it, if that client is {@code reader}
      */
     boolean dropWhoHoldsMoreThan(final IpcConnection reader) {
         IpcConnection most = reader;
@@ -294,7 +293,7 @@ public final class IpcServer implements AutoCloseable {
         return true;
     }
 
-    /** Events to all clients so far, without those that still wait for room. */
+    /** Returns the total number of events sent to clients, excluding those still in overflow queues. */
     public long events() {
         return events;
     }
@@ -303,17 +302,17 @@ public final class IpcServer implements AutoCloseable {
         events++;
     }
 
-    /** Open connections of all services ({@code stats.ipcs.global.active}). */
+    /** Returns the number of open connections of all services ({@code stats.ipcs.global.active}). */
     public int activeConnections() {
         return activeConnections;
     }
 
-    /** Connections that have ended ({@code stats.ipcs.global.closed}). */
+    /** Returns the number of connections that have been closed ({@code stats.ipcs.global.closed}). */
     public long closedConnections() {
         return closedConnections;
     }
 
-    /** Withdraws all services. Everything that is the server's in /dev/shm is removed. */
+    /** Closes all services and removes the server's files from /dev/shm. */
     @Override
     public void close() {
         try {
@@ -379,17 +378,19 @@ public final class IpcServer implements AutoCloseable {
         return wakeBytes;
     }
 
-    /** Where requests are copied to: the server's own memory. */
+    /** Returns the server's private buffer, into which requests are copied. */
     MemorySegment scratch() {
         return scratch;
     }
 
-    /** Whether a service may accept one more. */
+    /** Returns whether a file descriptor is available for another connection. */
     boolean hasRoom() {
         return shares.hasRoom(handshakes.size());
     }
 
-    /** Whoever has connected mostly has asked, too. */
+    /**
+     * Starts the handshake on an accepted socket. Reads immediately, because the request has usually arrived already.
+     */
     void accepted(final IpcService service, final int socket, final long nowNs) {
         final Handshake handshake = new Handshake(this, service, socket, setupBuffers.connectedUser(socket), nowNs);
         handshakes.add(handshake);
@@ -440,7 +441,7 @@ public final class IpcServer implements AutoCloseable {
         queueing.add(connection);
     }
 
-    /** The number of {@link #doWork}s so far: what happens between two of them is one turn. */
+    /** Returns the number of the current duty cycle, which {@link #doWork} increments. */
     long turn() {
         return turn;
     }
@@ -454,8 +455,8 @@ public final class IpcServer implements AutoCloseable {
     }
 
     /**
-     * Closes a set-up socket so that the peer sees a plain end, for which the wake-up bytes of an honest client must be
-     * read. Whoever goes on writing sees his connection reset, after our answer.
+     * Closes a setup socket. Pending wake-up bytes are read first, so that a well-behaved client sees EOF. A client
+     * that keeps writing sees a connection reset after the response.
      */
     void closeSocket(final int socket) {
         Sockets.recv(socket, wakeBytes, 0, WAKE_BYTES, Sockets.MSG_DONTWAIT);

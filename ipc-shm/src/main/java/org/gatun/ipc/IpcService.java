@@ -12,8 +12,8 @@ import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * A service that clients can connect to: its connections, and a listening socket for other processes. Only for the
- * server's thread.
+ * A named IPC service: its client connections and, for other processes, its listening socket. Confined to the server's
+ * thread.
  */
 public final class IpcService implements AutoCloseable {
     private static final int BACKLOG = 128;
@@ -23,7 +23,7 @@ public final class IpcService implements AutoCloseable {
     private final String name;
     private final IpcHandler handler;
     private final Path socketFile;
-    /** -1 where no other process may connect. */
+    /** The listening socket, or -1 if only in-process clients may connect. */
     private final int socket;
     private final long pollData;
     private final ConnectionList<IpcConnection> connections = new ConnectionList<>();
@@ -56,15 +56,14 @@ public final class IpcService implements AutoCloseable {
         final int fd = check("socket", Sockets.socket(Sockets.AF_UNIX,
             Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0));
         try (Arena arena = Arena.ofConfined()) {
-            // Before a client can send: the kernel adds credentials only to what is sent afterwards.
+            // Must be set before a client can send: the kernel attaches credentials only to later messages.
             check("SO_PASSCRED", Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 1));
-            // Who sends descriptors has us close them, and the end of a large file takes long. Kernels before 6.16
-            // don't know the option.
+            // Reject passed descriptors, because closing a large file can block. Kernels before 6.16 lack this option.
             Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSRIGHTS, 0);
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int length = endpoint.address(address, name);
             if (socketFile != null) {
-                // What an engine that crashed has left goes; what another listens on is its own.
+                // Remove a stale socket file left by a crash, but not one on which another engine is listening.
                 check("bind", isInUse(address, length) ? -Errno.EADDRINUSE : 0);
                 Files.unlink(socketFile.toString());
             }
@@ -97,7 +96,11 @@ public final class IpcService implements AutoCloseable {
         return result;
     }
 
-    /** Whether new clients are heard from now on. */
+    /**
+     * Registers the listening socket with epoll.
+     *
+     * @return true on success
+     */
     boolean watch() {
         return server.polls().add(socket, Epoll.EPOLLIN, pollData) == 0;
     }
@@ -115,8 +118,8 @@ public final class IpcService implements AutoCloseable {
     }
 
     /**
-     * How fast requests are read, and what the clients of all present connections are told. Later ones start
-     * unhindered.
+     * Sets the rate at which requests are read, and publishes its flow control value to all current connections. Later
+     * connections start without flow control.
      */
     public void setRate(final IpcRate newRate) {
         rate = newRate;
@@ -129,7 +132,7 @@ public final class IpcService implements AutoCloseable {
         return connections.size();
     }
 
-    /** Calls for each connection, the oldest first; the action must not end any. */
+    /** Runs an action for each connection, oldest first. The action must not close any connection. */
     public void forEachConnection(final Consumer<? super IpcConnection> action) {
         for (int i = 0; i < connections.size(); i++) {
             action.accept(connections.get(i));
@@ -156,7 +159,7 @@ public final class IpcService implements AutoCloseable {
         }
     }
 
-    /** The clients wait in the backlog for a moment; otherwise we would be called without end. */
+    /** Stops accepting for a short time to avoid a busy loop. New clients wait in the listen backlog. */
     private void pause(final String reason, final long nowNs) {
         server.reports().failed(name, IpcReports.NOBODY, reason);
         server.polls().remove(socket);
@@ -177,7 +180,7 @@ public final class IpcService implements AutoCloseable {
         return isOpen;
     }
 
-    /** Withdraws the service: nobody can connect, and all its connections end; their clients see a hang-up. */
+    /** Stops listening and closes all connections. Their clients see a hang-up. */
     @Override
     public void close() {
         if (!isOpen) {

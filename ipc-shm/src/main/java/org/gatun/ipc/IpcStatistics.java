@@ -1,8 +1,8 @@
 package org.gatun.ipc;
 
 /**
- * The numbers of one connection, as the stats map names them ({@code stats.ipcs.service*}). Written and read on the
- * thread that drives the server.
+ * The counters of one connection, named as in the stats map ({@code stats.ipcs.service*}). Confined to the thread that
+ * drives the server.
  */
 public final class IpcStatistics {
     long invalidRequests;
@@ -18,12 +18,12 @@ public final class IpcStatistics {
     IpcStatistics() {
     }
 
-    /** Counts a request that its service refused as invalid ({@code invalid_request}). */
+    /** Counts a request that the service rejected as invalid ({@code invalid_request}). */
     public void addInvalidRequest() {
         invalidRequests++;
     }
 
-    /** Counts a request refused with TRY_AGAIN ({@code overload}). */
+    /** Counts a request rejected with TRY_AGAIN ({@code overload}). */
     public void addOverload() {
         overloads++;
     }
@@ -36,7 +36,7 @@ public final class IpcStatistics {
         return overloads;
     }
 
-    /** Events sent since the connection last began to queue. */
+    /** Returns the number of events sent since the connection last started queueing. */
     public long sent() {
         return sent;
     }
@@ -49,27 +49,27 @@ public final class IpcStatistics {
         return responses;
     }
 
-    /** Events sent. */
+    /** Returns the total number of events sent. */
     public long dispatched() {
         return dispatched;
     }
 
-    /** How often an event or a response found no room. */
+    /** Returns how often an event or response could not be sent because the channel was full. */
     public long sendRetries() {
         return sendRetries;
     }
 
-    /** How often the server looked for requests in vain. */
+    /** Returns how often the server was woken but found no request. */
     public long recvRetries() {
         return recvRetries;
     }
 
-    /** Changes of the flow-control value. */
+    /** Returns how often the flow control value has changed. */
     public long flowControlCount() {
         return flowControlCount;
     }
 
-    /** All back to 0 ({@code stats.clear.ipc}). */
+    /** Resets all counters to 0 ({@code stats.clear.ipc}). */
     public void clear() {
         invalidRequests = 0;
         overloads = 0;

@@ -1,22 +1,22 @@
 package org.gatun.ipc;
 
 /**
- * What holds the two ends of a connection together, beside its channels: each end sees by it that the other is gone.
- * Any thread.
+ * The client's handle on a connection's liveness, separate from its data channels. Each side uses it to detect that the
+ * other has disconnected. Thread-safe.
  */
 interface Lifeline {
-    /** Whether the engine has closed its end, or died. */
+    /** Returns whether the engine has closed the connection or crashed. */
     boolean isGone();
 
-    /** Whether the engine died, so that it removes nothing any more. May take some 40 ms. */
+    /** Returns whether the engine process has exited and thus cannot remove its files. May block for about 40 ms. */
     boolean isServerDead();
 
-    /** The engine's process id, 0 if it is not in this pid namespace. */
+    /** Returns the engine's process id, or 0 if it is in another PID namespace. */
     int serverPid();
 
-    /** Lets the engine see that the client goes, while others may still be inside of a call. */
+    /** Signals the disconnect to the engine without freeing resources, because other threads may still be in a call. */
     void cut();
 
-    /** The end, once. */
+    /** Closes the channel and frees its resources. Must be called only once. */
     void close();
 }

@@ -1,9 +1,9 @@
 package org.gatun.ipc;
 
 /**
- * Makes faults in shared memory arrive where they are expected. When the other process has cut a mapped file, the VM
- * turns the access into an {@link InternalError}; in compiled code it does so only at the thread's next check for such
- * things, which may lie behind the {@code try} block of the access. Stateless; any thread.
+ * Forces shared-memory faults to surface inside the intended {@code try} block. If the other process truncates a mapped
+ * file, the JVM turns an access into an {@link InternalError}. In compiled code that error is asynchronous and may be
+ * thrown only after the block has been left. Stateless and thread-safe.
  */
 public final class MappedFaults {
     private static final Object NOTHING = new Object();
@@ -12,8 +12,8 @@ public final class MappedFaults {
     }
 
     /**
-     * The last call of every {@code try} block with accesses to shared memory: throws the error of one of them, if
-     * there is any. The return from a native method is such a check of the VM.
+     * Throws the pending error of an earlier shared-memory access, if any. Call this last in every {@code try} block
+     * that accesses shared memory. It works because the JVM checks for such errors on return from a native method.
      */
     public static void settle() {
         Thread.holdsLock(NOTHING);

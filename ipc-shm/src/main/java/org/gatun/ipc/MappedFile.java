@@ -6,8 +6,8 @@ import org.gatun.natives.linux.Files;
 import org.gatun.natives.linux.Memory;
 
 /**
- * A shared file in memory, mapped once or twice side by side: with the second mapping, what wraps round the end of the
- * file lies in one piece. The segment must not be used after {@link #unmap}. One thread unmaps.
+ * A memory-mapped shared file. It can be mapped twice back to back, so that data that wraps around the end of the file
+ * is contiguous. The segment must not be used after {@link #unmap}, which only one thread may call.
  */
 final class MappedFile {
     private static final int MODE = 0600;
@@ -26,15 +26,15 @@ final class MappedFile {
         this.segment = segment;
     }
 
-    /** Makes a new file of zeros with all of its memory allocated, for a user and group, mode 0600. */
+    /** Creates and maps a zero-filled, fully allocated file with mode 0600, owned by the given user and group. */
     static MappedFile create(final String path, final long size, final boolean twice, final int uid, final int gid)
         throws IpcException {
         final int fd = check("open " + path,
             Files.open(path, Files.O_RDWR | Files.O_CREAT | Files.O_EXCL | Files.O_TRUNC | Files.O_CLOEXEC, MODE));
         try {
             resize(path, fd, size);
-            // By descriptor: the path may lead elsewhere by now. EPERM: an engine without rights serves its own user
-            // only.
+            // Use the descriptor, because the path may have been replaced. EPERM: an unprivileged engine serves only
+            // its own user.
             final int owned = Files.fchown(fd, uid, gid);
             if (owned != -Errno.EPERM) {
                 check("fchown " + path, owned);
@@ -49,7 +49,7 @@ final class MappedFile {
         }
     }
 
-    /** Opens what the other side created and, as every opener does, sets it to the size that it expects. */
+    /** Opens and maps a file that the other side created. As in libqb, it is first resized to the expected size. */
     static MappedFile open(final String path, final long size, final boolean twice) throws IpcException {
         final int fd = check("open " + path, Files.open(path, Files.O_RDWR | Files.O_CLOEXEC, 0));
         try {
@@ -62,7 +62,7 @@ final class MappedFile {
 
     private static void resize(final String path, final int fd, final long size) throws IpcException {
         check("ftruncate " + path, Files.ftruncate(fd, size));
-        // Allocated now, a full file system is an error here and not a signal later.
+        // Allocate now, so that a full file system causes an error here instead of SIGBUS later.
         int rc = Files.posixFallocate(fd, 0, size);
         for (int i = 1; rc == -Errno.EINTR && i < FALLOCATE_ATTEMPTS; i++) {
             rc = Files.posixFallocate(fd, 0, size);
@@ -99,7 +99,7 @@ final class MappedFile {
         return result;
     }
 
-    /** The mapping; twice the file's size if it was mapped twice. */
+    /** Returns the mapping, which is twice the file size if the file was mapped twice. */
     MemorySegment segment() {
         return segment;
     }
@@ -108,12 +108,12 @@ final class MappedFile {
         return path;
     }
 
-    /** Removes the name; it may be gone already. */
+    /** Removes the file if it still exists. */
     void unlink() {
         Files.unlink(path);
     }
 
-    /** Gives the address space back; a second call does nothing. */
+    /** Unmaps the file. Idempotent. */
     void unmap() {
         if (mapped) {
             mapped = false;
@@ -121,7 +121,7 @@ final class MappedFile {
         }
     }
 
-    /** Bytes of the file. */
+    /** Returns the file size in bytes. */
     long size() {
         return size;
     }

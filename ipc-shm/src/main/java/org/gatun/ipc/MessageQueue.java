@@ -9,31 +9,33 @@ import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Memory;
 
 /**
- * Messages on their way from one thread of this process to another, in order, in a ring of bytes. It uses no more of
- * its memory than the reader is late. One thread writes and one reads; nobody waits, and nothing is allocated.
+ * A single-producer, single-consumer ring buffer of variable-length messages within one process. It touches only as
+ * much memory as the consumer's backlog needs. Non-blocking and allocation-free.
  * <pre>
  *  offset  size  field
- *       0     4  length of the message, -1 = the next one is at the start of the ring
- *       8     n  message, padded to 8
+ *       0     4  message length; -1 = the next message is at the start of the buffer
+ *       8     n  message, padded to 8 bytes
  * </pre>
  */
 final class MessageQueue {
     private static final int HEADER = 8;
     private static final int SKIP = -1;
-    /** An empty ring begins anew from here on, so that the pages and cache lines in use stay the same. */
+    /** Beyond this offset, an empty queue wraps to the start, so that the same pages and cache lines are reused. */
     private static final int WARM = 32 * 1024;
-    /** Places of the counters, far enough from each other to be in different cache lines. */
+    /** Indexes of the counters, spaced apart to avoid false sharing. */
     private static final int WRITTEN = 16;
     private static final int READ = 32;
     private static final int COUNTERS = 48;
 
     private final MemorySegment bytes;
     private final int capacity;
-    /** Bytes written and read so far. */
+    /** The total numbers of bytes written and read. */
     private final AtomicLongArray counters = new AtomicLongArray(COUNTERS);
-    /** What the writer has last seen of the reader. */
+    /** The producer's cached copy of the read counter. */
     private long readSeen;
-    /** Where the peeked message begins, and what it takes; the reader's. */
+    /**
+     * Offset of the peeked record. This field and the next, the bytes that the record occupies, belong to the consumer.
+     */
     private int peeked;
     private int taken;
 
@@ -43,10 +45,10 @@ final class MessageQueue {
     }
 
     /**
-     * Makes a queue. Its memory is the kernel's until it is used, and again after {@link #giveBack}, or some time after
-     * nobody has the queue any more.
+     * Creates a queue. Its pages are allocated on first use, and freed by {@link #giveBack} or after the queue is
+     * garbage collected.
      *
-     * @param lengthMax bytes of the longest message, which always finds room in the end
+     * @param lengthMax the maximum message length in bytes; such a message always fits once the queue has drained
      */
     @SuppressWarnings("restricted")
     static MessageQueue create(final int lengthMax) throws IpcException {
@@ -61,13 +63,13 @@ final class MessageQueue {
     }
 
     /**
-     * To be called when nobody writes any more. Whoever still reads finds zeros: the addresses stay the queue's, but
-     * count no more as memory that the process may need.
+     * Frees the queue's pages. Call only after the producer has stopped. The address range stays mapped and reads as
+     * zeros, but no longer counts as committed memory.
      */
     void giveBack() {
         Memory.mmap(bytes.address(), capacity, Memory.PROT_READ,
             Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS | Memory.MAP_FIXED, -1, 0);
-        // Without it the garbage collector may unmap the queue just before, and the addresses be somebody else's.
+        // Otherwise the cleaner could unmap the queue first, and the fixed mapping could overwrite unrelated memory.
         Reference.reachabilityFence(bytes);
     }
 
@@ -76,7 +78,9 @@ final class MessageQueue {
     }
 
     /**
-     * Writes a message of two parts, the second of which may be {@code null} with length 0: 0; -EAGAIN = no room now.
+     * Writes a message made of a head and a body. The body may be {@code null} with length 0.
+     *
+     * @return 0, or -EAGAIN if the queue is full
      */
     int write(final MemorySegment head, final long headOffset, final int headLength,
         final MemorySegment body, final long bodyOffset, final int bodyLength) {
@@ -101,7 +105,8 @@ final class MessageQueue {
         if (bodyLength > 0) {
             MemorySegment.copy(body, bodyOffset, bytes, (long)at + HEADER + headLength, bodyLength);
         }
-        // Volatile, as the read in peek: whoever then looks whether the other waits must not have looked before.
+        // A volatile write, paired with the read in peek: the caller's check for a waiting consumer must not move
+        // before it.
         counters.set(WRITTEN, written + skipped + size);
         return 0;
     }
@@ -110,7 +115,10 @@ final class MessageQueue {
         return counters.get(WRITTEN) == counters.getPlain(READ);
     }
 
-    /** Length of the oldest message, which stays until {@link #release}; -EAGAIN = none. */
+    /**
+     * Returns the length of the oldest message, which stays queued until {@link #release}, or -EAGAIN if the queue is
+     * empty.
+     */
     int peek() {
         if (isEmpty()) {
             return -Errno.EAGAIN;
@@ -129,17 +137,17 @@ final class MessageQueue {
         return found;
     }
 
-    /** Where the peeked message is. */
+    /** Returns the segment that holds the peeked message. */
     MemorySegment segment() {
         return bytes;
     }
 
-    /** Where the peeked message is in {@link #segment}, a multiple of 8. */
+    /** Returns the offset of the peeked message in {@link #segment}, a multiple of 8. */
     int offset() {
         return peeked + HEADER;
     }
 
-    /** Gives the room of the peeked message back. */
+    /** Removes the peeked message and frees its space. */
     void release() {
         counters.setRelease(READ, counters.getPlain(READ) + taken);
     }

@@ -6,13 +6,13 @@ import java.util.ArrayDeque;
 import org.gatun.natives.linux.Errno;
 
 /**
- * Messages that wait in order because their reader is slow: a chain of chunks that are written once, read once and
- * given back, so that nothing is ever moved. Long ones are kept for all readers together ({@link SharedEvents}). One
- * thread.
+ * A FIFO queue of the events that a slow client has not read yet. It is a linked list of pooled chunks, each written
+ * once, read once and then released, so data is never moved. Large messages are stored once for all clients in
+ * {@link SharedEvents}. Not thread-safe.
  * <pre>
  *  offset  size  field
- *       0     8  length of the message, negative if it is shared, 0 = the rest of the chunk is unused
- *       8     n  message, padded to 8, or the place of the shared one
+ *       0     8  message length; negative if shared; 0 = the rest of the chunk is unused
+ *       8     n  message, padded to 8 bytes, or the handle of the shared message
  * </pre>
  */
 final class OverflowQueue {
@@ -28,10 +28,10 @@ final class OverflowQueue {
     private int tail;
     private long held;
     private int count;
-    /** Those with shared messages that wait here, the oldest first. */
+    /** Indexes of the {@link SharedEvents} blocks that this queue references, oldest first. */
     private final ArrayDeque<Integer> blocks = new ArrayDeque<>();
 
-    /** @param limit most bytes that may be held for this reader */
+    /** @param limit the maximum memory for this client, in bytes */
     OverflowQueue(final EventMemory memory, final SharedEvents shared, final long limit) {
         this.memory = memory;
         this.shared = shared;
@@ -46,15 +46,16 @@ final class OverflowQueue {
         return count == 0;
     }
 
-    /** Bytes of memory that are held for this reader, some of them for others, too. */
+    /** Returns the memory held for this client in bytes, including blocks shared with other clients. */
     long held() {
         return held;
     }
 
     /**
-     * Appends a message of two parts, which is not empty.
+     * Appends a non-empty message made of two parts.
      *
-     * @return 0; -ENOBUFS: it passes this reader's limit; -ENOMEM: that of all readers, or the system has no more
+     * @return 0; -ENOBUFS if this client's limit is exceeded; -ENOMEM if the global limit is exceeded or the system is
+     *     out of memory
      */
     int append(final MemorySegment start, final long startOffset, final int startLength, final MemorySegment rest,
         final long restOffset, final int restLength) {
@@ -97,7 +98,7 @@ final class OverflowQueue {
         if (last != null && last.size() - tail >= needed) {
             return 0;
         }
-        // As much again as there is, so that many readers that are only a little late do not take much.
+        // Grow by doubling, so that many slightly slow clients use little memory.
         final int size =
             Integer.highestOneBit(Math.clamp(held - (long)blocks.size() * SharedEvents.BLOCK,
             EventMemory.SMALLEST, EventMemory.LARGEST));
@@ -144,22 +145,22 @@ final class OverflowQueue {
         return first.bytes().get(ValueLayout.JAVA_LONG, head + HEADER);
     }
 
-    /** Where the oldest message is; it must exist. */
+    /** Returns the segment that holds the oldest message. The queue must not be empty. */
     MemorySegment segment() {
         return entry() < 0 ? shared.segment(place()) : first.bytes();
     }
 
-    /** Offset of the oldest message in {@link #segment}. */
+    /** Returns the offset of the oldest message in {@link #segment}. */
     int offset() {
         return entry() < 0 ? SharedEvents.offset(place()) : head + HEADER;
     }
 
-    /** Length of the oldest message. */
+    /** Returns the length of the oldest message. */
     int length() {
         return (int)Math.abs(entry());
     }
 
-    /** Drops the oldest message. */
+    /** Removes the oldest message. */
     void remove() {
         count--;
         if (count == 0) {
@@ -167,7 +168,7 @@ final class OverflowQueue {
             return;
         }
         if (entry() < 0) {
-            // Messages come and go in order: those before are in no later block.
+            // Messages are in block order, so earlier blocks are no longer needed.
             while (blocks.getFirst() != SharedEvents.block(place())) {
                 releaseBlock();
             }
@@ -188,7 +189,7 @@ final class OverflowQueue {
         memory.giveBack(chunk);
     }
 
-    /** Drops all messages and gives their memory back. */
+    /** Removes all messages and releases their memory. */
     void clear() {
         while (first != null) {
             removeChunk();

@@ -1,5 +1,5 @@
 package org.gatun.ipc;
 
-/** A client by the kernel's word. */
+/** The credentials of a client process, as reported by the kernel; see unix(7). */
 record Peer(int pid, int uid, int gid) {
 }

@@ -5,7 +5,7 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Files;
 
-/** Waiting on one descriptor. One thread. */
+/** Calls {@code poll} on a single file descriptor. Not thread-safe. */
 final class PollFd {
     private static final int GONE = Files.POLLHUP | Files.POLLERR | Files.POLLNVAL;
 
@@ -16,7 +16,7 @@ final class PollFd {
         this.fd = fd;
     }
 
-    /** The events that are there, 0 after the time. */
+    /** Waits for events and returns those that are ready, or 0 on timeout. */
     int poll(final int events, final int timeoutMs) {
         Files.setPollFd(descriptor, 0, fd, events);
         int rc = Files.poll(descriptor, timeoutMs);
@@ -26,7 +26,7 @@ final class PollFd {
         return rc > 0 ? Files.pollEvents(descriptor, 0) : 0;
     }
 
-    /** Whether the other end of the stream has closed. */
+    /** Returns whether the peer has closed the stream. */
     boolean isGone() {
         return (poll(Files.POLLIN, 0) & GONE) != 0;
     }

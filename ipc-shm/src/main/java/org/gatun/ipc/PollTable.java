@@ -5,13 +5,13 @@ import java.util.List;
 import org.gatun.natives.linux.Epoll;
 
 /**
- * Which object an event of the owner's epoll set belongs to. The registered value holds a generation, so that an event
- * that was fetched before its descriptor closed does not reach the next user of the place. One thread.
+ * Maps the user data of epoll events to their handlers. The data includes a generation, so that an event fetched before
+ * its descriptor was closed does not reach the slot's next handler. Not thread-safe.
  * <pre>
  *  bits    meaning
- *  48..63  group: tells the server's descriptors from the owner's others
- *  24..47  generation of the place
- *   0..23  place in the table
+ *  48..63  group: distinguishes the server's descriptors from the owner's
+ *  24..47  generation of the slot
+ *   0..23  slot index
  * </pre>
  */
 final class PollTable {
@@ -34,7 +34,7 @@ final class PollTable {
         return data >>> GROUP_SHIFT == group >>> GROUP_SHIFT;
     }
 
-    /** Takes a place; the value to register with. */
+    /** Allocates a slot for a handler and returns the user data to register with epoll. */
     long enter(final Pollable pollable) {
         final int place;
         if (free.isEmpty()) {
@@ -50,7 +50,7 @@ final class PollTable {
         return group | (long)(generations[place] & PLACE_MASK) << PLACE_BITS | place;
     }
 
-    /** Gives the place back; events registered with {@code data} are of nobody from now on. */
+    /** Frees a slot. Later events with this {@code data} are ignored. */
     void leave(final long data) {
         final int place = (int)data & PLACE_MASK;
         if (find(data) != null) {

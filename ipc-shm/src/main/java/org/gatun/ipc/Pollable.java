@@ -1,11 +1,11 @@
 package org.gatun.ipc;
 
-/** Something of the server with a descriptor in the owner's epoll set. */
+/** A handler for a server descriptor that is registered with the owner's epoll instance. */
 interface Pollable {
     /**
-     * The descriptor has events.
+     * Called when the descriptor is ready.
      *
-     * @param events EPOLL* bits
+     * @param events the EPOLL* bits
      */
     void ready(int events, long nowNs);
 }

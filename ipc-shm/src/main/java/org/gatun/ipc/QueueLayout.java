@@ -5,9 +5,9 @@ import java.lang.invoke.VarHandle;
 import org.gatun.natives.linux.Memory;
 
 /**
- * The two files of a shared-memory queue, which libqb calls a ring buffer.
+ * The layout of the header and data files of a shared-memory queue, which libqb calls a ring buffer.
  * <pre>
- *  header file, 8248 bytes and the user's
+ *  header file, 8248 bytes plus the user data size
  *  offset  size  field      type        meaning
  *       0     4  write_pt   u32         index in words where the next chunk starts
  *       4     4  read_pt    u32         index in words of the oldest chunk
@@ -15,16 +15,15 @@ import org.gatun.natives.linux.Memory;
  *      12  4096  hdr_path   char[]      absolute path of the header file
  *    4108  4096  data_path  char[]      absolute path of the data file
  *    8204     4  ref_count  i32         1 when created, 2 while a client has it open
- *    8208    32  semaphore  sem_t       {@link QueueSemaphore}: committed chunks that no reader has taken
- *    8240     4  user data  i32         request queue only: the flow-control value
- *
+ *    8208    32  semaphore  sem_t       {@link QueueSemaphore}: number of committed, unread chunks
+ *    8240     4  user data  i32         request queue only: the flow control value
  *  chunk at word p of the data file (all indices modulo word_size)
  *  word   meaning
- *  p      bytes of payload
+ *  p      payload length in bytes
  *  p + 1  magic: 0xA110CED0 reserved, 0xA1A1A1A1 committed, 0xD0D0D0D0 consumed
  *  p + 2  payload, padded to a whole word
  * </pre>
- * Host byte order. Source: libqb {@code lib/ringbuffer_int.h}, 2.0.6. Stateless; any thread.
+ * Integers are in native byte order. Source: libqb 2.0.6, {@code lib/ringbuffer_int.h}. Stateless and thread-safe.
  */
 final class QueueLayout {
     static final int WRITE_PT = 0;
@@ -36,16 +35,16 @@ final class QueueLayout {
     static final int REF_COUNT = 8204;
     static final int SEMAPHORE = 8208;
     static final int FLOW_CONTROL = 8240;
-    /** Size of the header file before the user's bytes: the structure's size, rounded up to 8. */
+    /** Size of the header file without user data, in bytes: the size of the C struct, rounded up to 8. */
     static final int HEADER_SIZE = 8248;
 
     static final int MAGIC_RESERVED = 0xA110CED0;
     static final int MAGIC_COMMITTED = 0xA1A1A1A1;
     static final int MAGIC_CONSUMED = 0xD0D0D0D0;
 
-    /** Bytes of the length and the magic before each payload. */
+    /** Size of the length and magic fields before each payload, in bytes. */
     static final int CHUNK_HEADER = 8;
-    /** A chunk is written only if its payload and so many bytes are free. */
+    /** Free bytes required in addition to the payload before a chunk may be written. */
     static final int CHUNK_MARGIN = 12;
 
     static final VarHandle INT = ValueLayout.JAVA_INT.varHandle().withInvokeExactBehavior();
@@ -53,13 +52,13 @@ final class QueueLayout {
     private QueueLayout() {
     }
 
-    /** Bytes of the data file for an agreed message size: both ends compute it by themselves. */
+    /** Returns the data file size in bytes for a negotiated message size. Both sides compute it independently. */
     static long dataSize(final int maxMessageSize) {
         final long page = Memory.pageSize();
         return (maxMessageSize + CHUNK_MARGIN + 1L + page - 1) / page * page;
     }
 
-    /** Words that a payload occupies with its header. */
+    /** Returns the number of words that a payload and its chunk header occupy. */
     static int chunkWords(final int length) {
         return 2 + (length + 3) / 4;
     }

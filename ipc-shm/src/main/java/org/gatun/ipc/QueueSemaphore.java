@@ -9,19 +9,20 @@ import org.gatun.natives.linux.Futex;
 import org.gatun.natives.linux.Semaphores;
 
 /**
- * glibc's process-shared unnamed semaphore, operated on in place.
+ * A Java implementation of glibc's process-shared unnamed semaphore, operating directly on its {@code sem_t}.
  * <pre>
  *  offset  size  field    meaning
- *       0     4  value    what {@code sem_getvalue} tells
- *       4     4  waiters  how many wait or are about to
- *       8     4  private  128 = shared between processes
+ *       0     4  value    as returned by {@code sem_getvalue}
+ *       4     4  waiters  number of threads waiting or about to wait
+ *       8     4           128 = shared between processes
  *      12    20           zeros
  * </pre>
- * Posting without a waiter and taking without waiting make no system call. libc's functions are not used: where the
- * other process has cut the file, they would end the VM by a signal, whereas the accesses here throw an {@link
- * InternalError} and the futex call answers -EFAULT.
+ * Uncontended operations make no system call. The libc functions are avoided because they would crash the JVM with a
+ * signal if the other process truncated the file. Here, an access throws {@link InternalError} and the futex call
+ * returns -EFAULT.
  *
- * <p>Source: glibc {@code sysdeps/nptl/internaltypes.h}, 2.21 and later on 64-bit machines. Any thread and process.
+ * <p>Source: glibc {@code sysdeps/nptl/internaltypes.h}, 2.21 and later on 64-bit machines. Safe for use by multiple
+ * threads and processes.
  */
 final class QueueSemaphore {
     static final int SIZE = Semaphores.SEM_SIZE;
@@ -34,7 +35,7 @@ final class QueueSemaphore {
     private QueueSemaphore() {
     }
 
-    /** Makes a semaphore of value 0 in 32 zero bytes. */
+    /** Initializes 32 zeroed bytes as a semaphore with value 0. */
     static void initialise(final MemorySegment segment, final long offset) {
         segment.set(ValueLayout.JAVA_INT, offset + PRIVATE, PROCESS_SHARED);
     }
@@ -51,8 +52,8 @@ final class QueueSemaphore {
     }
 
     /**
-     * Takes one if there is any. In two steps at most: the other process could make an exchange fail for as long as it
-     * likes.
+     * Decrements the semaphore if it is positive, and returns whether it did. Wait-free, because the other process
+     * could make a CAS loop fail indefinitely.
      */
     static boolean tryTake(final MemorySegment segment, final long offset) {
         if (value(segment, offset) == 0) {
@@ -66,11 +67,11 @@ final class QueueSemaphore {
     }
 
     /**
-     * Takes one, waiting for it.
+     * Decrements the semaphore, waiting until it is positive.
      *
-     * @param timeoutMs 0 does not wait, -1 waits for ever
-     * @param timespec 16 bytes of the caller's for the deadline
-     * @return 0, -ETIMEDOUT (-EAGAIN without waiting), or what the kernel says
+     * @param timeoutMs 0 to return immediately, or -1 to wait indefinitely
+     * @param timespec a 16-byte scratch buffer for the deadline
+     * @return 0, -ETIMEDOUT (-EAGAIN if {@code timeoutMs} is 0), or another error from the futex call
      */
     static int take(final MemorySegment segment, final long offset, final int timeoutMs, final MemorySegment timespec) {
         if (tryTake(segment, offset)) {

@@ -13,9 +13,10 @@ import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * Either end of the stream between a supervised program and its supervisor: whole messages of {@link SamMessages}. Any
- * thread sends; one receives, and it alone may {@link #close}. Not NIO's channels: a thread that is interrupted would
- * close them.
+ * One end of the Unix stream socket that carries {@link SamMessages} between a supervised program and its supervisor.
+ *
+ * <p>Any thread may send. Only one thread may receive, and only that thread may {@link #close}. NIO channels are not
+ * used because an interrupt would close them.
  */
 public final class SamChannel implements AutoCloseable {
     private static final int MESSAGE_MAX = ResponseHeader.LENGTH + SamMessages.DATA_MAX;
@@ -26,7 +27,9 @@ public final class SamChannel implements AutoCloseable {
     private final int peerPid;
     private final MemorySegment input = Arena.ofAuto().allocate(BUFFER_SIZE, 8);
     private final MemorySegment output = Arena.ofAuto().allocate(BUFFER_SIZE, 8);
-    /** Held where the socket must stay open, but by a sender, who may wait for the other end. */
+    /**
+     * Guards the socket against being closed while in use. Senders do not hold it, because they may block on the peer.
+     */
     private final Object closing = new Object();
     private volatile boolean isClosed;
 
@@ -35,7 +38,7 @@ public final class SamChannel implements AutoCloseable {
         this.peerPid = peerPid;
     }
 
-    /** A socket that listens at an abstract name, for {@link #accept}. */
+    /** Creates a socket that listens on an abstract name, and returns its descriptor for {@link #accept}. */
     public static int listen(final String name) throws IpcException {
         return make(name, (socket, address) -> {
             final int rc = Sockets.bind(socket, address, SocketAddresses.SOCKADDR_UN_SIZE);
@@ -43,7 +46,7 @@ public final class SamChannel implements AutoCloseable {
         });
     }
 
-    /** Waits for the next program that connects to a listening socket; {@code null} when the attempt failed. */
+    /** Waits for the next connection on a listening socket and returns its channel, or {@code null} on failure. */
     public static SamChannel accept(final int listener) {
         final int socket = Sockets.accept4(listener, Sockets.SOCK_CLOEXEC);
         return socket < 0 ? null : of(socket);
@@ -54,7 +57,7 @@ public final class SamChannel implements AutoCloseable {
         return of(make(name, (socket, address) -> Sockets.connect(socket, address, SocketAddresses.SOCKADDR_UN_SIZE)));
     }
 
-    /** A step with a new socket and an address; ≥ 0 or a negative errno. */
+    /** A setup operation on a new socket and an address. Returns a non-negative value, or a negative errno. */
     private interface Step {
         int run(int socket, MemorySegment address);
     }
@@ -86,12 +89,16 @@ public final class SamChannel implements AutoCloseable {
         }
     }
 
-    /** The process that made the other end; 0 when it is in a pid namespace that cannot be seen from here. */
+    /** Returns the peer's process id, or 0 if it is in a PID namespace that is not visible from here. */
     public int peerPid() {
         return peerPid;
     }
 
-    /** Sends a message, on heap or not; waits until the other end has room; {@code false}: it is gone. */
+    /**
+     * Sends a heap or native message, blocking while the socket is full.
+     *
+     * @return false if the connection is closed
+     */
     public synchronized boolean send(final MemorySegment message) {
         for (long sent = 0; sent < message.byteSize();) {
             final long length = Math.min(message.byteSize() - sent, BUFFER_SIZE);
@@ -110,7 +117,10 @@ public final class SamChannel implements AutoCloseable {
         return true;
     }
 
-    /** Waits for the next message, of its own memory; {@code null}: the other end is gone or sent no message. */
+    /**
+     * Waits for the next message and returns it in a new segment, or returns {@code null} if the peer has closed or
+     * sent an invalid message.
+     */
     public MemorySegment receive() {
         final MemorySegment header = MemorySegment.ofArray(new byte[RequestHeader.LENGTH]);
         if (!fill(header, 0)) {
@@ -141,8 +151,8 @@ public final class SamChannel implements AutoCloseable {
     }
 
     /**
-     * Ends both directions: {@link #receive} still hands over what has come, then {@code null}. Any thread; never
-     * waits.
+     * Shuts down both directions. {@link #receive} returns the messages already received, then {@code null}.
+     * Thread-safe and non-blocking.
      */
     public void shutdown() {
         synchronized (closing) {
@@ -152,7 +162,7 @@ public final class SamChannel implements AutoCloseable {
         }
     }
 
-    /** A second call does nothing. */
+    /** Closes the socket. Idempotent. */
     @Override
     public synchronized void close() {
         synchronized (closing) {

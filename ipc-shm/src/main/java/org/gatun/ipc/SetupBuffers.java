@@ -8,7 +8,8 @@ import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * The memory in which a server receives connection requests with their credentials and builds the answers. One thread.
+ * The server's reusable buffers for receiving connection requests with their credentials, and for building the
+ * responses. Not thread-safe.
  */
 final class SetupBuffers {
     private final Arena arena = Arena.ofAuto();
@@ -19,12 +20,16 @@ final class SetupBuffers {
     private final MemorySegment credentials = arena.allocate(MessageHeaders.UCRED_SIZE, 4);
     private final MemorySegment control = arena.allocate(MessageHeaders.controlSpace(MessageHeaders.UCRED_SIZE), 8);
 
-    /** The user who connected, root if the kernel does not tell. */
+    /** Returns the user id of the socket's peer, or 0 (root) if the kernel does not report it. */
     int connectedUser(final int socket) {
         return Sockets.peerCredentials(socket, credentials) < 0 ? 0 : credentials.get(ValueLayout.JAVA_INT, 4);
     }
 
-    /** Bytes received into {@link #request}, or a negative errno. */
+    /**
+     * Receives into {@link #request}.
+     *
+     * @return the number of bytes, or a negative errno
+     */
     long receive(final int socket, final int most) {
         MessageHeaders.setIovec(iovec, 0, request.address(), most);
         MessageHeaders.setIovecs(message, 0, iovec.address(), 1);
@@ -36,7 +41,7 @@ final class SetupBuffers {
         return request;
     }
 
-    /** Who sent what was received last, {@code null} if the kernel did not tell. */
+    /** Returns the credentials attached to the last received data, or {@code null} if there were none. */
     Peer peer() {
         final long at =
             MessageHeaders.findControl(control, MessageHeaders.controlLength(message, 0), SocketOptions.SOL_SOCKET,
@@ -46,12 +51,16 @@ final class SetupBuffers {
             control.get(ValueLayout.JAVA_INT, at + 8));
     }
 
-    /** Where the answer is built. */
+    /** Returns the buffer in which the connection response is built. */
     MemorySegment response() {
         return response;
     }
 
-    /** Sends the whole answer at once, as clients need it; {@code false} if that was not possible. */
+    /**
+     * Sends the whole response in one call, as clients require.
+     *
+     * @return false if that was not possible
+     */
     boolean sendResponse(final int socket) {
         return Sockets.send(socket, response, 0, SetupMessages.RESPONSE_LENGTH,
             Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL) == SetupMessages.RESPONSE_LENGTH;

@@ -6,29 +6,28 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 
 /**
- * The two messages of connection set-up, over the listening socket's stream.
+ * Wire format of the two connection setup messages, which are exchanged on the accepted stream socket.
  * <pre>
  *  connection request, 24 bytes
  *  offset  size  field            type  meaning
  *       0    16  header                 id -1, size 24
  *      16     4  max_msg_size     u32   longest message that the client wants to send or receive
- *      20     4                         pad
- *
+ *      20     4                         padding
  *  connection response, 12328 bytes, in one send
  *       0    24  header                 id -1, size 12328, error 0 or -errno (then the rest is zeros)
  *      24     4  connection_type  i32   {@link Transport#number}
- *      28     4  max_msg_size     u32   agreed
- *      32     8  connection       i64   the server's, opaque
+ *      28     4  max_msg_size     u32   negotiated maximum message size
+ *      32     8  connection       i64   the server's opaque connection handle
  *      40  4096  request          text  shm: base name of the queue; socket: path of the control file
  *    4136  4096  response         text  shm: base name of the queue; socket: base name of the sockets
  *    8232  4096  event            text  shm: base name of the queue
  * </pre>
- * Source: libqb {@code lib/ipc_int.h}, 2.0.6. Stateless; any thread.
+ * Source: libqb 2.0.6, {@code lib/ipc_int.h}. Stateless and thread-safe.
  */
 final class SetupMessages {
-    /** Id of both messages. */
+    /** The message id of both the connection request and the response. */
     static final int AUTHENTICATE = -1;
-    /** Id of a request by which a client ends its connection. */
+    /** The id of the request with which a client closes its connection. */
     static final int DISCONNECT = -3;
 
     static final int REQUEST_LENGTH = 24;

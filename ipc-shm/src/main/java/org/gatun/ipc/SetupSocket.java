@@ -11,7 +11,10 @@ import org.gatun.natives.linux.Processes;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 
-/** The client's end of the socket over which a connection is made, and which stays open as long as it lasts. */
+/**
+ * The client side of the stream socket on which a connection is set up. It stays open for the life of the connection,
+ * so that each side can detect a disconnect.
+ */
 final class SetupSocket implements Lifeline {
     private static final int SERVER_DEATH_CHECKS = 4;
     private static final int SERVER_DEATH_INTERVAL_MS = 10;
@@ -24,7 +27,7 @@ final class SetupSocket implements Lifeline {
         this.serverPid = serverPid;
     }
 
-    /** See {@link ClientEndpoint#connect}. */
+    /** Connects to a service; see {@link ClientEndpoint#connect}. */
     static IpcClient connect(final IpcEndpoint endpoint, final String service, final int maxMessageSize,
         final int answerMs) throws IpcException {
         final int socket = Sockets.socket(Sockets.AF_UNIX,

@@ -6,13 +6,13 @@ import java.util.List;
 import org.gatun.natives.linux.Errno;
 
 /**
- * The long events that wait for clients which do not read. An event goes to all clients of a group, one after the
- * other, so each is compared with the one before and kept once for all of them. One thread.
+ * Deduplicated storage for large events queued for slow clients. An event is sent to all clients of a group in
+ * succession, so each event is compared with the previous one and stored only once. Not thread-safe.
  */
 final class SharedEvents {
-    /** Events shorter than that are cheaper to copy than to share. */
+    /** Minimum length of a shared event in bytes. Shorter events are cheaper to copy. */
     static final int LENGTH_MIN = 4096;
-    /** Bytes of a block, which is held as long as any client waits for any event in it. */
+    /** Size of a block in bytes. A block is retained while any client has an event queued in it. */
     static final int BLOCK = EventMemory.LARGEST;
     private static final int ALIGNMENT = 8;
 
@@ -40,10 +40,10 @@ final class SharedEvents {
     }
 
     /**
-     * Keeps an event of two parts, of at most {@link #BLOCK} bytes. Whoever wants it must {@link #hold} its block
+     * Stores an event made of two parts, of at most {@link #BLOCK} bytes. The caller must {@link #hold} its block
      * before the next call.
      *
-     * @return where it is, for {@link #block}, {@link #segment} and {@link #offset}; -ENOMEM
+     * @return a handle for {@link #block}, {@link #segment} and {@link #offset}, or -ENOMEM
      */
     long add(final MemorySegment start, final long startOffset, final int startLength,
         final MemorySegment rest, final long restOffset, final int restLength) {
@@ -106,22 +106,22 @@ final class SharedEvents {
         return (int)place;
     }
 
-    /** Which block an event is in. */
+    /** Returns the index of the block that holds an event. */
     static int block(final long place) {
         return (int)(place >>> Integer.SIZE);
     }
 
-    /** One more client waits for events of a block. */
+    /** Increments a block's reference count. */
     void hold(final int block) {
         blocks.get(block).references++;
     }
 
-    /** One client less waits for events of a block. */
+    /** Decrements a block's reference count, and frees the block when no client references it. */
     void release(final int index) {
         final Block block = blocks.get(index);
         block.references--;
         if (block == current && block.references == 1) {
-            // Only to be filled further: not while nobody waits.
+            // Only the writer's reference is left: do not keep the block while no client needs it.
             current = null;
             block.references = 0;
         }

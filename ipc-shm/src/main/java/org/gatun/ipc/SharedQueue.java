@@ -8,14 +8,14 @@ import java.nio.charset.StandardCharsets;
 import org.gatun.natives.linux.Errno;
 
 /**
- * One end of a shared-memory queue: one writer and one reader, each in its process. See {@link QueueLayout}.
+ * One end of a single-producer, single-consumer queue in shared memory between two processes. See {@link QueueLayout}.
  *
- * <p>The other process may write anything anywhere in the files at any time. Therefore the position that this end owns
- * is kept here and only published; the other end's position, lengths and magics are checked at each use; the size of
- * the queue is never read back. What a hostile process can reach is the content of its own queue, and an {@link
- * InternalError} from an access to a file that it has cut: callers catch it and end the connection.
+ * <p>The other process is untrusted and may overwrite the files at any time. This end therefore keeps its own position
+ * in a private field and only publishes it, validates the peer's position, lengths and magic values on every use, and
+ * never reads back the queue size. A hostile peer can only corrupt its own messages, or cause an {@link InternalError}
+ * by truncating a file. Callers must catch that error and close the connection.
  *
- * <p>One thread at a time. Writing and reading allocate nothing, and make a system call only to wake or to wait.
+ * <p>Not thread-safe. Reading and writing are allocation-free, and make a system call only to wake the peer or to wait.
  */
 final class SharedQueue {
     private static final String HEADER_SUFFIX = "-header";
@@ -37,10 +37,11 @@ final class SharedQueue {
     }
 
     /**
-     * Creates the files {@code base-header} and {@code base-data} for a user and group and takes the engine's end.
+     * Creates the files {@code base-header} and {@code base-data}, owned by the given user and group, and returns the
+     * engine's end.
      *
-     * @param maxMessageSize agreed size, from which the size of the queue follows
-     * @param userBytes room behind the header
+     * @param maxMessageSize the negotiated maximum message size, which determines the queue size
+     * @param userBytes the size of the user data after the header
      */
     static SharedQueue create(final String base, final int maxMessageSize, final int userBytes,
         final int uid, final int gid)
@@ -65,7 +66,7 @@ final class SharedQueue {
         return queue;
     }
 
-    /** Opens the engine's files and takes the client's end: as the writer, or as the reader. */
+    /** Opens the files that the engine created and returns the client's end, as writer or reader. */
     static SharedQueue open(final String base, final int maxMessageSize, final int userBytes, final boolean writer)
         throws IpcException {
         final String headerPath = base + HEADER_SUFFIX;
@@ -115,15 +116,15 @@ final class SharedQueue {
         return Integer.compareUnsigned(index, words) < 0;
     }
 
-    /** Most bytes of payload that fit into the queue when it is empty. */
+    /** Returns the largest payload that fits in the empty queue, in bytes. */
     int capacity() {
         return words * 4 - QueueLayout.CHUNK_MARGIN;
     }
 
     /**
-     * Writes one chunk of two parts and posts the semaphore. The writer's end only.
+     * Writes a head and a body as one chunk and posts the semaphore. For the writer only.
      *
-     * @return 0; -EAGAIN: no room; -EBADMSG: the reader's position is nonsense
+     * @return 0, -EAGAIN if the queue is full, or -EBADMSG if the reader's position is invalid
      */
     int write(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
         final long bodyOffset, final int bodyLength) {
@@ -166,18 +167,18 @@ final class SharedQueue {
         return end >= words ? end - words : end;
     }
 
-    /** How many chunks can be read, by the semaphore, as an unsigned number: the other side can make it any. */
+    /** Returns the unsigned number of readable chunks according to the semaphore. The peer can set it to any value. */
     int available() {
         return QueueSemaphore.value(header, QueueLayout.SEMAPHORE);
     }
 
     /**
-     * Takes the oldest chunk from the semaphore and leaves it in place for {@link #reclaim}. The reader's end only.
+     * Acquires the semaphore for the oldest chunk, which stays in place until {@link #reclaim}. For the reader only.
      *
-     * @param timeoutMs 0 does not wait, -1 waits for ever
-     * @param timespec 16 bytes of the caller's, unused when not waiting
-     * @return bytes of its payload, which lies at {@link #payloadOffset} of {@link #data}; -EAGAIN or -ETIMEDOUT: none;
-     *     -EBADMSG: the chunk is nonsense, and stays offered
+     * @param timeoutMs 0 to return immediately, or -1 to wait indefinitely
+     * @param timespec a 16-byte scratch buffer, unused if {@code timeoutMs} is 0
+     * @return the length of the payload at {@link #payloadOffset} in {@link #data}; -EAGAIN or -ETIMEDOUT if the queue
+     *     is empty; or -EBADMSG if the chunk is invalid, in which case it stays queued
      */
     int peek(final int timeoutMs, final MemorySegment timespec) {
         final int rc = QueueSemaphore.take(header, QueueLayout.SEMAPHORE, timeoutMs, timespec);
@@ -195,12 +196,12 @@ final class SharedQueue {
         return -Errno.EBADMSG;
     }
 
-    /** Offers the chunk that was peeked once more. */
+    /** Makes the peeked chunk available again by posting the semaphore. */
     void putBack() {
         QueueSemaphore.post(header, QueueLayout.SEMAPHORE);
     }
 
-    /** Both copies of the data, so that every payload is in one piece. */
+    /** Returns the double mapping of the data file, in which every payload is contiguous. */
     MemorySegment data() {
         return data;
     }
@@ -210,9 +211,9 @@ final class SharedQueue {
     }
 
     /**
-     * Gives the space of the peeked chunk back.
+     * Frees the space of the peeked chunk.
      *
-     * @param length what {@link #peek} answered
+     * @param length the value returned by {@link #peek}
      */
     void reclaim(final int length) {
         final long chunk = position * 4L;
@@ -222,7 +223,7 @@ final class SharedQueue {
         INT.setRelease(header, (long)QueueLayout.READ_PT, position);
     }
 
-    /** The value that keeps clients from sending; on request queues only. */
+    /** Returns the flow control value. Only request queues have one. */
     int flowControl() {
         return (int)INT.getVolatile(header, (long)QueueLayout.FLOW_CONTROL);
     }
@@ -235,19 +236,19 @@ final class SharedQueue {
         return (int)INT.getVolatile(header, (long)QueueLayout.REF_COUNT);
     }
 
-    /** The client's end: the reference goes, the files stay. */
+    /** Closes the client's end: drops the reference and unmaps the files without removing them. */
     void close() {
         dropReference(0);
         unmap();
     }
 
-    /** The engine's end, or a client whose engine died: the files go, too. */
+    /** Closes the queue and removes its files. Used by the engine, or by a client whose engine crashed. */
     void closeAndRemove() {
         dropReference(0);
         remove();
     }
 
-    /** As libqb's clients mark a queue whose engine died. */
+    /** Marks the queue as abandoned and removes its files, as libqb clients do after a server crash. */
     void forceClose() {
         dropReference(-1);
         remove();
@@ -264,7 +265,7 @@ final class SharedQueue {
             INT.setVolatile(header, (long)QueueLayout.REF_COUNT, count);
             MappedFaults.settle();
         } catch (final InternalError e) {
-            // The other process has cut the header file: nobody is left to read the count.
+            // The peer has truncated the header file, so there is no count left to update.
             return;
         }
     }

@@ -8,14 +8,14 @@ import org.gatun.natives.linux.Files;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * The client's end of the three queues. Events are taken from the queue without a system call while there are any; the
- * bytes that came with them are read from the socket in one go, at the latest when the queue is empty.
+ * The client side of the shared-memory transport's three queues. Events are read without a system call while any are
+ * queued. Their wake-up bytes are drained from the socket in batches, at the latest when the queue is empty.
  */
 final class ShmChannels implements ClientChannels {
     private static final int FLOW_CONTROL_BYTES = 4;
     private static final int CONNECTED_REFERENCES = 2;
     private static final int WAKE_BYTES = 256;
-    /** The server's socket holds some 270 single bytes. */
+    /** Drain the socket after this many events. The server's socket buffer holds only about 270 one-byte messages. */
     private static final int DRAIN_AT = 64;
     private static final int SEND_RETRY_MS = 10;
 
@@ -25,7 +25,10 @@ final class ShmChannels implements ClientChannels {
     private final SharedQueue responses;
     private final SharedQueue events;
     private final Arena eventArena = Arena.ofShared();
-    /** The data of {@link #events}, for callers who may keep it longer than it is mapped. */
+    /**
+     * A view of the data of {@link #events} that is invalidated on close, because callers may keep it after it is
+     * unmapped.
+     */
     private final MemorySegment eventData;
     private final PollFd sendPoll;
     private final PollFd eventPoll;
@@ -48,7 +51,7 @@ final class ShmChannels implements ClientChannels {
         eventPoll = new PollFd(socket);
     }
 
-    /** Opens what the connection response names. */
+    /** Opens the queues named in the connection response. */
     static ShmChannels open(final int socket, final MemorySegment response) throws IpcException {
         final int size = SetupMessages.agreedSize(response);
         final String requestBase = SetupMessages.requestName(response);
@@ -87,7 +90,7 @@ final class ShmChannels implements ClientChannels {
                 return 0;
             }
             if (sent == -Errno.EAGAIN) {
-                // The request is in the queue: without its byte the server may never see it.
+                // The request is already queued, and the server may never see it without the wake-up byte.
                 sendPoll.poll(Files.POLLOUT, SEND_RETRY_MS);
             } else if (sent != -Errno.EINTR) {
                 return -Errno.ENOTCONN;
@@ -124,7 +127,7 @@ final class ShmChannels implements ClientChannels {
                 if (bits == 0) {
                     return -Errno.EAGAIN;
                 }
-                // Bytes of events that were taken before, or one too many: it would wake us for ever.
+                // A stale or surplus wake-up byte would keep the socket readable forever, so drain it.
                 takenBytes = Math.max(1, takenBytes);
             }
         }
@@ -167,7 +170,7 @@ final class ShmChannels implements ClientChannels {
 
     @Override
     public void interrupt() {
-        // Who takes it finds no response behind it.
+        // Post the semaphore to wake the waiting thread, which then finds no response.
         responses.putBack();
     }
 
@@ -196,7 +199,7 @@ final class ShmChannels implements ClientChannels {
             eventArena.close();
             return true;
         } catch (final IllegalStateException e) {
-            // Somebody has handed an event to a native function, which is still at it: this memory stays.
+            // A native call is still using an event, so leave this memory mapped.
             return false;
         }
     }

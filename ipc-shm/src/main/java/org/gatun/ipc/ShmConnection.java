@@ -6,19 +6,19 @@ import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * A connection over three queues. The set-up socket tells of new requests, one byte each, and carries one byte for each
- * event.
+ * The server side of a connection over three shared-memory queues. The setup socket carries one wake-up byte for each
+ * request and each event.
  *
- * <p>The socket is watched edge-triggered: how many requests there are is the queue's to tell, so their bytes need not
- * be read one by one but only before they fill the socket. The bytes of all events of a turn are sent at once at its
- * end.
+ * <p>The socket is edge-triggered. The queue holds the request count, so wake-up bytes are drained in batches, only
+ * often enough to keep the socket from filling up. The wake-up bytes for a duty cycle's events are sent together at the
+ * end of the cycle.
  */
 final class ShmConnection extends IpcConnection implements Pollable {
-    /** Events of one turn that are not many. */
+    /** The highest number of events per duty cycle that counts as light traffic. */
     private static final int FEW = 3;
     private static final int WATCHED = Epoll.EPOLLIN | Epoll.EPOLLRDHUP | Epoll.EPOLLET;
     private static final int GONE = Epoll.EPOLLHUP | Epoll.EPOLLRDHUP | Epoll.EPOLLERR;
-    /** The client's socket holds some 270 single bytes. */
+    /** Drain the socket after this many requests. The client's socket buffer holds only about 270 one-byte messages. */
     private static final int DRAIN_AT = 32;
     private static final int FLOW_CONTROL_BYTES = 4;
 
@@ -47,7 +47,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
         pollData = server.polls().enter(this);
     }
 
-    /** Makes the queues and fills in the connection response. */
+    /** Creates the queues and writes the connection response. */
     static ShmConnection create(final IpcServer server, final IpcService service,
         final Peer peer, final int maxMessageSize, final int socket, final MemorySegment response) throws IpcException {
         final ChannelDirectory directory = ChannelDirectory.create(peer, socket);
@@ -117,7 +117,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
                 drop("request too long: length=" + length);
                 return;
             }
-            // A copy, because the client can change its queue while the request is checked and handled.
+            // Copy the request, because the client could modify it in shared memory while it is validated and handled.
             final MemorySegment copy = server.scratch();
             MemorySegment.copy(requests.data(), requests.payloadOffset(), copy, 0, length);
             requests.reclaim(length);
@@ -144,8 +144,8 @@ final class ShmConnection extends IpcConnection implements Pollable {
     }
 
     /**
-     * Takes bytes out of the socket: all of an honest client, whose socket holds fewer. Who sends more than that has it
-     * lie there, or the engine would read as long as he writes.
+     * Drains wake-up bytes with a single read, which empties the socket of a well-behaved client. Reading in a loop
+     * would let a flooding client stall the engine.
      */
     private void drain() {
         final MemorySegment bytes = server.wakeBytes();
@@ -160,7 +160,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
     @Override
     int sendResponse(final MemorySegment message, final long offset, final int length) {
         if (owedBytes > 0 && !isWaitingForRoom) {
-            // Who has the response finds the events that came before it, without waiting for them.
+            // Send pending wake-ups first, so that a client that has the response also sees all earlier events.
             sendOwedBytes();
         }
         return responses.write(message, offset, length, null, 0, 0);
@@ -186,9 +186,9 @@ final class ShmConnection extends IpcConnection implements Pollable {
     }
 
     /**
-     * Whether this is the first event of its turn, and that before had few: a question and the client's own answer,
-     * say. Such a client is told at once, so that it can answer while the engine still works; one that gets many at a
-     * time is told of them together.
+     * Counts an event and returns whether it is the first of this duty cycle after a cycle with light traffic, as in a
+     * request-reply exchange. Such a client is woken immediately, so that it can reply while the engine is still
+     * working. Under heavy traffic, wake-ups are batched.
      */
     private boolean isFirstOfFew() {
         final long now = server.turn();
@@ -200,7 +200,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
         return ++eventsOfTurn == 1 && eventsBefore <= FEW;
     }
 
-    /** The end of the turn in which events were written. */
+    /** Sends the pending wake-up bytes at the end of a duty cycle. */
     void wake() {
         inWake = false;
         if (isOpen() && owedBytes > 0 && !isWaitingForRoom) {
@@ -217,7 +217,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
             owedBytes -= (int)Math.max(0, sent);
         }
         if (sent < 0 && sent != -Errno.EAGAIN && sent != -Errno.EINTR) {
-            // The client is gone; the hang-up that the socket reports ends the connection, after its last requests.
+            // The client has disconnected. The socket's hang-up event closes the connection after its last requests.
             owedBytes = 0;
         }
         final boolean isWaiting = owedBytes > 0;

@@ -5,7 +5,7 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Files;
 
-/** The client's end of the socket transport: requests and responses share a socket, events have another. */
+/** The client side of the socket transport. Requests and responses share one datagram socket; events use another. */
 final class SocketChannels implements ClientChannels {
     private final ControlFile control;
     private final DatagramSocket requestSocket;
@@ -15,8 +15,8 @@ final class SocketChannels implements ClientChannels {
     private final PollFd setupPoll;
     private final MemorySegment event;
     /**
-     * Requests and responses on their way: the kernel takes no memory of the heap, nor any that its owner may free
-     * meanwhile.
+     * Staging buffer for requests and responses. The caller's segment may be on the heap, or be freed during the system
+     * call.
      */
     private final MemorySegment message;
     private int eventLength = -Errno.EAGAIN;
@@ -33,7 +33,7 @@ final class SocketChannels implements ClientChannels {
         message = Arena.ofAuto().allocate(maxMessageSize, 8);
     }
 
-    /** Opens what the connection response names. */
+    /** Opens the control file and sockets named in the connection response. */
     static SocketChannels open(final int setupSocket, final MemorySegment response) throws IpcException {
         final int size = SetupMessages.agreedSize(response);
         final String base = SetupMessages.responseName(response);
@@ -111,7 +111,7 @@ final class SocketChannels implements ClientChannels {
         eventLength = receiveEvent();
         long leftMs = timeoutMs;
         while (eventLength == -Errno.EAGAIN && leftMs != 0) {
-            // The hang-up shows on the set-up socket, not here: looked for once a second.
+            // A hang-up appears only on the setup socket, so check that once per second.
             final int sliceMs = leftMs < 0 ? 1000 : (int)Math.min(leftMs, 1000);
             final int bits = eventPoll.poll(Files.POLLIN, sliceMs);
             if (bits == 0) {

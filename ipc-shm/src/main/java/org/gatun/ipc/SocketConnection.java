@@ -7,11 +7,11 @@ import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * A connection over datagram sockets: requests and responses share one, events have another. The set-up socket is only
- * there to show that the client lives.
+ * The server side of a connection over datagram sockets. Requests and responses share one socket; events use another.
+ * The setup socket only detects a client disconnect.
  *
- * <p>Every process of the network namespace can send to the abstract name of the request socket, so each request's
- * sender is compared with the connection's user by the kernel's word.
+ * <p>Any process in the network namespace can send to the request socket's abstract name, so the sender credentials of
+ * each request are checked against the connection's user.
  */
 final class SocketConnection extends IpcConnection implements Pollable {
     private static final int WATCHED = Epoll.EPOLLIN | Epoll.EPOLLET;
@@ -40,7 +40,7 @@ final class SocketConnection extends IpcConnection implements Pollable {
         requestData = server.polls().enter(this::requestsReady);
     }
 
-    /** Makes the sockets and the control file, and fills in the connection response. */
+    /** Creates the sockets and the control file, and writes the connection response. */
     static SocketConnection create(final IpcServer server, final IpcService service,
         final Peer peer, final int maxMessageSize, final int socket, final MemorySegment response) throws IpcException {
         final ChannelDirectory directory = ChannelDirectory.create(peer, socket);
@@ -50,7 +50,7 @@ final class SocketConnection extends IpcConnection implements Pollable {
         try {
             control = ControlFile.create(directory.path("qb-control-" + service.name()), peer.uid(), peer.gid());
             requestSocket = DatagramSocket.open(base + "-request", base + "-response", true, maxMessageSize);
-            // As on the listening socket.
+            // Reject passed descriptors, as on the listening socket.
             Sockets.setsockopt(requestSocket.fd(), SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSRIGHTS, 0);
             final DatagramSocket eventSocket =
                 DatagramSocket.open(base + "-event-tx", base + "-event", false, maxMessageSize);
@@ -102,7 +102,7 @@ final class SocketConnection extends IpcConnection implements Pollable {
                 return;
             }
             if (length < 0) {
-                // ECONNREFUSED: tells of a response that found nobody; the hang-up follows.
+                // ECONNREFUSED refers to an earlier response that could not be delivered; the hang-up follows.
                 continue;
             }
             if (requestSocket.senderUid() == Integer.toUnsignedLong(uid())) {
@@ -116,7 +116,7 @@ final class SocketConnection extends IpcConnection implements Pollable {
 
     @Override
     void clearWakeUps() {
-        // This transport has none.
+        // This transport has no wake-up bytes.
     }
 
     @Override

@@ -1,8 +1,8 @@
 package org.gatun.ipc;
 
 /**
- * How the three channels of a connection are made; the server chooses for all other processes ({@code
- * system.qb_ipc_type}).
+ * The IPC mechanism for a connection's three channels. The server selects one for all external clients
+ * ({@code system.qb_ipc_type}).
  */
 public enum Transport {
     /** Datagram sockets and a mapped control file. */
@@ -22,17 +22,17 @@ public enum Transport {
         this.queues = queues;
     }
 
-    /** The number in the connection response, which {@link #IN_PROCESS} has not. */
+    /** Returns the connection type sent in the connection response. It does not apply to {@link #IN_PROCESS}. */
     public int number() {
         return number;
     }
 
-    /** What a connection has open in the engine. */
+    /** Returns the number of file descriptors that a connection uses in the engine. */
     int descriptors() {
         return descriptors;
     }
 
-    /** Bytes that a connection takes of {@code /dev/shm}. */
+    /** Returns the number of bytes that a connection uses in {@code /dev/shm}. */
     long sharedMemory(final int maxMessageSize) {
         return queues * QueueLayout.dataSize(maxMessageSize);
     }

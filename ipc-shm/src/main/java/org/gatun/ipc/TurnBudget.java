@@ -1,26 +1,29 @@
 package org.gatun.ipc;
 
 /**
- * How long clients may keep the engine's thread in one turn; what is left then waits for the next, and the ring comes
- * in between. Measured by the clock, since only that knows what a request, a page or a file costs on this machine. One
- * thread.
+ * Limits the time that the engine thread spends on clients in one duty cycle. Remaining work is deferred to the next
+ * cycle, so that the ring runs in between. The budget is elapsed time, because the cost of a request, page or file
+ * depends on the machine. Not thread-safe.
  */
 final class TurnBudget {
-    /** What a client of another node may have to wait for this one's clients, each time the token comes here. */
+    /**
+     * The budget per duty cycle in nanoseconds. It bounds how long local clients can delay other nodes on each token
+     * visit.
+     */
     private static final long TURN_NS = 1_000_000;
 
     private long begunNs;
     private long beforeNs;
     private long spentNs;
 
-    /** A new turn begins. */
+    /** Starts a new duty cycle with a full budget. */
     void renew(final long nowNs) {
         begunNs = nowNs;
         beforeNs = 0;
         spentNs = 0;
     }
 
-    /** The turn goes on with clients after something else. */
+    /** Resumes the measurement after other work within the same cycle. */
     void goOn(final long nowNs) {
         if (nowNs != begunNs) {
             begunNs = nowNs;
@@ -28,7 +31,7 @@ final class TurnBudget {
         }
     }
 
-    /** Whether the rest must wait. Looks at the clock. */
+    /** Reads the clock and returns whether the budget is used up. */
     boolean isSpent() {
         spentNs = beforeNs + System.nanoTime() - begunNs;
         return spentNs > TURN_NS;

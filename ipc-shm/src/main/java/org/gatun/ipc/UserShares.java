@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Who may have how much of something that clients use up. A quarter is kept for root, whose tools must always get
- * through, and no other user gets more than is left for everybody else. One thread.
+ * A per-user quota for a resource that clients consume. A quarter is reserved for root, whose tools must always work.
+ * No other user may hold more than remains available to the rest. Not thread-safe.
  */
 public final class UserShares {
     private static final int ROOT_SHARE = 4;
@@ -14,22 +14,29 @@ public final class UserShares {
     private final Map<Integer, Long> users = new HashMap<>();
     private long taken;
 
-    /** @param all for all users, in units of the owner's */
+    /** @param all the total amount for all users, in any unit */
     public UserShares(final long all) {
         this.all = all;
     }
 
-    /** What is kept for root. */
+    /** Returns the amount reserved for root. */
     static long reserve(final long all) {
         return all / ROOT_SHARE;
     }
 
-    /** Whether a user other than root may have so much more, with what is free and what of that is kept for root. */
+    /**
+     * Returns whether a non-root user that holds {@code held} may acquire more, given the free amount and root's
+     * reserve.
+     */
     static boolean isFair(final long held, final long wanted, final long free, final long reserve) {
         return held + wanted <= free - wanted - reserve;
     }
 
-    /** Takes so much for a user; {@code false} and nothing if it is too much. */
+    /**
+     * Acquires an amount for a user.
+     *
+     * @return false, without acquiring anything, if it would exceed the quota
+     */
     public boolean take(final int uid, final long amount) {
         final long held = users.getOrDefault(uid, 0L);
         if (amount > all - taken || uid != 0 && !isFair(held, amount, all - taken, reserve(all))) {
@@ -40,7 +47,7 @@ public final class UserShares {
         return true;
     }
 
-    /** Gives back what was taken. */
+    /** Releases an amount that the user acquired earlier. */
     public void giveBack(final int uid, final long amount) {
         taken -= amount;
         users.computeIfPresent(uid, (id, held) -> held == amount ? null : held - amount);

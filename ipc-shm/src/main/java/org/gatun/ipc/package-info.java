@@ -1,5 +1,5 @@
 /**
- * Between an engine and its clients: the local protocol of libqb 2.0, with shared-memory queues or datagram sockets,
- * and queues in memory for clients in the engine's own process. Both ends of each.
+ * The client and server sides of IPC between an engine and its clients: the libqb 2.0 protocol over shared-memory
+ * queues or datagram sockets, and in-memory queues for clients in the engine's own process.
  */
 package org.gatun.ipc;

@@ -33,7 +33,7 @@ class BellTest {
         bell.ring();
     }
 
-    /** Another thread rings, and this one looks what is new, and waits only when nothing is. */
+    /** Another thread signals repeatedly. This thread checks for updates, and waits only when there are none. */
     private void hearAll(final Runnable hear, final BooleanSupplier isRungInTime) throws InterruptedException {
         final AtomicLong told = new AtomicLong();
         final Thread ringer = Thread.ofPlatform().start(() -> {
@@ -54,10 +54,7 @@ class BellTest {
         ringer.join();
     }
 
-    /**
-     * Who looks without having waited, as readers do, neither misses one nor is left with a descriptor that is readable
-     * for ever.
-     */
+    /** A consumer that polls without waiting must not miss a signal or leave the descriptor permanently readable. */
     @Test
     void shouldNeverMissARingNorStayReadable() throws InterruptedException {
         hearAll(bell::hear, () -> poll.poll(Files.POLLIN, PATIENCE_MS) == Files.POLLIN);

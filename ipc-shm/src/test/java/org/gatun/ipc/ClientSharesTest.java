@@ -43,7 +43,7 @@ final class ClientSharesTest {
         assertNull(shares.refusal(ROOT, Transport.SHM, SIZE));
     }
 
-    /** Whatever others have in it. */
+    /** The reserve holds regardless of how much other programs use. */
     @Test
     void shouldLeaveRoomForConnectionsOfRootInSharedMemory() {
         freeBytes = (10 + 32) * Transport.SHM.sharedMemory(SIZE);
@@ -58,7 +58,7 @@ final class ClientSharesTest {
         assertNull(new ClientShares(DESCRIPTORS, () -> 0, () -> 0).refusal(1000, Transport.SHM, SIZE));
     }
 
-    /** Pacemaker's daemons have one user between them. */
+    /** Pacemaker's daemons all run as the same user. */
     @Test
     void shouldGiveOneUserHalfOfALittleSharedMemory() {
         final long container = 64L << 20;

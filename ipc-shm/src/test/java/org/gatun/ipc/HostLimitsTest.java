@@ -13,7 +13,7 @@ final class HostLimitsTest {
     @TempDir
     private Path directory;
 
-    /** A container that sees the paths of its host has its own group at the top. */
+    /** A container may see the host's cgroup paths while its own cgroup is mounted at the root. */
     @ParameterizedTest
     @CsvSource(textBlock = """
         0::/system.slice/corosync.service               | system.slice/corosync.service/memory.max    | 1000

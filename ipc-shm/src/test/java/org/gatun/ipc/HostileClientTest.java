@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that break the protocol lose their connection, and nobody else notices. */
+/** Verifies that a client that violates the protocol is disconnected without affecting other clients. */
 class HostileClientTest {
     private final Arena arena = Arena.ofShared();
     private final MemorySegment request = arena.allocate(4096, 8);
@@ -82,8 +82,7 @@ class HostileClientTest {
     }
 
     /**
-     * So many requests and events that the paths are compiled: a fault then shows in another way than in the
-     * interpreter.
+     * Sends enough requests and events to trigger JIT compilation, because faults surface differently in compiled code.
      */
     private void warmUp(final TestServer server) throws IpcException {
         try (IpcClient client = server.connect()) {
@@ -124,7 +123,7 @@ class HostileClientTest {
                 connection.respond(request, 0, 100);
             });
             if (part.equals("request-data")) {
-                // Only the words of the next chunk are gone: they are looked at when the semaphore says so.
+                // Only the next chunk's data is missing, and the server reads it only when the semaphore is positive.
                 write(file(TestServer.directories().getFirst(), "request-header"), QueueLayout.SEMAPHORE, 1);
                 ring(client, request);
             }
@@ -144,8 +143,8 @@ class HostileClientTest {
                 TestServer.await("connected", () -> server.connections.size() == 1);
                 final IpcConnection connection = server.connections.getFirst();
                 final Path directory = TestServer.directories().getFirst();
-                // The semaphore of the requests comes last: a server that happens to look ends the connection, and the
-                // files are gone.
+                // Corrupt the request semaphore last: once the server sees it, it closes the connection and removes the
+                // files.
                 for (final String name : new String[] {"event", "response", "request"}) {
                     final Path header = file(directory, name + "-header");
                     write(file(directory, name + "-data"), 0, nonsense(random),
@@ -179,7 +178,7 @@ class HostileClientTest {
         };
     }
 
-    /** It looks for missed requests each second, and finds them there for ever. */
+    /** The server checks for missed requests every second, and would otherwise find these forever. */
     @Test
     void shouldEndTheConnectionWhenTheSemaphorePromisesRequestsThatAreNotThere() throws Exception {
         try (TestServer server = new TestServer(Transport.SHM)) {
@@ -227,7 +226,7 @@ class HostileClientTest {
         }
     }
 
-    /** A refused user gets his answer though the server leaves unread what he sent besides, and then no more. */
+    /** A rejected client receives the response although its extra bytes are never read, and is then disconnected. */
     @Test
     void shouldCloseARefusedConnectionWithoutReadingIt() throws Exception {
         try (TestServer server = new TestServer(Transport.SHM)) {
@@ -244,14 +243,17 @@ class HostileClientTest {
             assertEquals(SetupMessages.RESPONSE_LENGTH,
                 Sockets.recv(fd, answer, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
             assertEquals(-Errno.EACCES, answer.get(ValueLayout.JAVA_INT, 16));
-            // The server shuts the socket down and closes it: an end first, and then a reset for what was not read.
+            // The server shuts down and then closes the socket: EOF first, then a reset because of the unread data.
             assertTrue(Sockets.recv(fd, answer, 0, 1, 0) <= 0);
             assertEquals(-Errno.EPIPE, Sockets.send(fd, junk, 0, 1, Sockets.MSG_NOSIGNAL));
             org.gatun.natives.linux.Files.close(fd);
         }
     }
 
-    /** All may have four times as much as one: when they have, it costs the one for which most waits. */
+    /**
+     * The global limit is four times the per-client limit. When it is reached, the client with the largest backlog is
+     * evicted.
+     */
     @Test
     void shouldEndWhoHoldsMostWhenAllTogetherHoldTooMuch() throws Exception {
         final int limit = 16 << 20;

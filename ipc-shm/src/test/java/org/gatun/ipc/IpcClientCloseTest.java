@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A thread closes a client that others are inside of. What goes wrong here ends the VM. */
+/** Closes a client while other threads are inside its methods. A bug here crashes the JVM. */
 @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class IpcClientCloseTest {
     private static final int ROUNDS = 60;
@@ -44,7 +44,7 @@ class IpcClientCloseTest {
         return request;
     }
 
-    /** Runs it until it fails; that error. */
+    /** Repeats a call on another thread until it fails, and completes with that error. */
     private CompletableFuture<Integer> untilItFails(final IntSupplier call) {
         return CompletableFuture.supplyAsync(() -> {
             int rc = 0;

@@ -21,9 +21,9 @@ import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * A client that sets its connection up with any bytes, writes anything anywhere into the files it shares with the
- * server, and cuts them, while the server reads and writes. Nothing may be thrown, the server comes to rest, and when
- * the client has gone so have its connection and its files.
+ * Fuzzes the server with a client that sends an arbitrary connection request, and corrupts and truncates the shared
+ * files while the server uses them. The server must not throw, must become idle, and must remove the connection and its
+ * files after the client disconnects.
  */
 final class IpcFuzzTest implements IpcHandler, IpcReports {
     private static final int GROUP = 5;
@@ -74,7 +74,7 @@ final class IpcFuzzTest implements IpcHandler, IpcReports {
         assertTrue(TestServer.directories().isEmpty(), "files stay behind");
     }
 
-    /** A connection request that is right, or any bytes. */
+    /** Sends either a valid connection request or random bytes. */
     private void setUp(final int fd, final FuzzedDataProvider input, final Arena arena) {
         if (input.consumeBoolean()) {
             SetupMessages.putRequest(message, 0);
@@ -118,7 +118,7 @@ final class IpcFuzzTest implements IpcHandler, IpcReports {
         return connection != null && connection.isOpen();
     }
 
-    /** A request as a client puts it into its queue, wherever that is, with any lengths. */
+    /** Writes a request chunk at an arbitrary position with arbitrary lengths, and wakes the server. */
     private void offer(final int fd, final int word, final int chunkLength, final int id, final int size)
         throws IOException {
         if (queues.length > 0) {
@@ -172,7 +172,7 @@ final class IpcFuzzTest implements IpcHandler, IpcReports {
         }
     }
 
-    /** Lets the server do what there is to do, a second later. */
+    /** Runs the server until it is idle, then once more with the clock one second ahead. */
     private void pump() {
         int count = 1;
         for (int round = 0; count > 0; round++) {

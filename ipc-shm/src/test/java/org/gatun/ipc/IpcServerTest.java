@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Both ends written here, over all transports. */
+/** Tests the Java client against the Java server over all transports. */
 class IpcServerTest {
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment request = arena.allocate(IpcClient.DEFAULT_MESSAGE_SIZE, 8);
@@ -76,7 +76,7 @@ class IpcServerTest {
             for (int i = 0; i < 2000; i++) {
                 echo(client, i * 37 % 4096, i);
             }
-            // Most that fits into a request and, with the longer header, into a response.
+            // The largest body that fits in both a request and a response, whose header is longer.
             echo(client, client.maxMessageSize() - ResponseHeader.LENGTH, 3);
             assertEquals(-Errno.EMSGSIZE, client.send(request, 0, client.maxMessageSize() + 1, null, 0, 0));
             final IpcConnection connection = server.connections.getFirst();
@@ -95,7 +95,7 @@ class IpcServerTest {
             final IpcConnection connection = server.connections.getFirst();
             assertTrue(server.call(connection::isQueueing));
             assertTrue(server.call(connection::queued) >= 40);
-            // Responses overtake waiting events.
+            // Responses overtake queued events.
             assertTrue(echo(client, 10, 1) > 0);
             takeEvents(client, 80, 100_000);
             TestServer.await("queue is empty", () -> !server.call(connection::isQueueing));
@@ -136,7 +136,7 @@ class IpcServerTest {
             for (int i = 0; i < 8; i++) {
                 assertEquals(0, client.send(request, 0, 16, null, 0, 0));
             }
-            // A turn of the server, with the requests waiting, must not read them.
+            // A duty cycle must not read the pending requests.
             server.run(() -> { });
             server.run(() -> { });
             assertEquals(0, server.unanswered);
@@ -150,7 +150,7 @@ class IpcServerTest {
         }
     }
 
-    /** Made while the service is off: not held up. */
+    /** Connects a client while the service's rate is off. It must still be served. */
     private static IpcClient lateClient(final TestServer server) throws IpcException {
         server.run(() -> server.opened().setRate(IpcRate.OFF));
         return server.connect();

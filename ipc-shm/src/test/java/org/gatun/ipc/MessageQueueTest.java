@@ -18,7 +18,7 @@ class MessageQueueTest {
     MessageQueueTest() throws IpcException {
     }
 
-    /** Two parts, which tell the seed that they are made from. */
+    /** Writes a two-part message filled with the seed's low byte. */
     private int write(final MemorySegment message, final int length, final int seed) {
         message.asSlice(0, length).fill((byte)seed);
         final int head = length / 3;

@@ -60,7 +60,9 @@ final class OverflowQueueTest {
         assertTrue(queue.isEmpty());
     }
 
-    /** Twelve members of a group that do not read: 25 MB have room where 300 would not. */
+    /**
+     * Twelve group members do not read. Their events fit as 25 MB of shared data, whereas 300 MB of copies would not.
+     */
     @Test
     void shouldKeepWhatAllWaitForOnce() {
         final List<OverflowQueue> queues =

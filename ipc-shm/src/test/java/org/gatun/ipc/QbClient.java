@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The C program {@code qbclient.c}, built against libqb once in each JVM, as the client of a test. */
+/** Runs the C test client {@code qbclient.c}, which is compiled against libqb once per JVM. */
 final class QbClient implements AutoCloseable {
     private static Path program;
 
@@ -53,7 +53,7 @@ final class QbClient implements AutoCloseable {
         return program;
     }
 
-    /** The next line that it wrote, {@code null} at the end. */
+    /** Returns the program's next output line, or {@code null} at the end of the stream. */
     String line() {
         try {
             return output.readLine();
@@ -62,7 +62,7 @@ final class QbClient implements AutoCloseable {
         }
     }
 
-    /** Lets it go on where it waits. */
+    /** Resumes the program where it waits for input. */
     void goOn() throws IOException {
         process.getOutputStream().write('\n');
         process.getOutputStream().flush();

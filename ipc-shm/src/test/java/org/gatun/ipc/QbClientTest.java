@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** libqb's own client against this server. */
+/** Tests the Java server against a real libqb client. */
 class QbClientTest {
     private static TestServer server(final Transport transport) throws IpcException {
         return new TestServer(transport, IpcEndpoint.abstractNames(), IpcServer.DEFAULT_QUEUE_LIMIT);

@@ -154,7 +154,7 @@ class SharedQueueTest {
         while (client.write(message, 0, 100, null, 0, 0) == 0) {
             written++;
         }
-        // 108 bytes each; one word stays free, and the margin.
+        // Each chunk takes 108 bytes; one word and the margin stay free.
         assertEquals((4096 - 4 - 12) / 108, written);
         for (int i = 0; i < written; i++) {
             assertEquals(100, engine.peek(0, MemorySegment.NULL));
@@ -178,7 +178,7 @@ class SharedQueueTest {
         }
         overwrite("-data", 0, 4096 - 8);
         assertEquals(4096 - 8, engine.peek(0, MemorySegment.NULL));
-        // The position is our own, whatever stands in the file.
+        // The reader uses its private position, whatever the file contains.
         overwrite("-header", QueueLayout.READ_PT, -5);
         overwrite("-header", QueueLayout.WRITE_PT, 1 << 30);
         overwrite("-header", QueueLayout.WORD_SIZE, 1 << 30);

@@ -21,8 +21,8 @@ import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Events;
 
 /**
- * A server on a thread of its own with one service that answers request 0 with its body, request 1 with as many events
- * of a length as it says, and request 2 not at all.
+ * An {@link IpcServer} on its own thread with one test service. Request 0 echoes its body, request 1 sends the
+ * requested number and size of events, and request 2 has no response.
  */
 final class TestServer implements AutoCloseable, IpcHandler, IpcReports {
     static final int ECHO = 0;
@@ -37,7 +37,7 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcReports {
     final List<IpcConnection> connections = new CopyOnWriteArrayList<>();
     final IpcEndpoint endpoint;
     volatile int acceptResult;
-    /** What a request without an answer takes. */
+    /** Simulated processing time of a request without a response, in nanoseconds. */
     volatile long workNs;
     volatile int unanswered;
     volatile int disconnects;
@@ -97,7 +97,7 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcReports {
         }
     }
 
-    /** Runs on the server's thread. */
+    /** Runs an action on the server's thread and returns its result. */
     <T> T call(final Callable<T> action) {
         final FutureTask<T> task = new FutureTask<>(action);
         tasks.add(task);
@@ -164,7 +164,10 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcReports {
         }
     }
 
-    /** An event with its number behind the header and the body filled with its low byte. On the server's thread. */
+    /**
+     * Sends an event that has its number after the header and a body filled with that number's low byte. Must run on
+     * the server's thread.
+     */
     void sendEvent(final IpcConnection connection, final int number, final int bodyLength) {
         final int head = ResponseHeader.LENGTH + 8;
         ResponseHeader.putRaw(message, 0, EVENT, head + bodyLength, 1);
@@ -210,7 +213,7 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcReports {
         }
     }
 
-    /** The directories of this server's connections, all of this process's servers included. */
+    /** Returns the connection directories of all servers in this process. */
     static List<Path> directories() {
         try (Stream<Path> all = Files.list(Path.of("/dev/shm"))) {
             return all.filter(p -> p.getFileName().toString().startsWith("qb-" + ProcessHandle.current().pid() + "-"))

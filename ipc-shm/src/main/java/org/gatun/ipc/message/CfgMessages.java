@@ -1,8 +1,8 @@
 package org.gatun.ipc.message;
 
 /**
- * The library messages of the configuration service (socket {@code cfg}). Offsets are from the start of the message;
- * every u32 has 4 pad bytes behind it unless the table says otherwise.
+ * Wire format of the IPC messages of the cfg service (socket {@code cfg}). Offsets are from the start of the message.
+ * Every u32 is followed by 4 padding bytes unless noted.
  * <pre>
  *  request              id  length   offset  type           field
  *  RING_STATUS_GET       0      16
@@ -40,7 +40,7 @@ package org.gatun.ipc.message;
  *  event                id  length   offset  type           field
  *  TEST_SHUTDOWN        10      32       24  u32            flags; the header's error is OK or TIMEOUT
  * </pre>
- * The other responses are bare headers. Source: corosync {@code include/corosync/ipc_cfg.h}, 3.1.7.
+ * All other responses consist of a header only. Source: corosync 3.1.7, {@code include/corosync/ipc_cfg.h}.
  */
 public final class CfgMessages {
     public static final int RING_STATUS_GET = 0;
@@ -70,7 +70,7 @@ public final class CfgMessages {
     public static final int REOPEN_LOG_FILES_RESPONSE = 15;
     public static final int NODE_STATUS_RESPONSE = 16;
 
-    /** Where the one number of a request stands: node id, flags or answer. */
+    /** Offset of a request's single argument: a node id, flags or a shutdown reply. */
     public static final int ARGUMENT = 16;
     public static final int ARGUMENT_REQUEST_LENGTH = 24;
     public static final int KILL_REASON_LENGTH = 24;
@@ -97,7 +97,7 @@ public final class CfgMessages {
     public static final int LOCAL_GET_NODE_ID = 24;
     public static final int LOCAL_GET_RESPONSE_LENGTH = 32;
 
-    /** The only version of a node's status. */
+    /** The only supported version of the node status structure. */
     public static final int NODE_STATUS_V1 = 1;
     public static final int STATUS_VERSION = 24;
     public static final int STATUS_NODE_ID = 28;

@@ -3,9 +3,9 @@ package org.gatun.ipc.message;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The library messages of closed process groups (socket {@code cpg}). Offsets are from the start of the message; every
- * u32 has 4 pad bytes behind it unless the table says otherwise; name136 is a {@code mar_cpg_name_t}, see {@link
- * Marshal}.
+ * Wire format of the IPC messages of the closed process group service (socket {@code cpg}). Offsets are from the start
+ * of the message. Every u32 is followed by 4 padding bytes unless noted. name136 is a {@code mar_cpg_name_t}; see
+ * {@link Marshal}.
  * <pre>
  *  request               id  length   offset  type       field
  *  JOIN                   0     168       16  name136    group
@@ -68,7 +68,8 @@ import java.lang.foreign.MemorySegment;
  *                                        192  u32        type
  *                                        200  n bytes    data
  * </pre>
- * A multicast is never answered. Source: corosync {@code include/corosync/ipc_cpg.h}, 3.1.7. Stateless; any thread.
+ * A multicast request has no response. Source: corosync 3.1.7, {@code include/corosync/ipc_cpg.h}. Stateless and
+ * thread-safe.
  */
 public final class CpgMessages {
     public static final int JOIN = 0;
@@ -87,7 +88,7 @@ public final class CpgMessages {
 
     public static final int JOIN_RESPONSE = 0;
     public static final int LEAVE_RESPONSE = 1;
-    /** Answers a zero-copy execute. */
+    /** The id of the response to {@link #ZERO_COPY_EXECUTE}. */
     public static final int EXECUTE_RESPONSE = 2;
     public static final int MEMBERSHIP_RESPONSE = 3;
     public static final int CONFIGURATION_EVENT = 4;
@@ -101,7 +102,7 @@ public final class CpgMessages {
     public static final int PARTIAL_DELIVER_EVENT = 17;
     public static final int PARTIAL_MULTICAST_RESPONSE = 18;
 
-    /** Where the group's name stands in join, leave, membership and iteration requests. */
+    /** Offset of the group name in join, leave, membership and iteration requests. */
     public static final int REQUEST_GROUP = 16;
     public static final int REQUEST_PID = 152;
     public static final int JOIN_FLAGS = 160;
@@ -110,7 +111,7 @@ public final class CpgMessages {
     public static final int MEMBERSHIP_GET_LENGTH = 152;
     public static final int ITERATION_TYPE = 152;
     public static final int ITERATION_INITIALISE_LENGTH = 160;
-    /** Where a handle stands in iteration requests. */
+    /** Offset of the handle in iteration requests. */
     public static final int REQUEST_HANDLE = 16;
     public static final int HANDLE_REQUEST_LENGTH = 24;
 
@@ -145,7 +146,7 @@ public final class CpgMessages {
     public static final int ITERATION_PID = 164;
     public static final int ITERATION_NEXT_RESPONSE_LENGTH = 168;
 
-    /** Where the group's name stands in events. */
+    /** Offset of the group name in events. */
     public static final int EVENT_GROUP = 24;
     public static final int CONFIGURATION_MEMBERS = 160;
     public static final int CONFIGURATION_JOINED = 168;
@@ -166,12 +167,12 @@ public final class CpgMessages {
     public static final int PARTIAL_DELIVER_TYPE = 192;
     public static final int PARTIAL_DELIVER_DATA = 200;
 
-    /** Bytes of a record of a process. */
+    /** Length of a process record (node id, pid, reason) in bytes. */
     public static final int RECORD_LENGTH = 24;
     private static final int RECORD_PID = 8;
     private static final int RECORD_REASON = 16;
 
-    /** No reason: in lists of members. */
+    /** The reason code of entries in a member list, which have no join or leave reason. */
     public static final int REASON_UNDEFINED = 0;
     public static final int REASON_JOIN = 1;
     public static final int REASON_LEAVE = 2;
@@ -179,7 +180,7 @@ public final class CpgMessages {
     public static final int REASON_NODE_UP = 4;
     public static final int REASON_PROCESS_DOWN = 5;
 
-    /** First fragment of a message. */
+    /** The fragment type of the first part of a fragmented message. */
     public static final int PARTIAL_FIRST = 1;
     public static final int PARTIAL_CONTINUED = 2;
     public static final int PARTIAL_LAST = 3;
@@ -188,32 +189,36 @@ public final class CpgMessages {
     public static final int ITERATE_ONE_GROUP = 2;
     public static final int ITERATE_ALL = 3;
 
-    /** Flag of a join: report the ring's configuration at once. */
+    /** Join flag that requests an immediate event with the current ring configuration. */
     public static final int FLAG_INITIAL_TOTEM_CONFIGURATION = 1;
 
-    /** Bytes of the longest message that goes in one multicast; longer ones go as partial multicasts. */
+    /** Maximum message length for a single multicast, in bytes. Longer messages are sent as partial multicasts. */
     public static final int ATOMIC_MESSAGE_MAX = 1_047_552;
-    /** The guarantee that clients ask for. 0, unordered, and 1, of each sender's order, are the same to the engines. */
+    /**
+     * Agreed (total) order, the guarantee that clients normally request. The engines treat 0 (unordered) and 1 (FIFO)
+     * the same way.
+     */
     public static final int GUARANTEE_AGREED = 2;
     /**
-     * A message is delivered when all members have it, where all of them are Gatun's; C nodes make it an agreed one.
+     * Safe delivery: a message is delivered only after all members have received it. Requires that all nodes run Gatun;
+     * C corosync treats it as agreed order.
      */
     public static final int GUARANTEE_SAFE = 3;
 
     private CpgMessages() {
     }
 
-    /** Length of a configuration event with this many records in all. */
+    /** Returns the length of a configuration event with the given total number of records. */
     public static int configurationLength(final int records) {
         return CONFIGURATION_RECORDS + RECORD_LENGTH * records;
     }
 
-    /** Length of a totem configuration event with this many node ids. */
+    /** Returns the length of a Totem configuration event with the given number of node ids. */
     public static int totemConfigurationLength(final int nodes) {
         return 48 + 4 * nodes;
     }
 
-    /** Writes a whole join request. */
+    /** Writes a complete join request. */
     public static void putJoin(final MemorySegment segment, final long offset, final byte[] group, final int pid,
         final int flags) {
         RequestHeader.put(segment, offset, JOIN, JOIN_LENGTH);
@@ -222,21 +227,21 @@ public final class CpgMessages {
         Marshal.putLong(segment, offset + JOIN_FLAGS, flags & 0xffff_ffffL);
     }
 
-    /** Writes a whole leave request. */
+    /** Writes a complete leave request. */
     public static void putLeave(final MemorySegment segment, final long offset, final byte[] group, final int pid) {
         RequestHeader.put(segment, offset, LEAVE, LEAVE_LENGTH);
         Marshal.putCpgName(segment, offset + REQUEST_GROUP, group);
         Marshal.putLong(segment, offset + REQUEST_PID, pid & 0xffff_ffffL);
     }
 
-    /** Writes the first {@link #MULTICAST_DATA} bytes of a multicast; the data follow them. */
+    /** Writes the first {@link #MULTICAST_DATA} bytes of a multicast request, which precede the payload. */
     public static void putMulticastHead(final MemorySegment segment, final long offset, final int messageLength) {
         ResponseHeader.putRaw(segment, offset, MULTICAST, MULTICAST_DATA + messageLength, 0);
         Marshal.putLong(segment, offset + MULTICAST_GUARANTEE, GUARANTEE_AGREED);
         Marshal.putLong(segment, offset + MULTICAST_MESSAGE_LENGTH, messageLength & 0xffff_ffffL);
     }
 
-    /** Writes the first {@link #PARTIAL_DATA} bytes of a partial multicast; the fragment follows them. */
+    /** Writes the first {@link #PARTIAL_DATA} bytes of a partial multicast request, which precede the fragment. */
     public static void putPartialMulticastHead(final MemorySegment segment, final long offset, final int messageLength,
         final int fragmentLength, final int type) {
         ResponseHeader.putRaw(segment, offset, PARTIAL_MULTICAST, PARTIAL_DATA + fragmentLength, 0);
@@ -246,12 +251,12 @@ public final class CpgMessages {
         Marshal.putLong(segment, offset + PARTIAL_TYPE, type);
     }
 
-    /** Asks for another guarantee in the head of a multicast, or of a partial one. */
+    /** Overwrites the delivery guarantee in the header of a multicast or partial multicast request. */
     public static void putGuarantee(final MemorySegment segment, final long offset, final int guarantee) {
         Marshal.putLong(segment, offset + MULTICAST_GUARANTEE, guarantee);
     }
 
-    /** Writes one record of a process. */
+    /** Writes one process record. */
     public static void putRecord(final MemorySegment segment, final long offset, final int nodeId, final int pid,
         final int reason) {
         Marshal.putLong(segment, offset, nodeId & 0xffff_ffffL);

@@ -1,9 +1,6 @@
 package org.gatun.ipc.message;
 
-/**
- * The error numbers of the local protocol ({@code cs_error_t} of corosync's {@code corotypes.h}). Immutable; any
- * thread.
- */
+/** The error codes of the IPC protocol ({@code cs_error_t} in corosync's {@code corotypes.h}). */
 public enum CsError {
     /** {@code CS_OK}. */
     OK(1),
@@ -80,17 +77,17 @@ public enum CsError {
         this.code = code;
     }
 
-    /** The number on the wire. */
+    /** Returns the numeric code used on the wire. */
     public int code() {
         return code;
     }
 
-    /** The name in C and in the tools' output, such as {@code CS_ERR_TRY_AGAIN}. */
+    /** Returns the name used in C and in tool output, such as {@code CS_ERR_TRY_AGAIN}. */
     public String symbol() {
         return this == OK ? "CS_OK" : "CS_ERR_" + name();
     }
 
-    /** The error of a number from the wire, {@code null} for a number without a name. */
+    /** Returns the error with the given wire code, or {@code null} if the code is unknown. */
     public static CsError of(final int code) {
         return code >= 0 && code < BY_CODE.length ? BY_CODE[code] : null;
     }

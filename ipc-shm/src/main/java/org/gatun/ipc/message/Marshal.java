@@ -6,23 +6,24 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Little-endian fields and names at any alignment, as the local protocol and the executive messages hold them.
- * Stateless; any thread.
+ * Reads and writes unaligned little-endian integers and corosync name types in IPC and executive messages. Stateless
+ * and thread-safe.
  *
- * <p>The protocol is in host order; every host that corosync's libraries and Gatun share is little-endian.
+ * <p>The protocol uses native byte order, which is little-endian on every platform that both corosync and Gatun
+ * support.
  */
 public final class Marshal {
-    /** Bytes of a {@code mar_name_t}: u16 length at 0, 256 bytes of text at 8. */
+    /** Size of a {@code mar_name_t} in bytes: a u16 length at offset 0, and 256 bytes of text at offset 8. */
     public static final int NAME_LENGTH = 264;
-    /** Most bytes of text in a {@code mar_name_t}. */
+    /** Maximum text length of a {@code mar_name_t}, in bytes. */
     public static final int NAME_TEXT_MAX = 256;
-    /** Where the text of a name starts in both kinds. */
+    /** Offset of the text in both {@code mar_name_t} and {@code mar_cpg_name_t}. */
     public static final int NAME_TEXT = 8;
-    /** Bytes of a {@code mar_cpg_name_t}: u32 length at 0, 128 bytes at 8. */
+    /** Size of a {@code mar_cpg_name_t} in bytes: a u32 length at offset 0, and 128 bytes at offset 8. */
     public static final int CPG_NAME_LENGTH = 136;
-    /** Most bytes of a group's name. */
+    /** Maximum length of a group name, in bytes. */
     public static final int CPG_NAME_TEXT_MAX = 128;
-    /** Bytes of a {@code mar_message_source_t}: u32 node id at 0, u64 cookie at 8. */
+    /** Size of a {@code mar_message_source_t} in bytes: a u32 node id at offset 0, and a u64 cookie at offset 8. */
     public static final int SOURCE_LENGTH = 16;
 
     private static final ValueLayout.OfShort SHORT =
@@ -70,7 +71,7 @@ public final class Marshal {
         segment.asSlice(offset, length).fill((byte)0);
     }
 
-    /** Text of at most {@code capacity} bytes up to its first zero byte. */
+    /** Reads a NUL-terminated UTF-8 string of at most {@code capacity} bytes. */
     public static String getText(final MemorySegment segment, final long offset, final int capacity) {
         int length = 0;
         while (length < capacity && segment.get(ValueLayout.JAVA_BYTE, offset + length) != 0) {
@@ -81,7 +82,7 @@ public final class Marshal {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** Writes text into a field of {@code capacity} bytes: cut to leave room for a zero byte, the rest zeros. */
+    /** Writes a string into a zero-padded field of {@code capacity} bytes, truncating it to leave space for the NUL. */
     public static void putText(final MemorySegment segment, final long offset, final int capacity, final String text) {
         final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         final int length = Math.min(bytes.length, capacity - 1);
@@ -89,17 +90,17 @@ public final class Marshal {
         MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset, length);
     }
 
-    /** The length field of a {@code mar_name_t}, unchecked. */
+    /** Returns the length field of a {@code mar_name_t} without validating it. */
     public static int nameLength(final MemorySegment segment, final long offset) {
         return getU16(segment, offset);
     }
 
-    /** The text of a {@code mar_name_t} up to its first zero byte, whatever its length field says. */
+    /** Returns the text of a {@code mar_name_t} up to its first NUL, ignoring the length field. */
     public static String getName(final MemorySegment segment, final long offset) {
         return getText(segment, offset + NAME_TEXT, NAME_TEXT_MAX);
     }
 
-    /** Writes a whole {@code mar_name_t}; the length does not count the zero byte. */
+    /** Writes a complete {@code mar_name_t}. The length field excludes the NUL. */
     public static void putName(final MemorySegment segment, final long offset, final String text) {
         final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         final int length = Math.min(bytes.length, NAME_TEXT_MAX);
@@ -108,7 +109,7 @@ public final class Marshal {
         MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset + NAME_TEXT, length);
     }
 
-    /** The bytes of a {@code mar_cpg_name_t}; a length above 128 is taken as 128. */
+    /** Returns the bytes of a {@code mar_cpg_name_t}. A length above 128 is treated as 128. */
     public static byte[] getCpgName(final MemorySegment segment, final long offset) {
         final int length = cpgNameLength(segment, offset);
         final byte[] bytes = new byte[length];
@@ -116,14 +117,14 @@ public final class Marshal {
         return bytes;
     }
 
-    /** The length of a {@code mar_cpg_name_t} as far as there can be bytes: 0..128. */
+    /** Returns the length field of a {@code mar_cpg_name_t}, limited to the range 0 to 128. */
     public static int cpgNameLength(final MemorySegment segment, final long offset) {
         final int length = getInt(segment, offset);
         return Integer.compareUnsigned(length, CPG_NAME_TEXT_MAX) > 0 ? CPG_NAME_TEXT_MAX : length;
     }
 
     /**
-     * Writes a whole {@code mar_cpg_name_t}.
+     * Writes a complete {@code mar_cpg_name_t}.
      *
      * @throws IllegalArgumentException if the name is longer than 128 bytes
      */

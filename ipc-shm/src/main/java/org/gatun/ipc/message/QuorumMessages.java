@@ -1,7 +1,8 @@
 package org.gatun.ipc.message;
 
 /**
- * The library messages of the quorum service (socket {@code quorum}). Offsets are from the start of the message.
+ * Wire format of the IPC messages of the quorum service (socket {@code quorum}). Offsets are from the start of the
+ * message.
  * <pre>
  *  request          id  length   offset  type  field
  *  GET_QUORATE       0      16
@@ -34,8 +35,8 @@ package org.gatun.ipc.message;
  *                                    56  u32   left l
  *                                    60  4k    members, joined, left: k = m + j + l
  * </pre>
- * The lists stand right behind their counts; the lengths count four bytes more. Source: corosync
- * {@code include/corosync/ipc_quorum.h}, 3.1.7.
+ * Each node list directly follows the last count, and the message length includes 4 unused bytes. Source: corosync
+ * 3.1.7, {@code include/corosync/ipc_quorum.h}.
  */
 public final class QuorumMessages {
     public static final int GET_QUORATE = 0;
@@ -53,10 +54,10 @@ public final class QuorumMessages {
     public static final int QUORUM_EVENT = 6;
     public static final int NODELIST_EVENT = 7;
 
-    /** Where the one number of a request stands. */
+    /** Offset of a request's single argument. */
     public static final int ARGUMENT = 16;
     public static final int ARGUMENT_REQUEST_LENGTH = 24;
-    /** Where the one number of a response stands. */
+    /** Offset of a response's single result value. */
     public static final int RESULT = 24;
     public static final int RESULT_RESPONSE_LENGTH = 32;
 

@@ -3,7 +3,7 @@ package org.gatun.ipc.message;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The header of a request and of an executive message.
+ * Wire format of the header of an IPC request or an executive message.
  * <pre>
  *  offset  size  field  type  meaning
  *       0     4  id     i32   number of the message within its service
@@ -11,10 +11,10 @@ import java.lang.foreign.MemorySegment;
  *       8     4  size   i32   length of the whole message in bytes
  *      12     4  -            pad
  * </pre>
- * Source: libqb {@code struct qb_ipc_request_header}. Stateless; any thread.
+ * Source: libqb {@code struct qb_ipc_request_header}. Stateless and thread-safe.
  */
 public final class RequestHeader {
-    /** Bytes of the header. */
+    /** Length of the header in bytes. */
     public static final int LENGTH = 16;
     private static final int ID = 0;
     private static final int SIZE = 8;
@@ -30,7 +30,7 @@ public final class RequestHeader {
         return Marshal.getInt(segment, offset + SIZE);
     }
 
-    /** Writes all 16 bytes. */
+    /** Writes the complete 16-byte header, including padding. */
     public static void put(final MemorySegment segment, final long offset, final int id, final int size) {
         Marshal.putLong(segment, offset, id & 0xffff_ffffL);
         Marshal.putLong(segment, offset + SIZE, size & 0xffff_ffffL);

@@ -3,7 +3,8 @@ package org.gatun.ipc.message;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The header of a response and of an event; also of the two cpg multicast requests and of the cpg join list.
+ * Wire format of the header of an IPC response or event. The two cpg multicast requests and the cpg join list also use
+ * it.
  * <pre>
  *  offset  size  field  type  meaning
  *       0     4  id     i32   number of the response or event
@@ -13,10 +14,10 @@ import java.lang.foreign.MemorySegment;
  *      16     4  error  i32   {@link CsError#code()}, 1 = OK
  *      20     4  -            pad
  * </pre>
- * Source: libqb {@code struct qb_ipc_response_header}. Stateless; any thread.
+ * Source: libqb {@code struct qb_ipc_response_header}. Stateless and thread-safe.
  */
 public final class ResponseHeader {
-    /** Bytes of the header. */
+    /** Length of the header in bytes. */
     public static final int LENGTH = 24;
     private static final int SIZE = 8;
     private static final int ERROR = 16;
@@ -32,18 +33,18 @@ public final class ResponseHeader {
         return Marshal.getInt(segment, offset + SIZE);
     }
 
-    /** The error's number, which may have no name. */
+    /** Returns the raw error code, which need not correspond to a {@link CsError}. */
     public static int error(final MemorySegment segment, final long offset) {
         return Marshal.getInt(segment, offset + ERROR);
     }
 
-    /** Writes all 24 bytes. */
+    /** Writes the complete 24-byte header, including padding. */
     public static void put(final MemorySegment segment, final long offset, final int id, final int size,
         final CsError error) {
         putRaw(segment, offset, id, size, error.code());
     }
 
-    /** Writes all 24 bytes, with any number as the error. */
+    /** Writes the complete 24-byte header with a raw error code. */
     public static void putRaw(final MemorySegment segment, final long offset, final int id, final int size,
         final int error) {
         Marshal.putLong(segment, offset, id & 0xffff_ffffL);

@@ -3,31 +3,32 @@ package org.gatun.ipc.message;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The identity of a ring. Immutable; equal only as a whole.
+ * The identifier of a Totem ring. Two ids are equal only if both components are equal. Immutable.
  *
- * <p>In messages of the local protocol, 16 bytes: u32 representative at 0, 4 unused, u64 sequence at 8.
+ * <p>In IPC messages it takes 16 bytes: the u32 representative at offset 0, 4 padding bytes, and the u64 sequence at
+ * offset 8.
  *
- * @param representative node id of the member that formed the ring, unsigned; 0 where only the sequence is known
- * @param sequence unsigned, grows with each ring
+ * @param representative the unsigned node id of the member that formed the ring, or 0 if only the sequence is known
+ * @param sequence the unsigned ring sequence number, which increases with each new ring
  */
 public record RingId(int representative, long sequence) {
-    /** No ring: before the first one. */
+    /** The placeholder id used before the first ring has formed. */
     public static final RingId NONE = new RingId(0, 0);
 
     private static final int SEQUENCE = 8;
 
-    /** Reads one of a message. */
+    /** Reads a ring id from a message. */
     public static RingId read(final MemorySegment segment, final long offset) {
         return new RingId(Marshal.getInt(segment, offset), Marshal.getLong(segment, offset + SEQUENCE));
     }
 
-    /** Writes it into a message. */
+    /** Writes this ring id into a message. */
     public void write(final MemorySegment segment, final long offset) {
         Marshal.putLong(segment, offset, representative & 0xffff_ffffL);
         Marshal.putLong(segment, offset + SEQUENCE, sequence);
     }
 
-    /** As corosync prints it: both numbers in hexadecimal, with a dot between, {@code 1.2c}. */
+    /** Returns the id in corosync's format: both numbers in hexadecimal, separated by a dot, such as {@code 1.2c}. */
     @Override
     public String toString() {
         return Integer.toHexString(representative) + '.' + Long.toHexString(sequence);

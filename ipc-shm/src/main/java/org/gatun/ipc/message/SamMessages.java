@@ -1,9 +1,9 @@
 package org.gatun.ipc.message;
 
 /**
- * What a supervised program and its supervisor, {@code gatun sam}, say to each other: requests with a {@link
- * RequestHeader}, responses with a {@link ResponseHeader} and the id of the request. Offsets are from the start of the
- * message.
+ * Wire format of the messages between a supervised program and its supervisor, {@code gatun sam}. Requests have a
+ * {@link RequestHeader}; responses have a {@link ResponseHeader} with the request's id. Offsets are from the start of
+ * the message.
  * <pre>
  *  request        id  length  offset  type    field
  *  INITIALISE      0      24      16  u32     interval, ms; 0 = no health checks
@@ -24,8 +24,8 @@ package org.gatun.ipc.message;
  *  RESTORE              24+n      24  u8[n]   data
  *  all others             24
  * </pre>
- * libsam's own pipes are private to it, so this is Gatun's own. A program that the supervisor did not start gets one
- * response without asking, id -1.
+ * This protocol is specific to Gatun, because libsam's pipe protocol is private to that library. A program that the
+ * supervisor did not start receives one unsolicited response with id -1.
  */
 public final class SamMessages {
     public static final int INITIALISE = 0;
@@ -46,13 +46,13 @@ public final class SamMessages {
     public static final int SIGNAL = 16;
     public static final int WARN_SIGNAL_LENGTH = 24;
     public static final int STORE_DATA = 16;
-    /** Where the one number of a response stands. */
+    /** Offset of a response's single result value. */
     public static final int RESULT = 24;
     public static final int RESULT_RESPONSE_LENGTH = 32;
     public static final int RESTORE_DATA = 24;
-    /** Most bytes that can be stored. */
+    /** Maximum size of the stored data, in bytes. */
     public static final int DATA_MAX = 16 << 20;
-    /** In the environment of a supervised program: the abstract name of its supervisor's socket. */
+    /** The environment variable that gives a supervised program the abstract name of its supervisor's socket. */
     public static final String SOCKET_VARIABLE = "GATUN_SAM_SOCKET";
 
     private SamMessages() {

@@ -1,8 +1,8 @@
 package org.gatun.ipc.message;
 
 /**
- * The library messages of the votequorum service (socket {@code votequorum}). Offsets are from the start of the
- * message.
+ * Wire format of the IPC messages of the votequorum service (socket {@code votequorum}). Offsets are from the start of
+ * the message.
  * <pre>
  *  request             id  length   offset  type       field
  *  GET_INFO             0      24       16  u32        node id, 0 = this node
@@ -43,7 +43,7 @@ package org.gatun.ipc.message;
  *                                       48  u32        n
  *                                       56  4n         node ids
  * </pre>
- * Source: corosync {@code include/corosync/ipc_votequorum.h}, 3.1.7.
+ * Source: corosync 3.1.7, {@code include/corosync/ipc_votequorum.h}.
  */
 public final class VoteQuorumMessages {
     public static final int GET_INFO = 0;
@@ -63,7 +63,7 @@ public final class VoteQuorumMessages {
     public static final int EXPECTED_VOTES_EVENT = 4;
     public static final int NODELIST_EVENT = 5;
 
-    /** Where the first field of a request stands: a number or a name. */
+    /** Offset of a request's first field, which is a number or a name. */
     public static final int ARGUMENT = 16;
     public static final int ARGUMENT_REQUEST_LENGTH = 24;
     public static final int SET_VOTES_NODE = 20;

@@ -1,4 +1,2 @@
-/**
- * The messages that libraries and engine exchange: layouts and codecs, one class for each service.
- */
+/** Wire formats and codecs of the IPC messages between client libraries and the engine, with one class per service. */
 package org.gatun.ipc.message;

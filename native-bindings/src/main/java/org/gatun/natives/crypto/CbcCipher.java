@@ -8,11 +8,11 @@ import java.security.GeneralSecurityException;
 import org.gatun.natives.link.CFunction;
 
 /**
- * AES in CBC mode, in one direction. The chain goes on from each call to the next; it begins with a block of zeroes.
- * One thread; allocates nothing once made.
+ * OpenSSL's AES-CBC for one direction. The IV is all zeros, and the CBC chain continues across calls. Allocation-free
+ * after construction. Not thread-safe.
  */
 public final class CbcCipher {
-    /** Bytes of a block. */
+    /** The AES block size in bytes. */
     public static final int BLOCK = 16;
 
     private static final CFunction BY_NAME = Libcrypto.function("EVP_get_cipherbyname");
@@ -26,10 +26,10 @@ public final class CbcCipher {
     private final MemorySegment done = Arena.ofAuto().allocate(ValueLayout.JAVA_INT);
 
     /**
-     * Begins a chain.
+     * Creates a cipher.
      *
-     * @param key of 16, 24 or 32 bytes; still the caller's
-     * @throws GeneralSecurityException if the library has no such cipher
+     * @param key a key of 16, 24 or 32 bytes; the caller keeps ownership
+     * @throws GeneralSecurityException if OpenSSL does not provide the cipher
      */
     public CbcCipher(final boolean encrypts, final byte[] key) throws GeneralSecurityException {
         final String name = "AES-" + key.length * Byte.SIZE + "-CBC";
@@ -38,7 +38,7 @@ public final class CbcCipher {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment vector = scratch.allocate(BLOCK);
             final MemorySegment copy = scratch.allocateFrom(ValueLayout.JAVA_BYTE, key);
-            // No call on arrays: as with HmacHash, it may read a file.
+            // Not a critical call: as in HmacHash, initialization may read a file.
             Libcrypto.check(name, (int)INIT.call(context.address(), cipher.address(), 0, copy.address(),
                 vector.address(), encrypts ? 1 : 0) == 1);
             Libcrypto.check(name, (int)SET_PADDING.call(context.address(), 0) == 1);
@@ -47,9 +47,9 @@ public final class CbcCipher {
     }
 
     /**
-     * Takes whole blocks from the start of one segment to the start of another, which is not the same.
+     * Encrypts or decrypts whole blocks from the start of one segment to the start of a different one.
      *
-     * @param length bytes, a multiple of {@link #BLOCK}
+     * @param length the number of bytes, a multiple of {@link #BLOCK}
      */
     public void update(final MemorySegment from, final int length, final MemorySegment to) {
         final int rc = (int)UPDATE.callOnArrays(context.address(), to, done.address(), from, length, 0);

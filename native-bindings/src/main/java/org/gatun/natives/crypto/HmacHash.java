@@ -8,8 +8,10 @@ import java.security.GeneralSecurityException;
 import org.gatun.natives.link.CFunction;
 
 /**
- * The keyed hash of RFC 2104. One thread; allocates nothing once made. By the functions that OpenSSL 3 calls
- * deprecated: those that it has instead begin no second hash with the same key before 3.0.3.
+ * OpenSSL's HMAC (RFC 2104). Allocation-free after construction. Not thread-safe.
+ *
+ * <p>It uses the {@code HMAC_*} functions that OpenSSL 3 deprecates, because before 3.0.3 their replacements cannot
+ * start a second MAC with the same key.
  */
 public final class HmacHash {
     private static final CFunction BY_NAME = Libcrypto.function("EVP_get_digestbyname");
@@ -24,18 +26,18 @@ public final class HmacHash {
     private final int length;
 
     /**
-     * Begins to hash.
+     * Creates an HMAC.
      *
-     * @param digest as the library names it, {@code SHA256} for one
-     * @param key still the caller's
-     * @throws GeneralSecurityException if the library has no such digest, or may not use it
+     * @param digest OpenSSL's name of the digest, such as {@code SHA256}
+     * @param key the key; the caller keeps ownership
+     * @throws GeneralSecurityException if OpenSSL lacks the digest or is not allowed to use it
      */
     public HmacHash(final String digest, final byte[] key) throws GeneralSecurityException {
         final MemorySegment method = Libcrypto.find(BY_NAME, digest);
         context = Libcrypto.make(digest, NEW, FREE);
         try (Arena scratch = Arena.ofConfined()) {
-            // No call on arrays: the first use of an algorithm reads the library's configuration, and the Java VM would
-            // wait for the disk.
+            // Not a critical call: the first use of an algorithm reads OpenSSL's configuration, and would stall JVM
+            // safepoints on disk I/O.
             final MemorySegment copy = scratch.allocateFrom(ValueLayout.JAVA_BYTE, key);
             Libcrypto.check("HMAC-" + digest,
                 (int)INIT.call(context.address(), copy.address(), key.length, method.address()) == 1);
@@ -44,23 +46,27 @@ public final class HmacHash {
         Reference.reachabilityFence(context);
     }
 
-    /** @throws LinkageError if the library is not installed */
+    /**
+     * Loads libcrypto.
+     *
+     * @throws LinkageError if the library is not installed
+     */
     public static void load() {
-        // Loading the class does it.
+        // Class initialization loads the library.
     }
 
-    /** Bytes of a hash. */
+    /** Returns the MAC length in bytes. */
     public int length() {
         return length;
     }
 
     /**
-     * Writes the hash of the first bytes of a segment to the start of another, which has room for {@link #length}
+     * Writes the MAC of the first {@code count} bytes to the start of {@code hash}, which must hold {@link #length}
      * bytes.
      */
     public void compute(final MemorySegment bytes, final int count, final MemorySegment hash) {
         final long hmac = context.address();
-        // With the key and the digest that it has.
+        // NULL arguments reuse the existing key and digest.
         final int rc = (int)INIT.callOnArrays(hmac, MemorySegment.NULL, 0, MemorySegment.NULL, 0, 0)
             & (int)UPDATE.callOnArrays(hmac, bytes, count, MemorySegment.NULL, 0, 0)
             & (int)FINAL.callOnArrays(hmac, hash, 0, MemorySegment.NULL, 0, 0);

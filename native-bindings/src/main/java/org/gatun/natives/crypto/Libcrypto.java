@@ -6,7 +6,7 @@ import java.security.GeneralSecurityException;
 import org.gatun.natives.link.CFunction;
 import org.gatun.natives.link.NativeLibrary;
 
-/** What the classes of this package share: the library itself, its errors, and who frees what it made. Any thread. */
+/** Shared support for calling OpenSSL's libcrypto: library loading, error reporting and object cleanup. Thread-safe. */
 final class Libcrypto {
     private static final NativeLibrary LIBRARY =
         NativeLibrary.load("libcrypto.so.3", "libcrypto.so.1.1", "libssl3", "1.1.1");
@@ -22,7 +22,7 @@ final class Libcrypto {
         return LIBRARY.function(name);
     }
 
-    /** Calls what finds something by its name; a failure is as with {@link #check}. */
+    /** Calls a function that looks up an algorithm by name. Fails like {@link #check} if it is not found. */
     static MemorySegment find(final CFunction function, final String name) throws GeneralSecurityException {
         try (Arena scratch = Arena.ofConfined()) {
             final long found = function.call(scratch.allocateFrom(name).address());
@@ -31,7 +31,10 @@ final class Libcrypto {
         }
     }
 
-    /** Calls what makes an object; it is freed when nothing refers to it any more. */
+    /**
+     * Calls a function that creates an OpenSSL object. The object is freed when the returned segment becomes
+     * unreachable.
+     */
     @SuppressWarnings("restricted")
     static MemorySegment make(final String what, final CFunction function, final CFunction free)
         throws GeneralSecurityException {
@@ -40,7 +43,7 @@ final class Libcrypto {
         return MemorySegment.ofAddress(made).reinterpret(Arena.ofAuto(), segment -> free.call(segment.address()));
     }
 
-    /** @throws GeneralSecurityException with the library's words, if a call did not go well */
+    /** @throws GeneralSecurityException with OpenSSL's error message if the call failed */
     static void check(final String what, final boolean wentWell) throws GeneralSecurityException {
         if (!wentWell) {
             try (Arena scratch = Arena.ofConfined()) {

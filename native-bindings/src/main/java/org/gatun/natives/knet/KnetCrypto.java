@@ -1,13 +1,13 @@
 package org.gatun.natives.knet;
 
 /**
- * How packets are protected: names as in {@code corosync.conf}.
+ * A libknet crypto configuration, with algorithm names as in {@code corosync.conf}.
  *
- * @param model {@code nss}, {@code openssl}, or {@code none}
- * @param key 128 to 4096 bytes; the owner's, who wipes it
+ * @param model {@code nss}, {@code openssl} or {@code none}
+ * @param key 128 to 4096 bytes; the caller keeps ownership and must wipe it
  */
 public record KnetCrypto(String model, String cipher, String hash, byte[] key) {
-    /** Empties a slot. */
+    /** The configuration that clears a crypto slot. */
     public static final KnetCrypto NONE = new KnetCrypto("none", "none", "none", new byte[0]);
 
     @Override

@@ -10,7 +10,8 @@ import org.gatun.natives.knet.generated.knet_handle_stats;
 import org.gatun.natives.knet.generated.knet_link_status;
 
 /**
- * A copy of one of libknet's structures of figures, whose fields are read by the header's names. One thread.
+ * A buffer for one of libknet's statistics structs. Fields are read by their names in {@code libknet.h}. Not
+ * thread-safe.
  */
 public final class KnetFigures {
     private static final String STATS = "stats";
@@ -23,19 +24,21 @@ public final class KnetFigures {
         this.segment = allocator.allocate(layout);
     }
 
-    /** Room for {@link KnetHandle#linkStatus}: {@code struct knet_link_status}. */
+    /** Allocates a {@code struct knet_link_status} for {@link KnetHandle#linkStatus}. */
     public static KnetFigures ofLink(final SegmentAllocator allocator) {
         return new KnetFigures(knet_link_status.layout(), allocator);
     }
 
-    /** Room for {@link KnetHandle#statistics}: {@code struct knet_handle_stats}. */
+    /** Allocates a {@code struct knet_handle_stats} for {@link KnetHandle#statistics}. */
     public static KnetFigures ofHandle(final SegmentAllocator allocator) {
         return new KnetFigures(knet_handle_stats.layout(), allocator);
     }
 
     /**
-     * A number, unsigned but for 64 bits; those of {@code stats} of a link included. Fails for a name that there is
-     * not.
+     * Returns a numeric field, including those in a link's nested {@code stats}. Fields narrower than 64 bits are read
+     * as unsigned.
+     *
+     * @throws IllegalArgumentException if there is no such numeric field
      */
     public long number(final String name) {
         final MemoryLayout.PathElement field = MemoryLayout.PathElement.groupElement(name);
@@ -50,7 +53,7 @@ public final class KnetFigures {
         };
     }
 
-    /** A text that ends with a zero byte. */
+    /** Returns a NUL-terminated string field. */
     public String text(final String name) {
         final MemoryLayout.PathElement field = MemoryLayout.PathElement.groupElement(name);
         return segment.asSlice(layout.byteOffset(field), layout.select(field).byteSize())

@@ -18,13 +18,14 @@ import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.SocketAddresses;
 
 /**
- * One local node of libknet: its hosts, links and data descriptors. Results are 0 or the negated errno; {@code -EINVAL}
- * after {@link #close}. Most calls wait for libknet's threads to leave its lock, which takes a moment. Any thread, but
- * not within a {@link KnetListener}. Owns the memory of its upcalls until {@link #close}, which ends libknet's threads
- * first.
+ * A libknet handle: the local node with its hosts, links and data descriptors. Methods return 0 or -errno, and
+ * {@code -EINVAL} after {@link #close}. Most calls briefly wait for libknet's internal lock.
+ *
+ * <p>Thread-safe, but must not be called from a {@link KnetListener}. Owns the upcall stubs until {@link #close}, which
+ * stops libknet's threads first.
  */
 public final class KnetHandle implements AutoCloseable {
-    /** The first of all: what is generated fails without a word where the library is missing. */
+    /** Must be initialized first, because the generated bindings give no useful error if the library is missing. */
     static final NativeLibrary LIBRARY = NativeLibrary.load("libknet.so.1", "libknet1", "1.25");
 
     public static final int TRANSPORT_LOOPBACK = LibKnet.KNET_TRANSPORT_LOOPBACK();
@@ -34,11 +35,11 @@ public final class KnetHandle implements AutoCloseable {
     public static final int POLICY_ACTIVE = LibKnet.KNET_LINK_POLICY_ACTIVE();
     public static final int POLICY_RR = LibKnet.KNET_LINK_POLICY_RR();
     public static final long LINK_HIGH_PRIORITY = LibKnet.KNET_LINK_FLAG_TRAFFICHIPRIO();
-    /** Bytes of the longest message. */
+    /** Maximum message length in bytes. */
     public static final int MESSAGE_MAX = LibKnet.KNET_MAX_PACKET_SIZE();
     public static final int HOST_MAX = LibKnet.KNET_MAX_HOST() - 1;
     public static final int LINKS_MAX = LibKnet.KNET_MAX_LINK();
-    /** Numbers of subsystems of the log are below this. */
+    /** Exclusive upper bound of the log subsystem numbers. */
     public static final int SUBSYSTEMS_MAX = LibKnet.KNET_MAX_SUBSYSTEMS();
 
     private static final MethodHandle NEW =
@@ -118,13 +119,14 @@ public final class KnetHandle implements AutoCloseable {
     }
 
     /**
-     * {@code knet_handle_new_ex} and the functions that libknet calls. Takes about 200 ms; the threads that it starts
-     * inherit the caller's scheduling.
+     * Creates a handle ({@code knet_handle_new_ex}) and installs its callbacks. Takes about 200 ms. The threads that
+     * libknet starts inherit the caller's scheduling policy.
      *
      * @param hostId 0 to 65535
-     * @param logFd where {@link KnetLog} messages are written, 0 = nowhere; the caller's
-     * @param privileged insist on large socket buffers: ENAMETOOLONG where the system's limits forbid them
-     * @throws LinuxException if it fails
+     * @param logFd the descriptor for {@link KnetLog} messages, or 0 for none; the caller keeps ownership
+     * @param privileged whether to require large socket buffers, failing with ENAMETOOLONG if system limits prevent
+     *     them
+     * @throws LinuxException if the handle cannot be created
      */
     public static KnetHandle open(final int hostId, final int logFd, final int logLevel, final boolean privileged,
         final KnetListener listener) {
@@ -143,22 +145,28 @@ public final class KnetHandle implements AutoCloseable {
         }
     }
 
-    /** What the listener threw first since the last call, {@code null} if nothing. */
+    /**
+     * Returns and clears the first exception that the listener threw since the last call, or {@code null} if there was
+     * none.
+     */
     public Throwable failure() {
         return upcalls.failure();
     }
 
     /**
-     * {@code knet_handle_add_datafd} with a pair made by libknet: the descriptor to send and receive messages with, or
-     * -errno. Closed by {@link #removeDataFd} and by {@link #close}.
+     * Adds a channel on a socket pair created by libknet ({@code knet_handle_add_datafd}). {@link #removeDataFd} or
+     * {@link #close} closes the descriptor.
+     *
+     * @return the descriptor for sending and receiving messages, or -errno
      */
     public int addDataFd(final int channel) {
         return addDataFd(0, channel);
     }
 
     /**
-     * {@code knet_handle_add_datafd}: libknet reads and writes a descriptor of the caller's, who removes and closes it.
-     * 0.
+     * Adds a channel on the caller's descriptor ({@code knet_handle_add_datafd}). The caller must remove and close it.
+     *
+     * @return 0, or -errno
      */
     public int addDataFd(final int fd, final int channel) {
         try (Arena scratch = Arena.ofConfined()) {
@@ -169,16 +177,18 @@ public final class KnetHandle implements AutoCloseable {
         }
     }
 
-    /** {@code knet_handle_remove_datafd}. */
+    /** Removes a data descriptor ({@code knet_handle_remove_datafd}). */
     public int removeDataFd(final int fd) {
         return call(state -> (int)REMOVE_DATAFD.invokeExact(state, handle, fd));
     }
 
     /**
-     * {@code knet_send_sync}: sends a message to the one node that the filter names, on the calling thread, past what
-     * waits in a descriptor. The listener is asked on this thread. 0, EHOSTDOWN: the node is not connected, and what
-     * goes to this node itself, which is carried; EAGAIN: no room; ECANCELED: nothing is forwarded; E2BIG: for more
-     * than one node. Allocates nothing.
+     * Sends a message on the calling thread to the single node that the listener selects, bypassing data queued in the
+     * descriptors ({@code knet_send_sync}). The listener is called on this thread. Allocation-free.
+     *
+     * @return 0; -EHOSTDOWN if the node is not connected, and also for the local node although that message is
+     *     delivered; -EAGAIN under back pressure; -ECANCELED if forwarding is off; or -E2BIG if there are several
+     *     destinations
      */
     public int sendSync(final MemorySegment message, final int length, final int channel) {
         Objects.checkFromIndexSize(0, length, message.byteSize());
@@ -192,29 +202,32 @@ public final class KnetHandle implements AutoCloseable {
     }
 
     /**
-     * {@code knet_handle_setfwd}: whether messages are carried, no at first. To stop waits until what was written is
-     * sent, 0.4 s.
+     * Enables or disables message forwarding, which is initially off ({@code knet_handle_setfwd}). Disabling waits
+     * about 0.4 seconds for pending data to be sent.
      */
     public int setForwarding(final boolean on) {
         return call(state -> (int)SETFWD.invokeExact(state, handle, on ? 1 : 0));
     }
 
-    /** {@code knet_handle_enable_access_lists}: whether packets of senders that are no peer of a link are dropped. */
+    /**
+     * Sets whether packets from addresses that are not link peers are dropped
+     * ({@code knet_handle_enable_access_lists}).
+     */
     public int setAccessLists(final boolean on) {
         return call(state -> (int)ACCESS_LISTS.invokeExact(state, handle, on ? 1 : 0));
     }
 
-    /** {@code knet_handle_pmtud_setfreq}: seconds between discoveries of the path MTU, 1 to 86400. */
+    /** Sets the path MTU discovery interval, 1 to 86400 seconds ({@code knet_handle_pmtud_setfreq}). */
     public int setMtuInterval(final int seconds) {
         return call(state -> (int)PMTUD_SETFREQ.invokeExact(state, handle, seconds));
     }
 
-    /** {@code knet_handle_pmtud_set}: the MTU of the interfaces in bytes, 0 = discovered. */
+    /** Sets the interface MTU in bytes, or 0 to discover it ({@code knet_handle_pmtud_set}). */
     public int setInterfaceMtu(final int bytes) {
         return call(state -> (int)PMTUD_SET.invokeExact(state, handle, bytes));
     }
 
-    /** {@code knet_handle_pmtud_get}: the bytes of a message that fit one packet on all links. */
+    /** Returns the largest payload in bytes that fits in one packet on all links ({@code knet_handle_pmtud_get}). */
     public int dataMtu() {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment mtu = scratch.allocate(ValueLayout.JAVA_INT);
@@ -224,8 +237,8 @@ public final class KnetHandle implements AutoCloseable {
     }
 
     /**
-     * {@code knet_handle_crypto_set_config}: fills a slot, 1 or 2. EBUSY: it is in use; ENXIO: an unknown name. Wipes
-     * the copied key.
+     * Configures crypto slot 1 or 2 ({@code knet_handle_crypto_set_config}), then wipes the native copy of the key.
+     * Fails with EBUSY if the slot is in use, or ENXIO for an unknown algorithm.
      */
     public int setCrypto(final KnetCrypto crypto, final int slot) {
         try (Arena scratch = Arena.ofConfined()) {
@@ -243,14 +256,14 @@ public final class KnetHandle implements AutoCloseable {
         }
     }
 
-    /** {@code knet_handle_crypto_use_config}: sends with a slot, 0 = in clear. */
+    /** Selects the crypto slot for sending, or 0 for plaintext ({@code knet_handle_crypto_use_config}). */
     public int useCrypto(final int slot) {
         return call(state -> (int)CRYPTO_USE.invokeExact(state, handle, (byte)slot));
     }
 
     /**
-     * {@code knet_handle_crypto_rx_clear_traffic}: whether packets in clear are taken although a slot is filled, yes at
-     * first.
+     * Sets whether plaintext packets are accepted while a crypto slot is configured
+     * ({@code knet_handle_crypto_rx_clear_traffic}). Initially true.
      */
     public int setClearTraffic(final boolean allowed) {
         final byte value = (byte)(allowed ? LibKnet.KNET_CRYPTO_RX_ALLOW_CLEAR_TRAFFIC()
@@ -259,9 +272,10 @@ public final class KnetHandle implements AutoCloseable {
     }
 
     /**
-     * {@code knet_handle_compress}. EINVAL: an unknown model, or a level that it has not.
+     * Configures compression ({@code knet_handle_compress}). Fails with EINVAL for an unknown model or unsupported
+     * level.
      *
-     * @param threshold bytes above which messages are compressed, 0 = libknet's default
+     * @param threshold the size in bytes above which messages are compressed, or 0 for libknet's default
      */
     public int setCompression(final String model, final int threshold, final int level) {
         try (Arena scratch = Arena.ofConfined()) {
@@ -273,33 +287,36 @@ public final class KnetHandle implements AutoCloseable {
         }
     }
 
-    /** {@code knet_handle_get_stats} into {@link KnetFigures#ofHandle}. */
+    /** Reads the handle statistics into a buffer from {@link KnetFigures#ofHandle} ({@code knet_handle_get_stats}). */
     public int statistics(final KnetFigures figures) {
         return call(state -> (int)GET_STATS.invokeExact(state, handle, figures.segment(),
             figures.segment().byteSize()));
     }
 
-    /** {@code knet_handle_clear_stats}, those of links included. */
+    /** Resets the handle and link statistics ({@code knet_handle_clear_stats}). */
     public int clearStatistics() {
         return call(state -> (int)CLEAR_STATS.invokeExact(state, handle, LibKnet.KNET_CLEARSTATS_HANDLE_AND_LINK()));
     }
 
-    /** {@code knet_host_add}: a node, this one included. EEXIST. About 2 MB. */
+    /**
+     * Adds a node, which may be the local one ({@code knet_host_add}). Allocates about 2 MB. Fails with EEXIST for a
+     * duplicate.
+     */
     public int addHost(final int hostId) {
         return call(state -> (int)HOST_ADD.invokeExact(state, handle, (short)hostId));
     }
 
-    /** {@code knet_host_remove}. EBUSY: it has links. */
+    /** Removes a node ({@code knet_host_remove}). Fails with EBUSY if it still has links. */
     public int removeHost(final int hostId) {
         return call(state -> (int)HOST_REMOVE.invokeExact(state, handle, (short)hostId));
     }
 
-    /** {@code knet_host_set_policy}: how links are chosen, a {@code POLICY_…}. */
+    /** Sets a node's link selection policy to one of the {@code POLICY_…} constants ({@code knet_host_set_policy}). */
     public int setPolicy(final int hostId, final int policy) {
         return call(state -> (int)HOST_POLICY.invokeExact(state, handle, (short)hostId, (byte)policy));
     }
 
-    /** {@code knet_host_get_status}: 1 = reachable, 0 = not. */
+    /** Returns 1 if a node is reachable, 0 if it is not, or -errno ({@code knet_host_get_status}). */
     public int reachable(final int hostId) {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment status = scratch.allocate(knet_host_status.layout());
@@ -309,12 +326,13 @@ public final class KnetHandle implements AutoCloseable {
     }
 
     /**
-     * {@code knet_link_set_config}: opens the socket of a link. EBUSY, EADDRNOTAVAIL, EADDRINUSE, EPROTONOSUPPORT.
+     * Configures a link and opens its socket ({@code knet_link_set_config}). May fail with EBUSY, EADDRNOTAVAIL,
+     * EADDRINUSE or EPROTONOSUPPORT.
      *
-     * @param transport a {@code TRANSPORT_…}
-     * @param source of this node; port and scope as in {@code destination}
-     * @param destination of the other node, of the same family
-     * @param scopeId index of the interface for link-local addresses, else 0
+     * @param transport one of the {@code TRANSPORT_…} constants
+     * @param source the local address, used with the same port and scope as {@code destination}
+     * @param destination the peer's address, of the same family
+     * @param scopeId the interface index for link-local addresses, otherwise 0
      * @param flags 0 or {@link #LINK_HIGH_PRIORITY}
      */
     public int setLink(final int hostId, final int link, final int transport, final InetAddress source,
@@ -329,20 +347,21 @@ public final class KnetHandle implements AutoCloseable {
         }
     }
 
-    /** {@code knet_link_clear_config}. EBUSY: it is enabled. */
+    /** Removes a link's configuration ({@code knet_link_clear_config}). Fails with EBUSY if the link is enabled. */
     public int clearLink(final int hostId, final int link) {
         return call(state -> (int)LINK_CLEAR.invokeExact(state, handle, (short)hostId, (byte)link));
     }
 
-    /** {@code knet_link_set_enable}. */
+    /** Enables or disables a link ({@code knet_link_set_enable}). */
     public int enableLink(final int hostId, final int link, final boolean on) {
         return call(state -> (int)LINK_ENABLE.invokeExact(state, handle, (short)hostId, (byte)link, on ? 1 : 0));
     }
 
     /**
-     * {@code knet_link_set_ping_timers}. EINVAL: an interval or precision of 0; ENOSYS: a timeout of 0.
+     * Sets a link's ping timers ({@code knet_link_set_ping_timers}). Fails with EINVAL if the interval or precision is
+     * 0, or ENOSYS if the timeout is 0.
      *
-     * @param precision samples of the mean latency
+     * @param precision the number of samples in the average latency
      */
     public int setPingTimers(final int hostId, final int link, final long intervalMs, final long timeoutMs,
         final int precision) {
@@ -350,28 +369,37 @@ public final class KnetHandle implements AutoCloseable {
             intervalMs, timeoutMs, precision));
     }
 
-    /** {@code knet_link_set_pong_count}: answers after which a link is up, 1 to 255. */
+    /** Sets the number of pongs after which a link is up, 1 to 255 ({@code knet_link_set_pong_count}). */
     public int setPongCount(final int hostId, final int link, final int count) {
         return call(state -> (int)LINK_PONGS.invokeExact(state, handle, (short)hostId, (byte)link, (byte)count));
     }
 
-    /** {@code knet_link_set_priority}: higher is preferred, 0 to 255. */
+    /** Sets a link's priority, 0 to 255; higher is preferred ({@code knet_link_set_priority}). */
     public int setPriority(final int hostId, final int link, final int priority) {
         return call(state -> (int)LINK_PRIORITY.invokeExact(state, handle, (short)hostId, (byte)link, (byte)priority));
     }
 
-    /** {@code knet_link_get_status} into {@link KnetFigures#ofLink}. EINVAL: no such link. */
+    /**
+     * Reads a link's status into a buffer from {@link KnetFigures#ofLink} ({@code knet_link_get_status}). Fails with
+     * EINVAL for an unknown link.
+     */
     public int linkStatus(final int hostId, final int link, final KnetFigures figures) {
         return call(state -> (int)LINK_STATUS.invokeExact(state, handle, (short)hostId, (byte)link, figures.segment(),
             figures.segment().byteSize()));
     }
 
-    /** {@code knet_log_set_loglevel}: what a part of libknet logs, a level of {@link KnetLog}. EINVAL: no such part. */
+    /**
+     * Sets a libknet subsystem's log level to a {@link KnetLog} level ({@code knet_log_set_loglevel}). Fails with
+     * EINVAL for an unknown subsystem.
+     */
     public int setLogLevel(final int subsystem, final int level) {
         return call(state -> (int)LOG_LEVEL.invokeExact(state, handle, (byte)subsystem, (byte)level));
     }
 
-    /** {@code knet_log_get_subsystem_name}: the name of a part of libknet, {@code common} if there is none. */
+    /**
+     * Returns the name of a libknet log subsystem, or {@code common} if it is unknown
+     * ({@code knet_log_get_subsystem_name}).
+     */
     public static String subsystemName(final int subsystem) {
         try {
             final MemorySegment name = (MemorySegment)SUBSYSTEM_NAME.invokeExact(ErrnoCapture.state(), (byte)subsystem);
@@ -382,10 +410,10 @@ public final class KnetHandle implements AutoCloseable {
     }
 
     /**
-     * {@code knet_handle_free}, when all hosts are removed, and the memory of the upcalls; takes about 200 ms. Once
-     * more does nothing.
+     * Frees the handle ({@code knet_handle_free}) and the upcall stubs. All hosts must have been removed. Takes about
+     * 200 ms. Idempotent.
      *
-     * @throws LinuxException if libknet refuses: its threads go on
+     * @throws LinuxException if libknet rejects the call, in which case its threads keep running
      */
     @Override
     public void close() {

@@ -3,37 +3,38 @@ package org.gatun.natives.knet;
 import java.lang.foreign.MemorySegment;
 
 /**
- * What libknet asks and tells, on its own threads or on that of a call of {@link KnetHandle}, with its locks held: no
- * method may block, wait for a lock or call the handle. What a method throws is kept for {@link KnetHandle#failure()},
- * and a packet is dropped.
+ * Callbacks from libknet. They run on libknet's threads, or on a thread that is calling {@link KnetHandle}, with
+ * libknet's locks held. They must not block, wait for a lock or call the handle. An exception is saved for
+ * {@link KnetHandle#failure()}, and the affected packet is dropped.
  */
 public interface KnetListener {
-    /** Answer of {@link #destination}: to every host. */
+    /** Result of {@link #destination} that selects all hosts. */
     int EVERYBODY = -1;
-    /** Answer of {@link #destination}: to nobody. */
+    /** Result of {@link #destination} that drops the message. */
     int NOBODY = -2;
 
     /**
-     * Where a message goes, on sending; whether it is for this host, on receiving. Once a message: allocates nothing.
+     * Returns the destination of a message. It routes outgoing messages and filters incoming ones. Called for every
+     * message, so it must not allocate.
      *
-     * @param memory holds the message from {@code address} on
-     * @param length bytes
+     * @param memory the segment that holds the message at {@code address}
+     * @param length the message length in bytes
      * @param channel 0 to 31
      * @return a host id, {@link #EVERYBODY} or {@link #NOBODY}
      */
     int destination(MemorySegment memory, long address, long length, int channel);
 
     /**
-     * A data descriptor cannot be read or written.
+     * Called when libknet cannot read or write a data descriptor.
      *
-     * @param sending libknet read from it; else it wrote to it
-     * @param result what the call returned: 0 = the other end is closed, or an empty message; -1 = {@code errno}
+     * @param sending true if libknet was reading from the descriptor, false if it was writing to it
+     * @param result the result of the system call: 0 for EOF or an empty message, or -1 with {@code errno} set
      */
     void onSocket(int fd, int channel, boolean sending, int result, int errno);
 
-    /** A host became reachable by at least one link, or by none. */
+    /** Called when a host becomes reachable over at least one link, or unreachable over all. */
     void onHost(int hostId, boolean reachable);
 
-    /** The bytes of a message that fit one packet on all links changed. */
+    /** Called when the largest payload that fits in one packet on all links changes. */
     void onMtu(int dataMtu);
 }

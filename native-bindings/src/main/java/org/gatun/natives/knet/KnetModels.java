@@ -13,26 +13,26 @@ import org.gatun.natives.knet.generated.knet_crypto_info;
 import org.gatun.natives.link.ErrnoCapture;
 
 /**
- * The models that the installed libknet was built with, as {@code corosync.conf} names them, in its order. Stateless;
- * any thread.
+ * Lists the crypto and compression models that the installed libknet supports, in libknet's order and named as in
+ * {@code corosync.conf}. Stateless and thread-safe.
  */
 public final class KnetModels {
     private static final MethodHandle CRYPTO =
         KnetHandle.LIBRARY.withErrno("knet_get_crypto_list", LibKnet::knet_get_crypto_list$descriptor);
     private static final MethodHandle COMPRESSION = KnetHandle.LIBRARY.withErrno("knet_get_compress_list",
         LibKnet::knet_get_compress_list$descriptor);
-    /** libknet has no more of either. */
+    /** libknet's upper limit for the number of models of either kind. */
     private static final int MODELS_MAX = 256;
 
     private KnetModels() {
     }
 
-    /** Of {@code crypto_model}. */
+    /** Returns the supported values of {@code crypto_model}. */
     public static List<String> crypto() {
         return names("knet_get_crypto_list", CRYPTO, knet_crypto_info.sizeof(), knet_crypto_info.name$offset());
     }
 
-    /** Of {@code knet_compression_model}. */
+    /** Returns the supported values of {@code knet_compression_model}. */
     public static List<String> compression() {
         return names("knet_get_compress_list", COMPRESSION, knet_compress_info.sizeof(),
             knet_compress_info.name$offset());

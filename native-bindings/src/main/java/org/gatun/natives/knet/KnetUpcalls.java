@@ -15,25 +15,29 @@ import org.gatun.natives.knet.generated.knet_handle_enable_sock_notify$sock_noti
 import org.gatun.natives.knet.generated.knet_host_enable_status_change_notify$host_status_change_notify_fn;
 
 /**
- * The functions that libknet calls. Nothing leaves them but a result: an exception would end the process. Any thread.
+ * The upcall stubs through which libknet calls a {@link KnetListener}. They catch all exceptions, which would otherwise
+ * crash the process. Thread-safe.
  *
- * <p>A thread of libknet's that calls in is made known to the Java VM, and leaves it as it ends. Just then libknet
- * cancels it ({@code pthread_cancel} before {@code pthread_join}), which would end it in the middle of the VM, with the
- * VM's locks. So cancellation is switched off on each thread that calls in; they all end by themselves.
+ * <p>A libknet thread that makes an upcall is attached to the JVM and detaches when it exits. libknet cancels its
+ * threads at that very moment ({@code pthread_cancel} before {@code pthread_join}), which could kill one while it holds
+ * JVM locks. Every upcall therefore disables cancellation for its thread. The threads all exit on their own.
  */
 final class KnetUpcalls {
     private static final int UNICAST = 0;
     private static final int BROADCAST = 1;
     private static final int DROP = -1;
-    /** Pointers as numbers: no segment is made for a message. Otherwise as {@code dst_host_filter_fn} of the header. */
+    /**
+     * The signature of {@code dst_host_filter_fn}, with pointers declared as longs so that no segment is allocated per
+     * message.
+     */
     private static final FunctionDescriptor FILTER = FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG,
         ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG, ValueLayout.JAVA_BYTE,
         ValueLayout.JAVA_SHORT, ValueLayout.JAVA_SHORT, ValueLayout.JAVA_LONG,
         ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG);
     private static final int PTHREAD_CANCEL_DISABLE = 1;
     /**
-     * {@code int pthread_setcancelstate(int state, int *oldstate)}: sets a word of the thread's own, so it may be
-     * critical.
+     * {@code int pthread_setcancelstate(int state, int *oldstate)}. It only sets a thread-local word, so it is safe as
+     * a critical call.
      */
     private static final MethodHandle SET_CANCEL_STATE = Linker.nativeLinker().downcallHandle(
         Linker.nativeLinker().defaultLookup().findOrThrow("pthread_setcancelstate"),
@@ -48,7 +52,7 @@ final class KnetUpcalls {
         this.listener = listener;
     }
 
-    /** The first exception since the last call, {@code null} if there was none. */
+    /** Returns and clears the first exception since the last call, or {@code null} if there was none. */
     Throwable failure() {
         return failure.getAndSet(null);
     }

@@ -9,16 +9,16 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
 /**
- * A function of C whose parameters and result are integers and pointers, at most seven. All are called through one
- * handle, as if they had seven parameters of 64 bits: the Java VM takes milliseconds to link each new signature, and an
- * engine calls functions of some thirty when it starts.
+ * A C function with up to seven integer or pointer parameters and an integer or pointer result. All such functions
+ * share one downcall handle with seven 64-bit parameters, because the JVM takes milliseconds to link each new signature
+ * and the engine would need about thirty at startup.
  *
- * <p>On 64-bit Linux integers and pointers travel in the same registers, variable arguments, too; a function does not
- * look at more than it has declared. Of a result of 32 bits the upper half means nothing: the caller casts to {@code
- * int}. Not for floating-point numbers, nor for structures by value.
+ * <p>This works because on 64-bit Linux integers and pointers, including variadic ones, are passed in the same
+ * registers, and a function ignores extra arguments. The upper half of a 32-bit result is undefined, so the caller must
+ * cast it to {@code int}. Floating-point values and structs by value are not supported.
  *
- * <p>A pointer is a number here. Its memory must stay open and reachable until the call returns, and the linker does
- * not see to that: a segment that another thread may close meanwhile needs a handle of its own. Any thread.
+ * <p>Pointers are passed as raw addresses, so the linker does not keep their memory alive. The caller must keep it open
+ * and reachable until the call returns. A segment that another thread may close needs a dedicated handle. Thread-safe.
  */
 public final class CFunction {
     private static final MethodHandle CALL = Downcalls.link(
@@ -27,24 +27,24 @@ public final class CFunction {
 
     private final String name;
     private final MemorySegment address;
-    /** {@code null} but in tests. */
+    /** The fault-injecting handle in system tests, otherwise {@code null}. */
     private final MethodHandle interceptor;
 
-    /** Linked when a function works on arrays for the first time. */
+    /** Lazy holder of the downcall handle for critical calls, linked on first use. */
     private static final class OnArrays {
         static final MethodHandle CALL = Downcalls.link(
             FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG),
             Linker.Option.critical(true));
     }
 
-    /** @param address where the function is, for the rest of the process */
+    /** @param address the function's address, which must stay valid for the life of the process */
     public CFunction(final String name, final MemorySegment address) {
         this.name = name;
         this.address = address;
         interceptor = Downcalls.interceptor(name, address, CALL);
     }
 
-    /** Calls the function; {@link ErrnoCapture#state()} then has its errno. */
+    /** Calls the function and captures its errno in {@link ErrnoCapture#state()}. */
     public long call(final long a, final long b, final long c, final long d, final long e, final long f, final long g) {
         try {
             final MemorySegment state = ErrnoCapture.state();
@@ -55,44 +55,44 @@ public final class CFunction {
         }
     }
 
-    /** As {@link #call(long, long, long, long, long, long, long)}; what is not given is 0. */
+    /** Calls the function with six arguments; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call(final long a, final long b, final long c, final long d, final long e, final long f) {
         return call(a, b, c, d, e, f, 0);
     }
 
-    /** As {@link #call(long, long, long, long, long, long, long)}; what is not given is 0. */
+    /** Calls the function with five arguments; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call(final long a, final long b, final long c, final long d, final long e) {
         return call(a, b, c, d, e, 0, 0);
     }
 
-    /** As {@link #call(long, long, long, long, long, long, long)}; what is not given is 0. */
+    /** Calls the function with four arguments; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call(final long a, final long b, final long c, final long d) {
         return call(a, b, c, d, 0, 0, 0);
     }
 
-    /** As {@link #call(long, long, long, long, long, long, long)}; what is not given is 0. */
+    /** Calls the function with three arguments; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call(final long a, final long b, final long c) {
         return call(a, b, c, 0, 0, 0, 0);
     }
 
-    /** As {@link #call(long, long, long, long, long, long, long)}; what is not given is 0. */
+    /** Calls the function with two arguments; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call(final long a, final long b) {
         return call(a, b, 0, 0, 0, 0, 0);
     }
 
-    /** As {@link #call(long, long, long, long, long, long, long)}; what is not given is 0. */
+    /** Calls the function with one argument; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call(final long a) {
         return call(a, 0, 0, 0, 0, 0, 0);
     }
 
-    /** As {@link #call(long, long, long, long, long, long, long)}; what is not given is 0. */
+    /** Calls the function without arguments; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call() {
         return call(0, 0, 0, 0, 0, 0, 0);
     }
 
     /**
-     * Calls a function that works on memory alone, and not for long: the Java VM waits for it. The segments may be
-     * arrays of the heap. Its errno is lost.
+     * Makes a critical call, whose segments may be heap arrays. The function must be short and must not block, because
+     * the JVM cannot reach a safepoint during the call. errno is not captured.
      */
     public long callOnArrays(final long a, final MemorySegment b, final long c, final MemorySegment d, final long e,
         final long f) {

@@ -3,15 +3,15 @@ package org.gatun.natives.link;
 import java.lang.invoke.MethodHandle;
 
 /**
- * Stands before the calls into C while the engine is tested: {@link Downcalls} looks for one class of this package by
- * its name. Only the whole-system tests have it, so that nothing can be switched on where the engine is installed.
+ * A hook that wraps native calls for fault injection. {@link Downcalls} looks up the only implementation by class name.
+ * That class exists only in the system tests, so the hook cannot be enabled in an installed engine.
  */
 interface CallInterceptor {
     /**
-     * A function was linked.
+     * Wraps a newly linked function.
      *
-     * @param handle calls it; the first parameter is {@link ErrnoCapture#state()}
-     * @return what the engine calls: a handle of the same type
+     * @param handle the downcall handle, whose first parameter is {@link ErrnoCapture#state()}
+     * @return a handle of the same type for the engine to call
      */
     MethodHandle intercept(String function, MethodHandle handle);
 }

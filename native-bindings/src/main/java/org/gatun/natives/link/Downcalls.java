@@ -5,7 +5,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
-/** The one place where functions of C are linked. Any thread. */
+/** Links C functions, and applies the {@link CallInterceptor} in system tests. Thread-safe. */
 final class Downcalls {
     private static final Linker LINKER = Linker.nativeLinker();
     private static final CallInterceptor INTERCEPTOR = findInterceptor();
@@ -13,18 +13,20 @@ final class Downcalls {
     private Downcalls() {
     }
 
-    /** Links a function whose errno matters; the handle calls it directly wherever the engine is installed. */
+    /** Links a function with errno capture. Outside of system tests, the handle calls it directly. */
     static MethodHandle link(final String function, final MemorySegment symbol, final FunctionDescriptor descriptor) {
         final MethodHandle handle = LINKER.downcallHandle(symbol, descriptor, ErrnoCapture.OPTION);
         return INTERCEPTOR == null ? handle : INTERCEPTOR.intercept(function, handle);
     }
 
-    /** Links a signature: the handle's first parameter is the function's address. */
+    /** Links a signature. The handle's first parameter is the address of the function to call. */
     static MethodHandle link(final FunctionDescriptor descriptor, final Linker.Option option) {
         return LINKER.downcallHandle(descriptor, option);
     }
 
-    /** What calls a function of a linked signature in its place, {@code null} wherever the engine is installed. */
+    /**
+     * Returns the intercepting handle for a function with a linked signature, or {@code null} outside of system tests.
+     */
     static MethodHandle interceptor(final String function, final MemorySegment symbol, final MethodHandle signature) {
         return INTERCEPTOR == null ? null : INTERCEPTOR.intercept(function, signature.bindTo(symbol));
     }

@@ -7,11 +7,14 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /**
- * Keeps the state that captures errno in the same call: one small segment a thread, made at the thread's first call, so
- * that no call allocates afterwards and no two threads share an errno.
+ * Holds the per-thread segment in which downcalls capture errno. It is allocated on a thread's first call, so later
+ * calls do not allocate and threads never share an errno.
  */
 public final class ErrnoCapture {
-    /** Makes the first parameter of a linked handle {@link #state()}. */
+    /**
+     * The linker option that captures errno. It adds a leading handle parameter, to which callers pass
+     * {@link #state()}.
+     */
     public static final Linker.Option OPTION = Linker.Option.captureCallState("errno");
 
     private static final int EINVAL = 22;
@@ -20,7 +23,7 @@ public final class ErrnoCapture {
     private static final ThreadLocal<MemorySegment> STATE =
         ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(Linker.Option.captureStateLayout()));
 
-    /** A call of C, with the state that captures its errno. */
+    /** A native call that captures its errno in the given state segment. */
     public interface Call {
         int on(MemorySegment state) throws Throwable;
     }
@@ -29,8 +32,9 @@ public final class ErrnoCapture {
     }
 
     /**
-     * Makes a call that is not on a hot path: its result if that is ≥ 0, else the negated errno, EINVAL where C left
-     * none.
+     * Makes a native call. Not for hot paths.
+     *
+     * @return the call's result if it is non-negative; otherwise -errno, or -EINVAL if errno is 0
      */
     public static int result(final String library, final Call call) {
         final MemorySegment state = state();
@@ -46,24 +50,27 @@ public final class ErrnoCapture {
         }
     }
 
-    /** The calling thread's errno state. */
+    /** Returns the calling thread's errno capture segment. */
     public static MemorySegment state() {
         return STATE.get();
     }
 
-    /** errno as the last call that captured it on this thread left it. */
+    /** Returns the errno that the last call captured in the given segment. */
     public static int errno(final MemorySegment state) {
         return state.get(ValueLayout.JAVA_INT, OFFSET);
     }
 
-    /** What to throw when a call itself fails: a wrong call shape or a misused segment, never an error of C. */
+    /**
+     * Returns the exception to throw when the downcall itself fails, because of a wrong signature or an invalid
+     * segment. Errors reported by the C function never take this path.
+     */
     public static RuntimeException misuse(final String function, final Throwable cause) {
         if (cause instanceof RuntimeException e) {
             return e;
         }
         if (cause instanceof Error e) {
-            // Not the call's: the VM reports a fault in mapped memory at the next return from C, to whoever made the
-            // access.
+            // Unrelated to this call: the JVM reports an earlier fault in mapped memory on the next return from native
+            // code.
             throw e;
         }
         throw new AssertionError(function, cause);

@@ -7,7 +7,7 @@ import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
 import java.util.function.Supplier;
 
-/** A shared library that is found by its name and may be missing. Immutable. */
+/** An optional shared library, loaded by name. Immutable. */
 public final class NativeLibrary {
     private final String fileName;
     private final String packageName;
@@ -23,12 +23,12 @@ public final class NativeLibrary {
     }
 
     /**
-     * Loads a library for the rest of the process.
+     * Loads a library for the life of the process.
      *
-     * @param fileName as the dynamic linker knows it
-     * @param packageName Debian's package that has it
-     * @param version the oldest one that has all that is bound
-     * @throws UnsatisfiedLinkError with a text that names the package, if it cannot be loaded
+     * @param fileName the library's name for the dynamic linker
+     * @param packageName the Debian package that provides it
+     * @param version the oldest version that has all bound functions
+     * @throws UnsatisfiedLinkError if the library cannot be loaded; the message names the package
      */
     @SuppressWarnings("restricted")
     public static NativeLibrary load(final String fileName, final String packageName, final String version) {
@@ -45,9 +45,9 @@ public final class NativeLibrary {
     }
 
     /**
-     * As the other one, of a library that has changed its name.
+     * Loads a library whose file name differs between versions.
      *
-     * @param olderName is loaded where there is none of the newer name
+     * @param olderName the name to try if {@code fileName} cannot be loaded
      */
     public static NativeLibrary load(final String fileName, final String olderName, final String packageName,
         final String version) {
@@ -63,10 +63,11 @@ public final class NativeLibrary {
     }
 
     /**
-     * Links a function whose errno matters: the handle's first parameter is {@link ErrnoCapture#state()}.
+     * Links a function with errno capture. The handle's first parameter is {@link ErrnoCapture#state()}.
      *
-     * @param descriptor asked when the symbol is there: what jextract generates fails without a word where it is not
-     * @throws UnsatisfiedLinkError if the library is too old for it
+     * @param descriptor called only after the symbol is found, because jextract's bindings give no useful error for a
+     *     missing symbol
+     * @throws UnsatisfiedLinkError if the library is too old to have the symbol
      */
     public MethodHandle withErrno(final String symbol, final Supplier<FunctionDescriptor> descriptor) {
         final MemorySegment address = address(symbol);
@@ -74,9 +75,9 @@ public final class NativeLibrary {
     }
 
     /**
-     * Finds a function of integers and pointers.
+     * Looks up a function whose parameters and result are integers or pointers.
      *
-     * @throws UnsatisfiedLinkError if the library is too old for it
+     * @throws UnsatisfiedLinkError if the library is too old to have the symbol
      */
     public CFunction function(final String symbol) {
         return new CFunction(symbol, address(symbol));

@@ -1,5 +1,5 @@
 /**
- * What all bindings share: how functions are linked, the errno of a call, and libraries that may be missing. Not
- * exported. Any thread.
+ * Shared support for all bindings: function linking, errno capture and loading of optional libraries. Not exported.
+ * Thread-safe.
  */
 package org.gatun.natives.link;

@@ -6,10 +6,10 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.natives.link.CFunction;
 
 /**
- * The kernel's clocks, for values that other processes compare with; the engine itself takes {@code System.nanoTime()}.
- * Any thread.
+ * Reads the kernel's clocks, for timestamps that are compared across processes. The engine itself uses
+ * {@code System.nanoTime()}. Thread-safe.
  *
- * <p>{@code struct timespec} on 64-bit Linux: i64 seconds at 0, i64 nanoseconds at 8.
+ * <p>{@code struct timespec} on 64-bit Linux: i64 seconds at offset 0, i64 nanoseconds at offset 8.
  */
 public final class Clock {
     public static final int CLOCK_REALTIME = 0;
@@ -30,15 +30,16 @@ public final class Clock {
         timespec.set(C_LONG, offset + 8, nanos % NANOS);
     }
 
-    /** A timespec in nanoseconds. */
+    /** Returns the value of a timespec in nanoseconds. */
     public static long nanos(final MemorySegment timespec, final long offset) {
         return timespec.get(C_LONG, offset) * NANOS + timespec.get(C_LONG, offset + 8);
     }
 
     /**
-     * {@code int clock_gettime(clockid_t clockid, struct timespec *tp)}: 0. EINVAL: no such clock. Never blocks.
+     * Calls {@code clock_gettime(2)}. Never blocks.
      *
-     * @param timespec 16 bytes to fill
+     * @param timespec 16 bytes that receive the time
+     * @return 0, or -EINVAL if there is no such clock
      */
     public static int clockGettime(final int clock, final MemorySegment timespec) {
         return Libc.result((int) CLOCK_GETTIME.call(clock, Libc.address(timespec)), timespec);

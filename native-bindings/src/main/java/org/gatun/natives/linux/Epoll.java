@@ -7,9 +7,9 @@ import java.lang.foreign.ValueLayout;
 import org.gatun.natives.link.CFunction;
 
 /**
- * {@code epoll(7)}. Results are ≥ 0 or the negated errno. Any thread.
+ * Bindings for {@code epoll(7)}. Calls return a value ≥ 0 or the negated errno. Thread-safe.
  *
- * <p>{@code struct epoll_event}, packed on x86-64 only:
+ * <p>Layout of {@code struct epoll_event}, which is packed on x86-64 only:
  * <pre>
  *  x86-64 offset  others  size  field
  *              0       0     4  events  EPOLL* bits
@@ -39,36 +39,41 @@ public final class Epoll {
     private static final CFunction EPOLL_CREATE1 = Libc.function("epoll_create1");
     private static final CFunction EPOLL_CTL = Libc.function("epoll_ctl");
     private static final CFunction EPOLL_WAIT = Libc.function("epoll_wait");
-    /** By its number: glibc has the function since 2.35 only. */
+    /** System call number of {@code epoll_pwait2}, which glibc wraps only since 2.35. */
     private static final long SYS_EPOLL_PWAIT2 = 441;
     private static final CFunction EPOLL_PWAIT2 = Libc.function("syscall");
 
     private Epoll() {
     }
 
-    /** Room for {@code count} events, for {@link #epollWait} and {@link #epollPwait2}. */
+    /** Allocates an array of {@code count} events for {@link #epollWait} and {@link #epollPwait2}. */
     public static MemorySegment allocateEvents(final SegmentAllocator allocator, final int count) {
         return allocator.allocate((long) EVENT_SIZE * count, 8);
     }
 
-    /** The bits of event {@code index} of a wait's result. */
+    /** Returns the EPOLL* bits of the ready event at {@code index}. */
     public static int events(final MemorySegment events, final int index) {
         return events.get(ValueLayout.JAVA_INT_UNALIGNED, (long) EVENT_SIZE * index);
     }
 
-    /** The registered value of event {@code index} of a wait's result. */
+    /** Returns the user data that was registered for the ready event at {@code index}. */
     public static long data(final MemorySegment events, final int index) {
         return events.get(ValueLayout.JAVA_LONG_UNALIGNED, (long) EVENT_SIZE * index + DATA_OFFSET);
     }
 
-    /** {@code int epoll_create1(int flags)}: a descriptor. EMFILE, ENFILE, ENOMEM. Never blocks. */
+    /**
+     * Calls {@code epoll_create1(2)}. Never blocks.
+     *
+     * @return a file descriptor, or -errno (EMFILE, ENFILE, ENOMEM)
+     */
     public static int epollCreate1(final int flags) {
         return Libc.result((int) EPOLL_CREATE1.call(flags));
     }
 
     /**
-     * {@code int epoll_ctl(int epfd, int op, int fd, struct epoll_event *event)}: 0. EEXIST, ENOENT, EBADF, EPERM (the
-     * file cannot be polled). Never blocks. Allocates for a short time: registering is not for hot paths.
+     * Calls {@code epoll_ctl(2)}. Never blocks. Allocates temporary memory, so it is not for hot paths.
+     *
+     * @return 0, or -errno (EEXIST, ENOENT, EBADF; EPERM if the file cannot be polled)
      */
     public static int epollCtl(final int epfd, final int operation, final int fd, final int events, final long data) {
         try (Arena arena = Arena.ofConfined()) {
@@ -80,20 +85,21 @@ public final class Epoll {
     }
 
     /**
-     * {@code int epoll_wait(int epfd, struct epoll_event *events, int maxevents, int timeout)}: the number of events
-     * ready, 0 after {@code timeoutMs}. EINTR. Blocks up to the timeout, -1 = for ever. The segment's size is {@code
-     * maxevents}.
+     * Calls {@code epoll_wait(2)}. The size of the segment determines {@code maxevents}. Blocks for up to
+     * {@code timeoutMs}, or indefinitely if that is -1.
+     *
+     * @return the number of ready events, 0 on timeout, or -EINTR
      */
     public static int epollWait(final int epfd, final MemorySegment events, final int timeoutMs) {
         return Libc.result((int) EPOLL_WAIT.call(epfd, Libc.address(events), capacity(events), timeoutMs), events);
     }
 
     /**
-     * {@code int epoll_pwait2(…, const struct timespec *timeout, NULL)}: as {@link #epollWait} with a time to the
-     * nanosecond. ENOSYS before Linux 5.11, and EPERM under container runtimes that do not know it. A thread's signal
-     * mask stays as it is.
+     * Calls {@code epoll_pwait2(2)}, which is {@link #epollWait} with a nanosecond timeout. Leaves the thread's signal
+     * mask unchanged. Fails with ENOSYS before Linux 5.11, and with EPERM under container runtimes that do not know the
+     * call.
      *
-     * @param timeout 16 bytes, filled by {@link Clock#setTimespec}; {@link MemorySegment#NULL} waits for ever
+     * @param timeout 16 bytes filled by {@link Clock#setTimespec}, or {@link MemorySegment#NULL} to wait indefinitely
      */
     public static int epollPwait2(final int epfd, final MemorySegment events, final MemorySegment timeout) {
         return (int) Libc.result(EPOLL_PWAIT2.call(SYS_EPOLL_PWAIT2, epfd, Libc.address(events), capacity(events),

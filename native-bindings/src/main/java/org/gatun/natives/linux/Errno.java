@@ -5,9 +5,9 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.natives.link.CFunction;
 
 /**
- * Error numbers of Linux (generic architecture table: x86-64, aarch64, riscv64) and their texts.
+ * Linux error numbers (generic architecture table: x86-64, aarch64, riscv64) and their messages.
  *
- * <p>The calls of this package answer a value ≥ 0, or the negated error number: {@code -Errno.EAGAIN}. Any thread.
+ * <p>Calls in this package return a value ≥ 0 or the negated error number, such as {@code -Errno.EAGAIN}. Thread-safe.
  */
 public final class Errno {
     public static final int EPERM = 1;
@@ -69,13 +69,13 @@ public final class Errno {
     public static final int ECANCELED = 125;
 
     private static final int TEXT_MAX = 256;
-    /** The XSI form, which fills the buffer: glibc's plain strerror_r is the GNU one, which may not. */
+    /** The XSI variant of {@code strerror_r}, which always fills the buffer. The default GNU variant may not. */
     private static final CFunction STRERROR_R = Libc.function("__xpg_strerror_r");
 
     private Errno() {
     }
 
-    /** {@code strerror_r(3)}: the text of an error number, in the process's locale. */
+    /** Returns the message for an error number in the process's locale, from {@code strerror_r(3)}. */
     public static String strerror(final int errno) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment text = arena.allocate(TEXT_MAX);
@@ -84,13 +84,18 @@ public final class Errno {
         }
     }
 
-    /** {@code "bind: Address already in use (errno=98)"} for a result of {@code -98}. */
+    /** Formats a failed call: a result of {@code -98} gives {@code "bind: Address already in use (errno=98)"}. */
     public static String describe(final String call, final long result) {
         final int errno = (int) -result;
         return call + ": " + strerror(errno) + " (errno=" + errno + ")";
     }
 
-    /** The one way from a failed call to an exception, where failure is not expected: answers a result ≥ 0. */
+    /**
+     * Checks the result of a call that is not expected to fail.
+     *
+     * @return the result, if it is ≥ 0
+     * @throws LinuxException if the result is a negated errno
+     */
     public static int check(final String call, final int result) {
         if (result < 0) {
             throw new LinuxException(call, -result);
@@ -98,7 +103,7 @@ public final class Errno {
         return result;
     }
 
-    /** As {@link #check(String, int)}. */
+    /** Same as {@link #check(String, int)}, for a {@code long} result. */
     public static long check(final String call, final long result) {
         if (result < 0) {
             throw new LinuxException(call, (int) -result);

@@ -3,7 +3,10 @@ package org.gatun.natives.linux;
 import java.lang.foreign.MemorySegment;
 import org.gatun.natives.link.CFunction;
 
-/** Descriptors that wake a waiting loop: {@code eventfd(2)}. Results ≥ 0 or -errno. Any thread. */
+/**
+ * Bindings for {@code eventfd(2)}, used to wake an event loop. Calls return a value ≥ 0 or the negated errno.
+ * Thread-safe.
+ */
 public final class Events {
     public static final int EFD_CLOEXEC = 0x80000;
     public static final int EFD_NONBLOCK = 0x800;
@@ -15,24 +18,29 @@ public final class Events {
     private Events() {
     }
 
-    /** {@code int eventfd(unsigned int initval, int flags)}: a descriptor. EMFILE, EINVAL. Never blocks. */
+    /**
+     * Calls {@code eventfd(2)}. Never blocks.
+     *
+     * @return a file descriptor, or -errno (EMFILE, EINVAL)
+     */
     public static int eventfd(final int initialValue, final int flags) {
         return Libc.result((int) EVENTFD.call(initialValue, flags));
     }
 
     /**
-     * {@code int eventfd_write(int fd, eventfd_t value)}: 0. EAGAIN (non-blocking, counter full): the reader wakes
-     * anyway.
+     * Calls {@code eventfd_write(3)}.
+     *
+     * @return 0, or -EAGAIN if the counter of a non-blocking eventfd is full, in which case the reader wakes anyway
      */
     public static int eventfdWrite(final int fd, final long value) {
         return Libc.result((int) EVENTFD_WRITE.call(fd, value));
     }
 
     /**
-     * {@code int eventfd_read(int fd, eventfd_t *value)}: 0, the counter is in {@code value} and reset. EAGAIN: it was
-     * 0.
+     * Reads and resets the counter with {@code eventfd_read(3)}.
      *
-     * @param value 8 bytes to fill
+     * @param value 8 bytes that receive the counter
+     * @return 0, or -EAGAIN if the counter was 0
      */
     public static int eventfdRead(final int fd, final MemorySegment value) {
         return Libc.result((int) EVENTFD_READ.call(fd, Libc.address(value)), value);

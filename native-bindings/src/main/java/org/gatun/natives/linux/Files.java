@@ -6,8 +6,8 @@ import java.lang.foreign.ValueLayout;
 import org.gatun.natives.link.CFunction;
 
 /**
- * Files, pipes and what all descriptors share. Results are ≥ 0 or the negated errno. Any thread. Calls with a path or a
- * structure allocate for a short time; {@link #read} and {@link #write} do not.
+ * Bindings for system calls on files, pipes and file descriptors. Calls return a value ≥ 0 or the negated errno. Calls
+ * that take a path or a struct allocate temporary memory; {@link #read} and {@link #write} do not. Thread-safe.
  */
 public final class Files {
     public static final int O_RDONLY = 0;
@@ -72,101 +72,108 @@ public final class Files {
     }
 
     /**
-     * {@code int open(const char *pathname, int flags, mode_t mode)}: a descriptor. ENOENT, EACCES, EEXIST, EMFILE …
-     * May block on devices and fifos.
+     * Calls {@code open(2)}. May block on devices and FIFOs.
      *
-     * @param mode for O_CREAT; the umask applies
+     * @param mode permissions for O_CREAT, subject to the umask
+     * @return a file descriptor, or -errno (ENOENT, EACCES, EEXIST, EMFILE and others)
      */
     public static int open(final String path, final int flags, final int mode) {
         return onPath(OPEN, path, flags, mode);
     }
 
-    /** {@code int close(int fd)}: 0. EBADF. The descriptor is gone after EINTR and EIO, too: never close again. */
+    /**
+     * Calls {@code close(2)}. The descriptor is closed even after EINTR or EIO, so never retry.
+     *
+     * @return 0, or -errno (EBADF, EINTR, EIO)
+     */
     public static int close(final int fd) {
         return Libc.result((int) CLOSE.call(fd));
     }
 
-    /** {@code ssize_t read(int fd, void *buf, size_t count)}: bytes read, 0 = end. EAGAIN, EINTR, EBADF. May block. */
+    /**
+     * Calls {@code read(2)}. May block.
+     *
+     * @return the number of bytes read, 0 at end of file, or -errno (EAGAIN, EINTR, EBADF)
+     */
     public static long read(final int fd, final MemorySegment buffer, final long offset, final long length) {
         return Libc.result(READ.call(fd, Libc.address(buffer, offset, length), length), buffer);
     }
 
     /**
-     * {@code ssize_t write(int fd, const void *buf, size_t count)}: bytes written. EAGAIN, EINTR, EBADF, EPIPE (the VM
-     * ignores SIGPIPE), ENOSPC. May block.
+     * Calls {@code write(2)}. May block.
+     *
+     * @return the number of bytes written, or -errno (EAGAIN, EINTR, EBADF, ENOSPC; EPIPE, since the JVM ignores
+     *     SIGPIPE)
      */
     public static long write(final int fd, final MemorySegment buffer, final long offset, final long length) {
         return Libc.result(WRITE.call(fd, Libc.address(buffer, offset, length), length), buffer);
     }
 
-    /** {@code int ftruncate(int fd, off_t length)}: 0. EINVAL, EBADF, EFBIG. */
+    /** Calls {@code ftruncate(2)}. Returns 0 or -errno (EINVAL, EBADF, EFBIG). */
     public static int ftruncate(final int fd, final long length) {
         return Libc.result((int) FTRUNCATE.call(fd, length));
     }
 
     /**
-     * {@code int posix_fallocate(int fd, off_t offset, off_t len)}: 0. ENOSPC, EBADF, EINVAL, ENODEV. The C function
-     * returns the error number; here it is negated as everywhere.
+     * Calls {@code posix_fallocate(3)}. Returns 0 or -errno (ENOSPC, EBADF, EINVAL, ENODEV), although the C function
+     * returns a positive error number.
      */
     public static int posixFallocate(final int fd, final long offset, final long length) {
         return -(int) POSIX_FALLOCATE.call(fd, offset, length);
     }
 
-    /** {@code int fsync(int fd)}: 0. EIO, EBADF, EINVAL. Blocks on the disk. */
+    /** Calls {@code fsync(2)}, which blocks on disk I/O. Returns 0 or -errno (EIO, EBADF, EINVAL). */
     public static int fsync(final int fd) {
         return Libc.result((int) FSYNC.call(fd));
     }
 
-    /** {@code int unlink(const char *pathname)}: 0. ENOENT, EACCES, EISDIR. */
+    /** Calls {@code unlink(2)}. Returns 0 or -errno (ENOENT, EACCES, EISDIR). */
     public static int unlink(final String path) {
         return onPath(UNLINK, path, 0, 0);
     }
 
-    /** {@code int rmdir(const char *pathname)}: 0. ENOENT, ENOTEMPTY, ENOTDIR. */
+    /** Calls {@code rmdir(2)}. Returns 0 or -errno (ENOENT, ENOTEMPTY, ENOTDIR). */
     public static int rmdir(final String path) {
         return onPath(RMDIR, path, 0, 0);
     }
 
-    /** {@code int mkdir(const char *pathname, mode_t mode)}: 0. EEXIST, ENOENT, EACCES. The umask applies. */
+    /** Calls {@code mkdir(2)}. The umask applies. Returns 0 or -errno (EEXIST, ENOENT, EACCES). */
     public static int mkdir(final String path, final int mode) {
         return onPath(MKDIR, path, mode, 0);
     }
 
     /**
-     * {@code char *mkdtemp(char *template)}: 0; {@code template} then holds the name of the new directory, mode 0700.
-     * EINVAL: it does not end with XXXXXX.
+     * Creates a temporary directory with mode 0700 by calling {@code mkdtemp(3)}.
      *
-     * @param template a C string, changed
+     * @param template a C string, overwritten with the name of the new directory
+     * @return 0, or -errno (EINVAL if the template does not end with XXXXXX)
      */
     public static int mkdtemp(final MemorySegment template) {
         final long name = MKDTEMP.call(Libc.address(template));
         return Libc.result(name == 0 ? -1 : 0, template);
     }
 
-    /** {@code int chmod(const char *pathname, mode_t mode)}: 0. ENOENT, EPERM. */
+    /** Calls {@code chmod(2)}. Returns 0 or -errno (ENOENT, EPERM). */
     public static int chmod(final String path, final int mode) {
         return onPath(CHMOD, path, mode, 0);
     }
 
-    /** {@code int chown(const char *pathname, uid_t owner, gid_t group)}: 0. ENOENT, EPERM. -1 leaves one unchanged. */
+    /** Calls {@code chown(2)}. An id of -1 is left unchanged. Returns 0 or -errno (ENOENT, EPERM). */
     public static int chown(final String path, final int user, final int group) {
         return onPath(CHOWN, path, user, group);
     }
 
-    /** {@code int fchmod(int fd, mode_t mode)}: 0. EBADF, EPERM. */
+    /** Calls {@code fchmod(2)}. Returns 0 or -errno (EBADF, EPERM). */
     public static int fchmod(final int fd, final int mode) {
         return Libc.result((int) FCHMOD.call(fd, mode));
     }
 
-    /** {@code int fchown(int fd, uid_t owner, gid_t group)}: 0. EBADF, EPERM. -1 leaves one unchanged. */
+    /** Calls {@code fchown(2)}. An id of -1 is left unchanged. Returns 0 or -errno (EBADF, EPERM). */
     public static int fchown(final int fd, final int user, final int group) {
         return Libc.result((int) FCHOWN.call(fd, user, group));
     }
 
-    /**
-     * {@code int rename(const char *oldpath, const char *newpath)}: 0; an existing new path is replaced at once.
-     * ENOENT.
-     */
+    /** Calls {@code rename(2)}, which atomically replaces an existing target. Returns 0 or -errno (ENOENT). */
     public static int rename(final String from, final String to) {
         try (Arena arena = Arena.ofConfined()) {
             return Libc.result((int) RENAME.call(Libc.address(arena.allocateFrom(from)),
@@ -174,17 +181,17 @@ public final class Files {
         }
     }
 
-    /** {@code int fcntl(int fd, int cmd, int arg)}: what the command answers, ≥ 0. EBADF, EINVAL. */
+    /** Calls {@code fcntl(2)} with an integer argument. Returns the command's result or -errno (EBADF, EINVAL). */
     public static int fcntl(final int fd, final int command, final int argument) {
         return Libc.result((int) FCNTL.call(fd, command, argument));
     }
 
     /**
-     * {@code fcntl(fd, F_SETLK | F_SETLKW, struct flock *)} over the whole file: 0. EAGAIN or EACCES: another process
-     * holds it; EINTR. F_SETLKW blocks. Such a lock belongs to the process and goes when it closes <em>any</em>
-     * descriptor of the file.
+     * Locks or unlocks a whole file with {@code fcntl(2)} and F_SETLK, or F_SETLKW, which blocks. The lock belongs to
+     * the process and is released when the process closes <em>any</em> descriptor of the file.
      *
      * @param type F_RDLCK, F_WRLCK or F_UNLCK
+     * @return 0, or -errno (EINTR; EAGAIN or EACCES if another process holds the lock)
      */
     public static int lock(final int fd, final int command, final short type) {
         try (Arena arena = Arena.ofConfined()) {
@@ -195,33 +202,36 @@ public final class Files {
     }
 
     /**
-     * {@code int ioctl(int fd, unsigned long request, void *argument)}: ≥ 0. EBADF, ENOTTY, EINVAL, what the driver
-     * says.
+     * Calls {@code ioctl(2)} with a pointer argument. Returns a value ≥ 0 or -errno (EBADF, ENOTTY, EINVAL, or a
+     * driver-specific error).
      */
     public static int ioctl(final int fd, final long request, final MemorySegment argument) {
         return Libc.result((int) IOCTL.call(fd, request, Libc.address(argument)), argument);
     }
 
-    /** {@code int ioctl(int fd, unsigned long request, int argument)}: as the form with a pointer. */
+    /** Calls {@code ioctl(2)} with an integer argument. Returns a value ≥ 0 or -errno. */
     public static int ioctl(final int fd, final long request, final int argument) {
         return Libc.result((int) IOCTL.call(fd, request, argument));
     }
 
     /**
-     * {@code int pipe2(int pipefd[2], int flags)}: 0. EMFILE, EINVAL.
+     * Calls {@code pipe2(2)}. Returns 0 or -errno (EMFILE, EINVAL).
      *
-     * @param descriptors 8 bytes to fill: the reading end at 0, the writing end at 4
+     * @param descriptors 8 bytes that receive the read end at offset 0 and the write end at offset 4
      */
     public static int pipe2(final MemorySegment descriptors, final int flags) {
         return Libc.result((int) PIPE2.call(Libc.address(descriptors), flags), descriptors);
     }
 
-    /** {@code int dup(int oldfd)}: the new descriptor. EBADF, EMFILE. */
+    /** Calls {@code dup(2)}. Returns the new descriptor or -errno (EBADF, EMFILE). */
     public static int dup(final int fd) {
         return Libc.result((int) DUP.call(fd));
     }
 
-    /** {@code int dup2(int oldfd, int newfd)}: {@code newfd}, which is closed first if open. EBADF, EINTR, EBUSY. */
+    /**
+     * Calls {@code dup2(2)}, which first closes the target descriptor if it is open. Returns that descriptor or -errno
+     * (EBADF, EINTR, EBUSY).
+     */
     public static int dup2(final int fd, final int newFd) {
         return Libc.result((int) DUP2.call(fd, newFd));
     }
@@ -232,14 +242,16 @@ public final class Files {
         descriptors.set(ValueLayout.JAVA_SHORT, (long) POLLFD_SIZE * index + 4, (short) events);
     }
 
-    /** What happened to entry {@code index}: POLL* bits. */
+    /** Returns the {@code revents} field (POLL* bits) of the entry at {@code index}. */
     public static int pollEvents(final MemorySegment descriptors, final int index) {
         return descriptors.get(ValueLayout.JAVA_SHORT, (long) POLLFD_SIZE * index + 6);
     }
 
     /**
-     * {@code int poll(struct pollfd *fds, nfds_t nfds, int timeout)}: how many have events, 0 after the time. EINTR.
-     * Blocks up to {@code timeoutMs}, -1 = for ever. The segment's size is {@code nfds}.
+     * Calls {@code poll(2)}. The size of the segment determines {@code nfds}. Blocks for up to {@code timeoutMs}, or
+     * indefinitely if that is -1.
+     *
+     * @return the number of descriptors with events, 0 on timeout, or -EINTR
      */
     public static int poll(final MemorySegment descriptors, final int timeoutMs) {
         return Libc.result((int) POLL.call(Libc.address(descriptors), descriptors.byteSize() / POLLFD_SIZE, timeoutMs),
@@ -247,16 +259,18 @@ public final class Files {
     }
 
     /**
-     * {@code int ppoll(…, const struct timespec *timeout, NULL)}: as {@link #poll} with a time to the nanosecond.
+     * Calls {@code ppoll(2)}, which is {@link #poll} with a nanosecond timeout.
      *
-     * @param timeout 16 bytes, filled by {@link Clock#setTimespec}
+     * @param timeout 16 bytes filled by {@link Clock#setTimespec}
      */
     public static int ppoll(final MemorySegment descriptors, final MemorySegment timeout) {
         return Libc.result((int) PPOLL.call(Libc.address(descriptors),
             descriptors.byteSize() / POLLFD_SIZE, Libc.address(timeout)), descriptors, timeout);
     }
 
-    /** A function that has up to two numbers behind a path; the others do not look at them. */
+    /**
+     * Calls a C function that takes a path and up to two integers. A function with fewer parameters ignores the rest.
+     */
     private static int onPath(final CFunction function, final String path, final int a, final int b) {
         try (Arena arena = Arena.ofConfined()) {
             return Libc.result((int) function.call(Libc.address(arena.allocateFrom(path)), a, b));

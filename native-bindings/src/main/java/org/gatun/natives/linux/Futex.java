@@ -4,9 +4,9 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.natives.link.CFunction;
 
 /**
- * {@code futex(2)} on words that processes share. The kernel reads the word itself: an address that is not backed by
- * memory any more gives -EFAULT where libc's semaphore functions would end the VM by a signal. Results are ≥ 0 or the
- * negated errno. Any thread.
+ * Bindings for {@code futex(2)} on words in shared memory. The kernel reads the word, so an address that is no longer
+ * backed by memory yields -EFAULT, whereas libc's semaphore functions would crash the JVM with a signal. Calls return a
+ * value ≥ 0 or the negated errno. Thread-safe.
  */
 public final class Futex {
     private static final long SYS_FUTEX = "amd64".equals(System.getProperty("os.arch")) ? 202 : 98;
@@ -20,16 +20,21 @@ public final class Futex {
     private Futex() {
     }
 
-    /** {@code FUTEX_WAKE}: how many waiters were woken, at most {@code count}. EFAULT, EINVAL. Never blocks. */
+    /**
+     * Wakes up to {@code count} waiters with {@code FUTEX_WAKE}. Never blocks.
+     *
+     * @return the number of waiters woken, or -errno (EFAULT, EINVAL)
+     */
     public static int wake(final long address, final int count) {
         return futex(address, FUTEX_WAKE, count, MemorySegment.NULL);
     }
 
     /**
-     * {@code FUTEX_WAIT_BITSET | FUTEX_CLOCK_REALTIME}: 0 after a wake-up, which may be spurious. EAGAIN: the word is
-     * not {@code expected}; ETIMEDOUT, EINTR, EFAULT. Blocks.
+     * Blocks in {@code FUTEX_WAIT_BITSET | FUTEX_CLOCK_REALTIME}.
      *
-     * @param deadline a timespec on CLOCK_REALTIME, {@link MemorySegment#NULL} waits for ever
+     * @param deadline a timespec on CLOCK_REALTIME, or {@link MemorySegment#NULL} to wait indefinitely
+     * @return 0 after a wake-up, which may be spurious, or -errno (ETIMEDOUT, EINTR, EFAULT; EAGAIN if the word is not
+     *     {@code expected})
      */
     public static int waitUntil(final long address, final int expected, final MemorySegment deadline) {
         return futex(address, FUTEX_WAIT_BITSET | FUTEX_CLOCK_REALTIME, expected, deadline);

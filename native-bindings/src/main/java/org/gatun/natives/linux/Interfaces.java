@@ -11,10 +11,11 @@ import java.util.List;
 import org.gatun.natives.link.CFunction;
 
 /**
- * The network interfaces of the calling thread's network namespace. Any thread; asks the kernel at each call.
- * Allocates.
+ * Lists the network interfaces in the calling thread's network namespace. Every call queries the kernel and allocates.
+ * Thread-safe.
  *
- * <p>{@code struct ifaddrs} (56): next 0, name 8, u32 flags 16, address 24, netmask 32, broadcast or peer 40, data 48.
+ * <p>Offsets in {@code struct ifaddrs} (56 bytes): next 0, name 8, u32 flags 16, address 24, netmask 32, broadcast or
+ * peer 40, data 48.
  */
 public final class Interfaces {
     public static final int IFF_UP = 0x1;
@@ -33,21 +34,23 @@ public final class Interfaces {
     }
 
     /**
-     * One IP address of an interface.
+     * One IP address of a network interface.
      *
      * @param flags IFF_* bits
-     * @param index of the interface, above 0
-     * @param prefixLength bits of the network mask
+     * @param index the interface index, greater than 0
+     * @param prefixLength the length of the network mask in bits
      */
     public record InterfaceAddress(String name, int index, int flags, InetAddress address, int prefixLength) {
-        /** Whether the interface is administratively up. */
+        /** Returns whether the interface is administratively up. */
         public boolean isUp() {
             return (flags & IFF_UP) != 0;
         }
     }
 
     /**
-     * {@code getifaddrs(3)}: the IPv4 and IPv6 addresses in the kernel's order. A failure is a {@link LinuxException}.
+     * Returns the IPv4 and IPv6 addresses from {@code getifaddrs(3)}, in the kernel's order.
+     *
+     * @throws LinuxException if the call fails
      */
     public static List<InterfaceAddress> getifaddrs() {
         try (Arena arena = Arena.ofConfined()) {
@@ -62,7 +65,7 @@ public final class Interfaces {
         }
     }
 
-    /** {@code unsigned int if_nametoindex(const char *ifname)}: the index above 0. -ENODEV. */
+    /** Calls {@code if_nametoindex(3)}. Returns the interface index, which is greater than 0, or -ENODEV. */
     public static int ifNametoindex(final String name) {
         try (Arena arena = Arena.ofConfined()) {
             final int index = (int) IF_NAMETOINDEX.call(Libc.address(arena.allocateFrom(name)));
@@ -79,7 +82,7 @@ public final class Interfaces {
             if (address.address() != 0) {
                 if (ipBytes(address).length != 0) {
                     final String name = Libc.string(entry.get(ValueLayout.ADDRESS, 8));
-                    // An interface that vanished since has no index any more: it is left out.
+                    // Skip an interface that has been removed in the meantime and so has no index.
                     final int index = ifNametoindex(name);
                     if (index > 0) {
                         found.add(new InterfaceAddress(name, index, entry.get(C_INT, 16), ip(address),

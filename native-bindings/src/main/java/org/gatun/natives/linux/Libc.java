@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.gatun.natives.link.CFunction;
 import org.gatun.natives.link.ErrnoCapture;
 
-/** Finds functions of the C library, and makes results and errno one value. */
+/** Looks up libc functions, and combines a call's result and errno into one value. */
 final class Libc {
     static final ValueLayout.OfInt C_INT = ValueLayout.JAVA_INT;
     static final ValueLayout.OfLong C_LONG = ValueLayout.JAVA_LONG;
@@ -24,53 +24,53 @@ final class Libc {
             .orElseThrow(() -> new UnsatisfiedLinkError("the C library lacks a function: symbol=" + name)));
     }
 
-    /** What a call answered that returns an {@code int}: the value ≥ 0, or the negated errno. */
+    /** Returns a call's result if it is ≥ 0, otherwise the negated errno. */
     static int result(final int value) {
         return value >= 0 ? value : -errno();
     }
 
-    /** As {@link #result(int)}; the memory that the call was given stays until here. */
+    /** Same as {@link #result(int)}, and keeps the segment that was passed to the call reachable until now. */
     static int result(final int value, final MemorySegment given) {
         Reference.reachabilityFence(given);
         return result(value);
     }
 
-    /** As {@link #result(int, MemorySegment)}. */
+    /** Same as {@link #result(int, MemorySegment)}, for two segments. */
     static int result(final int value, final MemorySegment given, final MemorySegment alsoGiven) {
         Reference.reachabilityFence(given);
         return result(value, alsoGiven);
     }
 
-    /** As {@link #result(int)}, of a {@code long}. */
+    /** Same as {@link #result(int)}, for a {@code long} result. */
     static long result(final long value) {
         return value >= 0 ? value : -errno();
     }
 
-    /** As {@link #result(int, MemorySegment)}, of a {@code long}. */
+    /** Same as {@link #result(int, MemorySegment)}, for a {@code long} result. */
     static long result(final long value, final MemorySegment given) {
         Reference.reachabilityFence(given);
         return result(value);
     }
 
-    /** As {@link #result(int, MemorySegment)}, of a {@code long}. */
+    /** Same as {@link #result(int, MemorySegment)}, for a {@code long} result and two segments. */
     static long result(final long value, final MemorySegment given, final MemorySegment alsoGiven) {
         Reference.reachabilityFence(given);
         return result(value, alsoGiven);
     }
 
-    /** errno as the last call on this thread left it. */
+    /** Returns the errno of this thread's last native call. */
     static int errno() {
         return ErrnoCapture.errno(ErrnoCapture.state());
     }
 
-    /** The address of a segment; refuses heap segments and closed ones. */
+    /** Returns the address of a segment. Rejects heap segments and closed segments. */
     static long address(final MemorySegment segment) {
         return address(segment, 0, 0);
     }
 
     /**
-     * The address of {@code length} bytes at {@code offset}; refuses heap segments, closed ones, and ranges outside of
-     * the segment.
+     * Returns the address of {@code length} bytes at {@code offset}. Rejects heap segments, closed segments and
+     * out-of-bounds ranges.
      */
     static long address(final MemorySegment segment, final long offset, final long length) {
         if (!segment.isNative()) {
@@ -83,13 +83,16 @@ final class Libc {
         return segment.address() + offset;
     }
 
-    /** A pointer that C returned, made readable for {@code size} bytes; valid as long as C keeps it. */
+    /**
+     * Returns a segment of {@code size} bytes at a pointer returned by C. It is valid until the C side frees the
+     * memory.
+     */
     @SuppressWarnings("restricted")
     static MemorySegment sized(final MemorySegment pointer, final long size) {
         return pointer.reinterpret(size);
     }
 
-    /** A C string at a pointer that C returned. */
+    /** Reads the NUL-terminated string at a pointer returned by C. */
     static String string(final MemorySegment pointer) {
         return sized(pointer, Integer.MAX_VALUE).getString(0);
     }

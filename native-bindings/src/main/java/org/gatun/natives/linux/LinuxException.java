@@ -1,6 +1,6 @@
 package org.gatun.natives.linux;
 
-/** A kernel or libc call failed where no failure was expected. */
+/** Thrown when a system call or libc function fails unexpectedly. */
 public final class LinuxException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class LinuxException extends RuntimeException {
         this.errno = errno;
     }
 
-    /** The error number, above 0. */
+    /** Returns the error number, which is positive. */
     public int errno() {
         return errno;
     }

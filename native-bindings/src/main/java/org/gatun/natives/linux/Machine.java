@@ -5,11 +5,11 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.gatun.natives.link.CFunction;
 
-/** The machine as a whole: its load, its end. Any thread. */
+/** Bindings for host-wide operations: load average, reboot and power-off. Thread-safe. */
 public final class Machine {
-    /** Restart at once. */
+    /** Reboot command that restarts the host immediately. */
     public static final int RB_AUTOBOOT = 0x01234567;
-    /** Stop and switch the power off. */
+    /** Reboot command that halts the host and powers it off. */
     public static final int RB_POWER_OFF = 0x4321fedc;
 
     private static final int AVERAGES = 3;
@@ -19,9 +19,7 @@ public final class Machine {
     private Machine() {
     }
 
-    /**
-     * {@code int getloadavg(double loadavg[], int nelem)}: the load of the last 15 minutes, below 0 if it is unknown.
-     */
+    /** Returns the 15-minute load average from {@code getloadavg(3)}, or a negative value if it is unavailable. */
     public static double loadAverage15() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment averages = arena.allocate(ValueLayout.JAVA_DOUBLE, AVERAGES);
@@ -31,8 +29,10 @@ public final class Machine {
     }
 
     /**
-     * {@code int reboot(int cmd)}: does not return where it works, and nothing is written to disks before. EPERM: the
-     * process lacks CAP_SYS_BOOT; EINVAL: no such command. Inside of a process namespace it ends that namespace only.
+     * Calls {@code reboot(2)}, which does not return on success and does not sync disks first. Inside a PID namespace,
+     * it terminates only that namespace.
+     *
+     * @return -EPERM if the process lacks CAP_SYS_BOOT, or -EINVAL for an unknown command
      */
     public static int reboot(final int command) {
         return Libc.result((int) REBOOT.call(command));

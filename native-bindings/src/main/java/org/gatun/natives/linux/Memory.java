@@ -4,8 +4,8 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.natives.link.CFunction;
 
 /**
- * Mappings, by address: the owner of a mapping unmaps it, and no segment of it may be used afterwards (the VM cannot
- * tell). Results are ≥ 0 or the negated errno. Any thread.
+ * Bindings for mapping and locking memory by raw address. The owner of a mapping unmaps it, after which no segment over
+ * it may be used; the JVM cannot detect such use. Calls return a value ≥ 0 or the negated errno. Thread-safe.
  */
 public final class Memory {
     public static final int PROT_NONE = 0;
@@ -17,7 +17,7 @@ public final class Memory {
     public static final int MAP_ANONYMOUS = 0x20;
     public static final int MCL_CURRENT = 1;
     public static final int MCL_FUTURE = 2;
-    /** With one of the two above: pages are locked when they are first touched. */
+    /** Combined with MCL_CURRENT or MCL_FUTURE, locks pages when they are first touched. */
     public static final int MCL_ONFAULT = 4;
     public static final int MS_ASYNC = 1;
     public static final int MS_SYNC = 4;
@@ -33,54 +33,57 @@ public final class Memory {
     private Memory() {
     }
 
-    /** {@code int getpagesize(void)}: bytes of a page. */
+    /** Returns the page size in bytes, from {@code getpagesize(2)}. */
     public static int pageSize() {
         return (int) GETPAGESIZE.call();
     }
 
     /**
-     * {@code void *mmap(void *addr, size_t length, int prot, int flags, int fd, off_t offset)}: the address. EACCES,
-     * EINVAL, ENOMEM. May wait for memory.
+     * Calls {@code mmap(2)}. May block while memory is reclaimed.
      *
-     * @param address 0, or with MAP_FIXED the place, whose present mapping is replaced
+     * @param address 0, or with MAP_FIXED the address whose current mapping is replaced
+     * @return the address of the mapping, or -errno (EACCES, EINVAL, ENOMEM)
      */
     public static long mmap(final long address, final long length, final int protection, final int flags, final int fd,
         final long offset) {
         return Libc.result(MMAP.call(address, length, protection, flags, fd, offset));
     }
 
-    /** {@code int munmap(void *addr, size_t length)}: 0. EINVAL. */
+    /** Calls {@code munmap(2)}. Returns 0 or -EINVAL. */
     public static int munmap(final long address, final long length) {
         return Libc.result((int) MUNMAP.call(address, length));
     }
 
-    /** A segment over a mapping made by {@link #mmap}; valid for any thread until the mapping's owner unmaps it. */
+    /** Returns a segment over a mapping made by {@link #mmap}. Any thread may use it until the owner unmaps it. */
     public static MemorySegment segment(final long address, final long length) {
         return Libc.sized(MemorySegment.ofAddress(address), length);
     }
 
     /**
-     * {@code int msync(void *addr, size_t length, int flags)}: 0. EINVAL, ENOMEM (not mapped). MS_SYNC blocks on the
-     * disk.
+     * Calls {@code msync(2)}. MS_SYNC blocks on disk I/O. Returns 0 or -errno (EINVAL; ENOMEM if the range is not
+     * mapped).
      */
     public static int msync(final long address, final long length, final int flags) {
         return Libc.result((int) MSYNC.call(address, length, flags));
     }
 
     /**
-     * {@code int mlock(const void *addr, size_t len)}: 0. ENOMEM (limit, or not mapped), EPERM, EAGAIN. Reads the pages
-     * in: may wait for a disk.
+     * Calls {@code mlock(2)}, which faults the pages in and may block on disk I/O. Returns 0 or -errno (EPERM, EAGAIN;
+     * ENOMEM if over the limit or not mapped).
      */
     public static int mlock(final long address, final long length) {
         return Libc.result((int) MLOCK.call(address, length));
     }
 
-    /** {@code int mlockall(int flags)}: 0. ENOMEM (limit), EPERM, EINVAL. Reads in every page of the process: long. */
+    /**
+     * Calls {@code mlockall(2)}, which is slow because it faults in every page of the process. Returns 0 or -errno
+     * (EPERM, EINVAL; ENOMEM if over the limit).
+     */
     public static int mlockall(final int flags) {
         return Libc.result((int) MLOCKALL.call(flags));
     }
 
-    /** {@code int munlockall(void)}: 0. */
+    /** Calls {@code munlockall(2)}. Returns 0 on success. */
     public static int munlockall() {
         return Libc.result((int) MUNLOCKALL.call());
     }

@@ -6,8 +6,8 @@ import static org.gatun.natives.linux.Libc.C_LONG;
 import java.lang.foreign.MemorySegment;
 
 /**
- * {@code struct msghdr}, {@code struct mmsghdr}, {@code struct iovec} and control messages of 64-bit Linux. Stateless;
- * segments are the caller's, aligned to 8. No call allocates.
+ * Accessors for {@code struct msghdr}, {@code struct mmsghdr}, {@code struct iovec} and control messages on 64-bit
+ * Linux. The caller owns the segments, which must be 8-byte aligned. Stateless and allocation-free.
  * <pre>
  *  msghdr (56)                              mmsghdr (64)           iovec (16)
  *   0  8  name, pointer                      0  56  msghdr         0  8  base, pointer
@@ -24,7 +24,7 @@ public final class MessageHeaders {
     public static final int MSGHDR_SIZE = 56;
     public static final int MMSGHDR_SIZE = 64;
     public static final int IOVEC_SIZE = 16;
-    /** Size of {@code struct cmsghdr}: data follows. */
+    /** Size of {@code struct cmsghdr}, which precedes the data of a control message. */
     public static final int CMSGHDR_SIZE = 16;
     public static final int SCM_RIGHTS = 1;
     public static final int SCM_CREDENTIALS = 2;
@@ -58,13 +58,16 @@ public final class MessageHeaders {
         setIovec(segment, offset, Libc.address(data, dataOffset, length), length);
     }
 
-    /** Sets the peer's address of a message: its place and length, or 0 and 0. */
+    /** Sets the pointer to a message's peer address and its length. Pass 0 and 0 for none. */
     public static void setName(final MemorySegment segment, final long offset, final long address, final int length) {
         segment.set(C_LONG, offset, address);
         segment.set(C_INT, offset + NAME_LENGTH, length);
     }
 
-    /** The length of the peer's address of a received message; before receiving it must be set to the room. */
+    /**
+     * Returns the length of a received message's peer address. Before receiving, the field must be set to the buffer's
+     * capacity.
+     */
     public static int nameLength(final MemorySegment segment, final long offset) {
         return segment.get(C_INT, offset + NAME_LENGTH);
     }
@@ -75,34 +78,41 @@ public final class MessageHeaders {
         segment.set(C_LONG, offset + IOVEC_COUNT, count);
     }
 
-    /** Sets the control data of a message: place and length (when receiving: room), or 0 and 0. */
+    /**
+     * Sets the pointer to a message's control data and its length (the capacity, when receiving). Pass 0 and 0 for
+     * none.
+     */
     public static void setControl(final MemorySegment segment, final long offset, final long address,
         final long length) {
         segment.set(C_LONG, offset + CONTROL, address);
         segment.set(C_LONG, offset + CONTROL_LENGTH, length);
     }
 
-    /** The length of the control data that came with a message. */
+    /** Returns the length of the control data received with a message. */
     public static long controlLength(final MemorySegment segment, final long offset) {
         return segment.get(C_LONG, offset + CONTROL_LENGTH);
     }
 
-    /** The MSG_* flags of a received message, MSG_TRUNC and MSG_CTRUNC among them. */
+    /** Returns the MSG_* flags of a received message, such as MSG_TRUNC and MSG_CTRUNC. */
     public static int flags(final MemorySegment segment, final long offset) {
         return segment.get(C_INT, offset + FLAGS);
     }
 
-    /** How many bytes of message {@code index} of an mmsghdr vector were sent or received. */
+    /** Returns the number of bytes sent or received for message {@code index} of an mmsghdr vector. */
     public static int transferred(final MemorySegment vector, final int index) {
         return vector.get(C_INT, (long) index * MMSGHDR_SIZE + TRANSFERRED);
     }
 
-    /** {@code CMSG_SPACE}: what a control message with so much data takes. */
+    /** Returns the space that a control message with this data length occupies, like {@code CMSG_SPACE}. */
     public static int controlSpace(final int dataLength) {
         return CMSGHDR_SIZE + align(dataLength);
     }
 
-    /** Writes the header of a control message at {@code offset}; answers the offset of its data. */
+    /**
+     * Writes the header of a control message at {@code offset}.
+     *
+     * @return the offset of its data
+     */
     public static long setControlHeader(final MemorySegment control, final long offset, final int level, final int type,
         final int dataLength) {
         control.set(C_LONG, offset, CMSGHDR_SIZE + (long) dataLength);
@@ -112,10 +122,10 @@ public final class MessageHeaders {
     }
 
     /**
-     * The offset of the data of the first control message of a level and type with at least {@code dataLength} bytes,
-     * -1 if there is none.
+     * Finds the first control message with the given level and type and at least {@code dataLength} bytes of data.
      *
-     * @param length of the control data, from {@link #controlLength}
+     * @param length the length of the control data, from {@link #controlLength}
+     * @return the offset of its data, or -1 if there is none
      */
     public static long findControl(final MemorySegment control, final long length, final int level, final int type,
         final int dataLength) {
@@ -134,7 +144,7 @@ public final class MessageHeaders {
         return -1;
     }
 
-    /** Sets this process's credentials as the only control message: {@code controlSpace(UCRED_SIZE)} bytes. */
+    /** Writes an SCM_CREDENTIALS control message, which occupies {@code controlSpace(UCRED_SIZE)} bytes. */
     public static void setCredentials(final MemorySegment control, final long offset, final int pid, final int uid,
         final int gid) {
         final long data = setControlHeader(control, offset, SocketOptions.SOL_SOCKET, SCM_CREDENTIALS, UCRED_SIZE);

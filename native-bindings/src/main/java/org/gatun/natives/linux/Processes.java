@@ -9,11 +9,11 @@ import java.lang.foreign.ValueLayout;
 import org.gatun.natives.link.CFunction;
 
 /**
- * The process, its users and its scheduling. Results are ≥ 0 or the negated errno. Any thread; what concerns a thread
- * says so.
+ * Bindings for process identity, user lookup, limits and scheduling. Calls return a value ≥ 0 or the negated errno.
+ * Calls that affect only one thread are documented as such. Thread-safe.
  *
- * <p>There is no {@code fork}: a VM cannot live on in a child that has one thread. A daemon is started by a process
- * that does not wait for it.
+ * <p>There is no {@code fork}, because a JVM cannot run in a single-threaded child. A daemon is instead spawned by a
+ * process that does not wait for it.
  */
 public final class Processes {
     public static final int SCHED_OTHER = 0;
@@ -31,7 +31,7 @@ public final class Processes {
 
     private static final int BUFFER_SIZE = 65_536;
     private static final int RECORD_SIZE = 64;
-    /** Both {@code struct passwd} and {@code struct group} have two pointers and then the number. */
+    /** Offset of the id in both {@code struct passwd} and {@code struct group}, after two pointers. */
     private static final int ID_OFFSET = 16;
 
     private static final CFunction GETPID = Libc.function("getpid");
@@ -57,60 +57,65 @@ public final class Processes {
     private Processes() {
     }
 
-    /** {@code pid_t getpid(void)}. */
+    /** Returns the process id. */
     public static int getpid() {
         return (int) GETPID.call();
     }
 
-    /** {@code uid_t getuid(void)}. */
+    /** Returns the real user id. */
     public static int getuid() {
         return (int) GETUID.call();
     }
 
-    /** {@code uid_t geteuid(void)}. */
+    /** Returns the effective user id. */
     public static int geteuid() {
         return (int) GETEUID.call();
     }
 
-    /** {@code gid_t getgid(void)}. */
+    /** Returns the real group id. */
     public static int getgid() {
         return (int) GETGID.call();
     }
 
-    /** {@code gid_t getegid(void)}. */
+    /** Returns the effective group id. */
     public static int getegid() {
         return (int) GETEGID.call();
     }
 
-    /** {@code int kill(pid_t pid, int sig)}: 0. ESRCH, EPERM (it exists), EINVAL. Signal 0 only asks. */
+    /**
+     * Calls {@code kill(2)}. Signal 0 only checks that the process exists. Returns 0 or -errno (ESRCH, EINVAL; EPERM,
+     * which implies that the process exists).
+     */
     public static int kill(final int pid, final int signal) {
         return Libc.result((int) KILL.call(pid, signal));
     }
 
     /**
-     * {@code getpwnam_r(3)}: the user id of a name as an unsigned 32-bit number, -ENOENT if there is none. Reads files.
+     * Looks up a user name with {@code getpwnam_r(3)}, which reads files. Returns the unsigned 32-bit user id, or
+     * -ENOENT if there is none.
      */
     public static long userId(final String name) {
         return lookUp(GETPWNAM_R, name);
     }
 
     /**
-     * {@code getgrnam_r(3)}: the group id of a name as an unsigned 32-bit number, -ENOENT if there is none. Reads
-     * files.
+     * Looks up a group name with {@code getgrnam_r(3)}, which reads files. Returns the unsigned 32-bit group id, or
+     * -ENOENT if there is none.
      */
     public static long groupId(final String name) {
         return lookUp(GETGRNAM_R, name);
     }
 
-    /** {@code int prctl(int option, …)}: ≥ 0. EINVAL. Most options concern the calling thread. */
+    /** Calls {@code prctl(2)}. Most options apply to the calling thread. Returns a value ≥ 0 or -errno (EINVAL). */
     public static int prctl(final int option, final long arg2, final long arg3, final long arg4, final long arg5) {
         return Libc.result((int) PRCTL.call(option, arg2, arg3, arg4, arg5));
     }
 
     /**
-     * {@code int sched_setscheduler(pid_t pid, int policy, const struct sched_param *param)}: 0. EPERM, EINVAL, ESRCH.
+     * Sets the scheduling policy of one thread with {@code sched_setscheduler(2)}. Returns 0 or -errno (EPERM, EINVAL,
+     * ESRCH).
      *
-     * @param tid a thread of the kernel, 0 = the calling thread; never the whole process
+     * @param tid a kernel thread id, or 0 for the calling thread; never the whole process
      */
     public static int schedSetscheduler(final int tid, final int policy, final int priority) {
         try (Arena arena = Arena.ofConfined()) {
@@ -119,48 +124,50 @@ public final class Processes {
         }
     }
 
-    /** {@code int sched_getscheduler(pid_t pid)}: the policy of a thread, 0 = the calling one. ESRCH. */
+    /**
+     * Calls {@code sched_getscheduler(2)} for a thread, where 0 means the calling thread. Returns the policy or -ESRCH.
+     */
     public static int schedGetscheduler(final int tid) {
         return Libc.result((int) SCHED_GETSCHEDULER.call(tid));
     }
 
-    /** {@code int sched_get_priority_max(int policy)}: the highest priority, 99 for SCHED_RR. EINVAL. */
+    /** Calls {@code sched_get_priority_max(2)}. Returns the highest priority (99 for SCHED_RR) or -EINVAL. */
     public static int schedGetPriorityMax(final int policy) {
         return Libc.result((int) SCHED_GET_PRIORITY_MAX.call(policy));
     }
 
     /**
-     * {@code int sched_setaffinity(pid_t pid, size_t cpusetsize, const cpu_set_t *mask)}: 0. EINVAL (no such
-     * processor), ESRCH.
+     * Pins a thread to CPUs with {@code sched_setaffinity(2)}. Returns 0 or -errno (ESRCH; EINVAL if there is no such
+     * CPU).
      *
-     * @param tid a thread of the kernel, 0 = the calling one
-     * @param mask a bit a processor, whole u64 words
+     * @param tid a kernel thread id, or 0 for the calling thread
+     * @param mask one bit per CPU, in whole u64 words
      */
     public static int schedSetaffinity(final int tid, final MemorySegment mask) {
         return Libc.result((int) SCHED_SETAFFINITY.call(tid, mask.byteSize(), Libc.address(mask)), mask);
     }
 
     /**
-     * {@code int sched_getaffinity(pid_t pid, size_t cpusetsize, cpu_set_t *mask)}: 0; fills the mask. EINVAL: too
-     * small.
+     * Fills in a thread's CPU mask with {@code sched_getaffinity(2)}. Returns 0 or -errno (EINVAL if the mask is too
+     * small).
      */
     public static int schedGetaffinity(final int tid, final MemorySegment mask) {
         return Libc.result((int) SCHED_GETAFFINITY.call(tid, mask.byteSize(), Libc.address(mask)), mask);
     }
 
     /**
-     * {@code int setpriority(int which, id_t who, int prio)}: 0. EACCES, EPERM, ESRCH. On Linux PRIO_PROCESS is a
-     * thread.
+     * Calls {@code setpriority(2)}. On Linux, PRIO_PROCESS refers to one thread. Returns 0 or -errno (EACCES, EPERM,
+     * ESRCH).
      */
     public static int setpriority(final int which, final int who, final int priority) {
         return Libc.result((int) SETPRIORITY.call(which, who, priority));
     }
 
     /**
-     * {@code int setrlimit(int resource, const struct rlimit *rlim)}: 0. EPERM: only root raises the hard limit.
-     * EINVAL. Of the whole process.
+     * Calls {@code setrlimit(2)} for the whole process. Returns 0 or -errno (EINVAL; EPERM, as only root may raise the
+     * hard limit).
      *
-     * @param limit both the soft and the hard one
+     * @param limit both the soft and the hard limit
      */
     public static int setrlimit(final int resource, final long limit) {
         try (Arena arena = Arena.ofConfined()) {
@@ -169,17 +176,20 @@ public final class Processes {
         }
     }
 
-    /** {@code pid_t setsid(void)}: the new session. EPERM: it leads a process group already. */
+    /** Calls {@code setsid(2)}. Returns the new session id, or -EPERM if the process already leads a process group. */
     public static int setsid() {
         return Libc.result((int) SETSID.call());
     }
 
-    /** {@code mode_t umask(mode_t mask)}: the mask before, of the whole process. */
+    /** Sets the umask of the whole process and returns the previous one. */
     public static int umask(final int mask) {
         return (int) UMASK.call(mask);
     }
 
-    /** {@code int setns(int fd, int nstype)}: 0. EINVAL, EPERM, EBADF. Moves the calling platform thread only. */
+    /**
+     * Moves only the calling platform thread to another namespace with {@code setns(2)}. Returns 0 or -errno (EINVAL,
+     * EPERM, EBADF).
+     */
     public static int setns(final int fd, final int type) {
         return Libc.result((int) SETNS.call(fd, type));
     }

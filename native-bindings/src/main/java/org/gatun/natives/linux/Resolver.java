@@ -13,12 +13,12 @@ import java.util.List;
 import org.gatun.natives.link.CFunction;
 
 /**
- * Names and addresses as the C library resolves them: by {@code nsswitch.conf}, the hosts file and the name servers as
- * they are at the call. (The JDK keeps answers for 30 s, and refusals for 10 s.) Any thread; may wait for a name server
- * for half a minute. Allocates.
+ * Resolves host names and addresses through libc, using the current {@code nsswitch.conf}, hosts file and name servers.
+ * The JDK's resolver, by contrast, caches results for 30 s and failures for 10 s. Calls allocate, and may block on a
+ * name server for half a minute. Thread-safe.
  *
- * <p>{@code struct addrinfo} (48): i32 flags 0, i32 family 4, i32 type 8, i32 protocol 12, u32 length 16, address 24,
- * name 32, next 40.
+ * <p>Offsets in {@code struct addrinfo} (48 bytes): i32 flags 0, i32 family 4, i32 type 8, i32 protocol 12, u32 length
+ * 16, address 24, name 32, next 40.
  */
 public final class Resolver {
     static final int ADDRINFO_SIZE = 48;
@@ -35,8 +35,9 @@ public final class Resolver {
     }
 
     /**
-     * {@code getaddrinfo(3)} for UDP: the addresses of a name, or of an address in text form, in its order. Empty if
-     * there is none, whatever the reason.
+     * Resolves a host name or numeric address for UDP with {@code getaddrinfo(3)}.
+     *
+     * @return the addresses in libc's order, or an empty list on any failure
      */
     public static List<InetAddress> getaddrinfo(final String name) {
         try (Arena arena = Arena.ofConfined()) {
@@ -57,7 +58,7 @@ public final class Resolver {
         }
     }
 
-    /** {@code getnameinfo(3)}: the name of an address, {@code null} if it has none, whatever the reason. */
+    /** Returns the host name of an address from {@code getnameinfo(3)}, or {@code null} on any failure. */
     public static String getnameinfo(final InetAddress address) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment socketAddress = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);

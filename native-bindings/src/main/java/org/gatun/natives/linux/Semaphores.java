@@ -4,9 +4,9 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.natives.link.CFunction;
 
 /**
- * POSIX semaphores in memory, {@code sem_overview(7)}, by the address of a {@code sem_t} (32 bytes on 64-bit Linux,
- * aligned to 8). A wrong address ends the VM. Results are 0 or the negated errno. Any thread, any process that maps the
- * memory.
+ * Bindings for unnamed POSIX semaphores ({@code sem_overview(7)}), identified by the address of a {@code sem_t} (32
+ * bytes on 64-bit Linux, 8-byte aligned). An invalid address crashes the JVM. Calls return 0 or the negated errno. Safe
+ * for use by any thread of any process that maps the memory.
  */
 public final class Semaphores {
     /** Size of {@code sem_t} with glibc on 64-bit machines. */
@@ -23,33 +23,33 @@ public final class Semaphores {
     private Semaphores() {
     }
 
-    /** {@code int sem_init(sem_t *sem, int pshared, unsigned int value)}: 0. EINVAL: value above 2,147,483,647. */
+    /** Calls {@code sem_init(3)}. Returns 0, or -EINVAL if the value exceeds 2,147,483,647. */
     public static int semInit(final long address, final boolean processShared, final int value) {
         return Libc.result((int) SEM_INIT.call(address, processShared ? 1 : 0, value));
     }
 
-    /** {@code int sem_destroy(sem_t *sem)}: 0. Nobody may wait on it. */
+    /** Calls {@code sem_destroy(3)}. No thread may be waiting on the semaphore. Returns 0 on success. */
     public static int semDestroy(final long address) {
         return Libc.result((int) SEM_DESTROY.call(address));
     }
 
-    /** {@code int sem_post(sem_t *sem)}: 0. EOVERFLOW. Never blocks. */
+    /** Calls {@code sem_post(3)}. Never blocks. Returns 0 or -EOVERFLOW. */
     public static int semPost(final long address) {
         return Libc.result((int) SEM_POST.call(address));
     }
 
-    /** {@code int sem_wait(sem_t *sem)}: 0. EINTR. Blocks without limit. */
+    /** Calls {@code sem_wait(3)}, which blocks indefinitely. Returns 0 or -EINTR. */
     public static int semWait(final long address) {
         return Libc.result((int) SEM_WAIT.call(address));
     }
 
-    /** {@code int sem_trywait(sem_t *sem)}: 0. EAGAIN: it is 0. Never blocks. */
+    /** Calls {@code sem_trywait(3)}. Never blocks. Returns 0, or -EAGAIN if the count is 0. */
     public static int semTrywait(final long address) {
         return Libc.result((int) SEM_TRYWAIT.call(address));
     }
 
     /**
-     * {@code int sem_timedwait(sem_t *sem, const struct timespec *abs_timeout)}: 0. ETIMEDOUT, EINTR, EINVAL. Blocks.
+     * Calls {@code sem_timedwait(3)}, which blocks. Returns 0 or -errno (ETIMEDOUT, EINTR, EINVAL).
      *
      * @param deadline a timespec on CLOCK_REALTIME
      */
@@ -58,9 +58,9 @@ public final class Semaphores {
     }
 
     /**
-     * {@code int sem_getvalue(sem_t *sem, int *sval)}: 0.
+     * Calls {@code sem_getvalue(3)}. Returns 0 on success.
      *
-     * @param value 4 bytes to fill
+     * @param value 4 bytes that receive the count
      */
     public static int semGetvalue(final long address, final MemorySegment value) {
         return Libc.result((int) SEM_GETVALUE.call(address, Libc.address(value)), value);

@@ -16,15 +16,15 @@ import org.gatun.natives.link.CFunction;
 import org.gatun.natives.link.ErrnoCapture;
 
 /**
- * Signals to the process, taken by the VM's own dispatcher ({@code sun.misc.Signal} of module jdk.unsupported).
+ * Installs signal handlers through the JVM's signal dispatcher ({@code sun.misc.Signal} in module jdk.unsupported).
  *
- * <p>The kernel's own ways do not work inside a VM: {@code signalfd} needs the signal blocked in every thread, and the
- * VM's threads exist before any Java code and unblock what they use; a {@code sigaction} handler that is an upcall
- * would enter Java on a thread that may be in Java already. The VM's dispatcher runs the handler on a thread of its
- * own. With {@code -Xrs} the VM takes no HUP, INT or TERM and {@link #handle} refuses them.
+ * <p>The kernel's mechanisms do not work in a JVM. {@code signalfd} needs the signal blocked in every thread, but JVM
+ * threads start before any Java code and unblock the signals they use. A {@code sigaction} upcall could enter Java on a
+ * thread that is already running Java code. The dispatcher runs each handler on a separate thread. With {@code -Xrs},
+ * the JVM does not handle HUP, INT or TERM, and {@link #handle} rejects them.
  *
- * <p>The type is reached by method handles because the compiler marks it as internal, which a build without warnings
- * refuses.
+ * <p>The class is accessed through method handles because javac warns that it is internal, and the build fails on
+ * warnings.
  */
 public final class Signals {
     public static final int SIGHUP = 1;
@@ -40,7 +40,7 @@ public final class Signals {
     public static final int SIGCONT = 18;
     public static final int SIGSTOP = 19;
 
-    /** {@code struct sigaction}: the handler first, where 0 is the default and 1 ignores. */
+    /** Size of {@code struct sigaction}. Its first field is the handler: 0 for the default action, 1 to ignore. */
     private static final int ACTION_SIZE = 152;
     private static final long SIG_IGN = 1;
     private static final int SIG_UNBLOCK = 1;
@@ -79,12 +79,13 @@ public final class Signals {
     }
 
     /**
-     * Gives a signal to {@code handler}, called with the signal's number on a thread of the VM; it may run beside
-     * anything and should only set a flag and wake a loop. Replaces the handler before, the VM's orderly exit for HUP,
-     * INT and TERM included. A signal that the process was started to ignore stays ignored.
+     * Installs a handler, which is called with the signal number on a JVM thread. It runs concurrently with everything
+     * else, so it should only set a flag and wake an event loop. Replaces the previous handler, including the JVM's
+     * orderly shutdown on HUP, INT and TERM. A signal that was ignored at process start stays ignored.
      *
-     * @param name without SIG: {@code "TERM"}, {@code "HUP"}, {@code "USR1"}
-     * @throws IllegalArgumentException no such signal, or one that the VM keeps (QUIT, SEGV, FPE, ILL, KILL, STOP)
+     * @param name the signal name without SIG, such as {@code "TERM"}, {@code "HUP"} or {@code "USR1"}
+     * @throws IllegalArgumentException if the signal is unknown or reserved by the JVM (QUIT, SEGV, FPE, ILL, KILL,
+     *     STOP)
      */
     public static void handle(final String name, final IntConsumer handler) {
         Objects.requireNonNull(handler);
@@ -97,8 +98,8 @@ public final class Signals {
     }
 
     /**
-     * As {@link #handle}, also of a signal that the process was started to ignore or to block: shells have what they
-     * run in the background ignore INT. The calling thread is the one that does not block it any more; one is enough.
+     * Installs a handler like {@link #handle}, even if the signal was ignored or blocked at process start, as INT is
+     * for a shell's background jobs. Unblocks the signal only in the calling thread, which is sufficient.
      */
     public static void handleAlways(final String name, final IntConsumer handler) {
         final int number = number(name);
@@ -117,12 +118,14 @@ public final class Signals {
     }
 
     /**
-     * Takes QUIT, which {@link #handle} refuses: each one makes the descriptor of this call's answer readable from now
-     * on, and the VM prints no threads. The kernel calls {@code eventfd_write} itself, which may be called on any
-     * thread at any time; it takes the number of the signal for the descriptor, and a pointer for the count. So the
-     * descriptor is 3, where whoever starts the VM has to open /dev/null: the VM would have a file of its own there.
+     * Routes SIGQUIT, which {@link #handle} rejects, to an eventfd. From then on, each SIGQUIT makes the eventfd
+     * readable instead of printing a thread dump.
      *
-     * @return the descriptor, or the negated errno; EBUSY: it is not /dev/null
+     * <p>The signal handler is {@code eventfd_write} itself, which is async-signal-safe. It interprets the signal
+     * number as the descriptor and a pointer as the increment. The eventfd must therefore be descriptor 3, which the
+     * launcher has to reserve by opening /dev/null there, or the JVM would use it for a file.
+     *
+     * @return the descriptor, or -errno (EBUSY if descriptor 3 is not /dev/null)
      */
     public static int quitEvents() {
         try (Arena arena = Arena.ofConfined()) {
@@ -149,7 +152,10 @@ public final class Signals {
         }
     }
 
-    /** Gives a signal back to the kernel: ABRT and TERM then end the process at once. As {@link #handle} otherwise. */
+    /**
+     * Restores a signal's default action, so that ABRT or TERM terminates the process immediately. Accepts the same
+     * names as {@link #handle}.
+     */
     public static void restoreDefault(final String name) {
         try {
             HANDLE.invoke(NEW_SIGNAL.invoke(name), DEFAULT);

@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Socket addresses in native memory. Stateless; the segment is the caller's.
+ * Reads and writes socket addresses in native memory that the caller owns. Stateless.
  * <pre>
  *  sockaddr_in (16)            sockaddr_in6 (28)              sockaddr_un (110)
  *  0  2  family                0   2  family                  0    2  family
@@ -24,7 +24,7 @@ public final class SocketAddresses {
     public static final int SOCKADDR_IN_SIZE = 16;
     public static final int SOCKADDR_IN6_SIZE = 28;
     public static final int SOCKADDR_UN_SIZE = 110;
-    /** Room for any of the three, aligned to 8. */
+    /** Buffer size in bytes that fits an IPv4, IPv6 or Unix socket address, rounded up to a multiple of 8. */
     public static final int SOCKADDR_MAX = 112;
     /** Offset of the address bytes of an IPv4 socket address. */
     public static final int IN_ADDRESS_OFFSET = 4;
@@ -42,9 +42,9 @@ public final class SocketAddresses {
     }
 
     /**
-     * Writes a {@code sockaddr_in} or {@code sockaddr_in6}; answers its length.
+     * Writes a {@code sockaddr_in} or {@code sockaddr_in6} and returns its length.
      *
-     * @param scopeId IPv6: index of the interface for link-local addresses, else 0
+     * @param scopeId the interface index for a link-local IPv6 address, otherwise 0
      */
     public static int setInet(final MemorySegment segment, final long offset, final InetAddress address, final int port,
         final int scopeId) {
@@ -64,17 +64,17 @@ public final class SocketAddresses {
         return SOCKADDR_IN6_SIZE;
     }
 
-    /** The address family, AF_*. */
+    /** Returns the address family (AF_*). */
     public static int family(final MemorySegment segment, final long offset) {
         return Short.toUnsignedInt(segment.get(SHORT, offset));
     }
 
-    /** The port of an IPv4 or IPv6 socket address. */
+    /** Returns the port of an IPv4 or IPv6 socket address. */
     public static int port(final MemorySegment segment, final long offset) {
         return Short.toUnsignedInt(segment.get(PORT, offset + 2));
     }
 
-    /** Whether two IPv4 or IPv6 socket addresses have the same family and IP address; allocates nothing. */
+    /** Returns whether two IPv4 or IPv6 socket addresses have the same family and IP address. Does not allocate. */
     public static boolean haveSameIp(final MemorySegment a, final long aOffset, final MemorySegment b,
         final long bOffset) {
         if (family(a, aOffset) != family(b, bOffset)) {
@@ -88,7 +88,11 @@ public final class SocketAddresses {
             == b.get(LONG, bOffset + IN6_ADDRESS_OFFSET + Long.BYTES);
     }
 
-    /** The IP address of an IPv4 or IPv6 socket address; another family is an IllegalArgumentException. */
+    /**
+     * Returns the IP address of an IPv4 or IPv6 socket address.
+     *
+     * @throws IllegalArgumentException for any other family
+     */
     public static InetAddress inet(final MemorySegment segment, final long offset) {
         final byte[] bytes;
         switch (family(segment, offset)) {
@@ -110,16 +114,18 @@ public final class SocketAddresses {
     }
 
     /**
-     * Writes the {@code sockaddr_un} of a socket file, at most 107 bytes of path; answers its length, the zero byte
-     * included.
+     * Writes the {@code sockaddr_un} for a socket path of at most 107 bytes. Returns its length, including the
+     * terminating NUL.
      */
     public static int setUnixPath(final MemorySegment segment, final long offset, final String path) {
         return UNIX_PATH_OFFSET + setName(segment, offset, path, 0) + 1;
     }
 
     /**
-     * Writes the {@code sockaddr_un} of an abstract name, at most 107 bytes; answers 110: the name is padded with zeros
-     * to the full size of the structure, and these zeros belong to the name. libqb builds its names so.
+     * Writes the {@code sockaddr_un} for an abstract name of at most 107 bytes. As in libqb, the name is padded with
+     * zeros to the full struct size, and the padding is part of the name.
+     *
+     * @return the length, always 110
      */
     public static int setUnixAbstract(final MemorySegment segment, final long offset, final String name) {
         setName(segment, offset, name, 1);

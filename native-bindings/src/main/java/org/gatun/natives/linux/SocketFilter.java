@@ -7,10 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Programs of the classic packet filter ({@code linux/filter.h}) that a socket asks of each message before it takes it.
- * What a filter does not take is thrown away as it is sent: it wakes nobody, and its sender is told that all is well.
- * Also on Unix sockets. An instruction is a {@code long} that holds a {@code struct sock_filter}: u16 code at 0, u8
- * jump if true at 2, u8 jump if false at 3, u32 operand at 4.
+ * Classic BPF programs ({@code linux/filter.h}) that filter a socket's incoming messages, also on Unix sockets. A
+ * rejected message is dropped when it is sent: the receiver is not woken, and the sender sees success.
+ *
+ * <p>An instruction is a {@code long} holding a {@code struct sock_filter}: u16 code at 0, u8 jump if true at 2, u8
+ * jump if false at 3, u32 operand at 4.
  */
 public final class SocketFilter {
     public static final int BPF_LD = 0x00;
@@ -21,9 +22,9 @@ public final class SocketFilter {
     public static final int BPF_W = 0x00;
     public static final int BPF_H = 0x08;
     public static final int BPF_B = 0x10;
-    /** Mode of a load: at a fixed offset, in network order. A load behind the end throws the message away. */
+    /** Load mode: from a fixed offset, in network byte order. A load past the end drops the message. */
     public static final int BPF_ABS = 0x20;
-    /** Mode of a load: the length of the message. */
+    /** Load mode: the length of the message. */
     public static final int BPF_LEN = 0x80;
     public static final int BPF_SUB = 0x10;
     public static final int BPF_MUL = 0x20;
@@ -32,27 +33,33 @@ public final class SocketFilter {
     public static final int BPF_JGT = 0x20;
     public static final int BPF_JGE = 0x30;
     public static final int BPF_K = 0x00;
-    /** The operand is what was kept. */
+    /** Operand source: the X register. */
     public static final int BPF_X = 0x08;
 
-    /** {@code struct sock_fprog}. */
+    /** Size of {@code struct sock_fprog}. */
     private static final int PROGRAM_SIZE = 16;
     private static final int PROGRAM_INSTRUCTIONS = 8;
 
     private SocketFilter() {
     }
 
-    /** A load, or a return of how many bytes are taken, 0 = none. */
+    /**
+     * Encodes a BPF instruction without jumps, such as a load or a return of the number of bytes to accept (0 drops the
+     * message).
+     */
     static long statement(final int code, final int operand) {
         return jump(code, operand, 0, 0);
     }
 
-    /** A comparison with the operand, and how many instructions to leave out then and otherwise. */
+    /** Encodes a conditional BPF jump, with the number of instructions to skip if true and if false. */
     private static long jump(final int code, final int operand, final int ifTrue, final int ifFalse) {
         return code | (long)ifTrue << 16 | (long)ifFalse << 24 | (long)operand << 32;
     }
 
-    /** {@code SO_ATTACH_FILTER}: 0. EINVAL: not a program. In place of the filter that the socket has. */
+    /**
+     * Attaches a program with {@code SO_ATTACH_FILTER}, replacing any existing filter. Returns 0, or -EINVAL if the
+     * program is invalid.
+     */
     public static int attach(final int fd, final long... program) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment value = arena.allocate(PROGRAM_SIZE, Long.BYTES);
@@ -62,15 +69,15 @@ public final class SocketFilter {
         }
     }
 
-    /** {@code SO_DETACH_FILTER}: 0. ENOENT: the socket has none. */
+    /** Removes the filter with {@code SO_DETACH_FILTER}. Returns 0, or -ENOENT if the socket has none. */
     public static int detach(final int fd) {
         return Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_DETACH_FILTER, 0);
     }
 
     /**
-     * Puts a program together. Each message is taken by the first {@link #take} that it comes to, if it passed all
-     * checks before; one that comes to none is not taken. Comparisons are {@code BPF_JEQ}, {@code BPF_JGT} and {@code
-     * BPF_JGE} of what was loaded last, as unsigned numbers. One thread.
+     * Builds a BPF program. A message is accepted at the first {@link #take} that it reaches, and dropped if it fails a
+     * check or reaches none. Comparisons are {@code BPF_JEQ}, {@code BPF_JGT} and {@code BPF_JGE}, unsigned, on the
+     * accumulator. Not thread-safe.
      */
     public static final class Checks {
         private static final int NEXT = 0;
@@ -81,9 +88,9 @@ public final class SocketFilter {
 
         private final List<Instruction> instructions = new ArrayList<>();
 
-        /** None yet: such a program takes no message. */
+        /** Creates an empty program, which drops every message. */
         public Checks() {
-            // Checks are added.
+            // Starts without instructions.
         }
 
         /** Loads the length of the message. */
@@ -91,17 +98,17 @@ public final class SocketFilter {
             return add(BPF_LD | BPF_W | BPF_LEN, 0);
         }
 
-        /** Loads a byte of the message; one that has no byte there is not taken. */
+        /** Loads the message byte at {@code offset}. A message that is too short is dropped. */
         public Checks loadByte(final int offset) {
             return add(BPF_LD | BPF_B | BPF_ABS, offset);
         }
 
-        /** The same of two bytes, in network order. */
+        /** Loads two bytes in network byte order. A message that is too short is dropped. */
         public Checks loadHalf(final int offset) {
             return add(BPF_LD | BPF_H | BPF_ABS, offset);
         }
 
-        /** The same of four bytes, in network order. */
+        /** Loads four bytes in network byte order. A message that is too short is dropped. */
         public Checks loadWord(final int offset) {
             return add(BPF_LD | BPF_W | BPF_ABS, offset);
         }
@@ -110,44 +117,44 @@ public final class SocketFilter {
             return add(BPF_ALU | BPF_SUB | BPF_K, operand);
         }
 
-        /** Keeps what was loaded. */
+        /** Copies the accumulator to the X register. */
         public Checks keep() {
             return add(BPF_MISC | BPF_TAX, 0);
         }
 
-        /** Multiplies what was loaded by what was kept. */
+        /** Multiplies the accumulator by the X register. */
         public Checks multiplyByKept() {
             return add(BPF_ALU | BPF_MUL | BPF_X, 0);
         }
 
-        /** A message of which this is not so is not taken. */
+        /** Drops the message unless the comparison with the operand is true. */
         public Checks require(final int comparison, final int operand) {
             return jump(comparison | BPF_K, operand, NEXT, REFUSED);
         }
 
-        /** The same, compared with what was kept. */
+        /** Drops the message unless the comparison with the X register is true. */
         public Checks requireKept(final int comparison) {
             return jump(comparison | BPF_X, 0, NEXT, REFUSED);
         }
 
-        /** A message of which this is so is not taken. */
+        /** Drops the message if the comparison with the operand is true. */
         public Checks refuse(final int comparison, final int operand) {
             return jump(comparison | BPF_K, operand, REFUSED, NEXT);
         }
 
-        /** A message of which this is so goes through these checks and is taken then. */
+        /** If the comparison is true, runs the given checks and accepts the message if it passes them. */
         public Checks when(final int comparison, final int operand, final Checks checks) {
             jump(comparison | BPF_K, operand, NEXT, checks.instructions.size() + 1);
             instructions.addAll(checks.instructions);
             return take();
         }
 
-        /** Takes the message. */
+        /** Accepts the message. */
         public Checks take() {
             return add(BPF_RET | BPF_K, -1);
         }
 
-        /** For {@link SocketFilter#attach}. */
+        /** Returns the encoded program for {@link SocketFilter#attach}. */
         public long[] program() {
             final int last = instructions.size();
             final long[] program = new long[last + 1];

@@ -9,7 +9,7 @@ public final class SocketOptions {
     public static final int SO_BROADCAST = 6;
     public static final int SO_SNDBUF = 7;
     public static final int SO_RCVBUF = 8;
-    /** Value: 1 = the kernel asks now and then whether the other end still knows the connection. */
+    /** Value: 1 enables TCP keepalive probes. */
     public static final int SO_KEEPALIVE = 9;
     public static final int SO_PRIORITY = 12;
     /** Value: {@code struct linger}, i32 on or off at 0, i32 seconds at 4. With 0 s, a close resets the connection. */
@@ -22,24 +22,27 @@ public final class SocketOptions {
     public static final int SO_ATTACH_FILTER = 26;
     /** Value: any {@code int}. */
     public static final int SO_DETACH_FILTER = 27;
-    /** As SO_SNDBUF above the system's limit; needs CAP_NET_ADMIN. */
+    /** Like SO_SNDBUF, but may exceed the system limit. Needs CAP_NET_ADMIN. */
     public static final int SO_SNDBUFFORCE = 32;
-    /** As SO_RCVBUF above the system's limit; needs CAP_NET_ADMIN. */
+    /** Like SO_RCVBUF, but may exceed the system limit. Needs CAP_NET_ADMIN. */
     public static final int SO_RCVBUFFORCE = 33;
-    /** Linux 6.16. */
+    /** Controls whether a Unix socket accepts SCM_RIGHTS messages. Since Linux 6.16. */
     public static final int SO_PASSRIGHTS = 83;
 
     public static final int IPPROTO_IP = 0;
     public static final int IPPROTO_TCP = 6;
-    /** Value: seconds after which SO_KEEPALIVE asks, if nothing has come. It does so at once where they are over. */
+    /**
+     * Value: idle seconds before the first keepalive probe. If they have already elapsed, the probe is sent
+     * immediately.
+     */
     public static final int TCP_KEEPIDLE = 4;
-    /** Value: seconds until it asks again. */
+    /** Value: seconds between keepalive probes. */
     public static final int TCP_KEEPINTVL = 5;
-    /** Value: how often it asks in vain until the connection ends, at most 127. */
+    /** Value: number of unanswered keepalive probes before the connection is dropped, at most 127. */
     public static final int TCP_KEEPCNT = 6;
     /**
-     * Value to get: {@code struct tcp_info}, u8 state at 0 (1 = established), u8 how often it has asked in vain at 3,
-     * u32 milliseconds since something was acknowledged at 56.
+     * Read-only value: {@code struct tcp_info}, with u8 state at 0 (1 = established), u8 unanswered probes at 3, and
+     * u32 milliseconds since the last ACK at 56.
      */
     public static final int TCP_INFO = 11;
     public static final int IPPROTO_UDP = 17;
@@ -52,8 +55,8 @@ public final class SocketOptions {
     /** Value: {@link #IP_PMTUDISC_PROBE}, and others. */
     public static final int IP_MTU_DISCOVER = 10;
     /**
-     * Tells of what became of packets that left: a send fails with ENOBUFS when the interface's queue is full, and
-     * errors of the network are kept for MSG_ERRQUEUE, each of which makes one call fail, whatever it is about.
+     * Enables extended error reporting. A send fails with ENOBUFS when the interface queue is full. Network errors are
+     * queued for MSG_ERRQUEUE, and each makes one later call fail, even an unrelated one.
      */
     public static final int IP_RECVERR = 11;
     /** Lets a socket be bound to an address that this host does not have yet. */
@@ -72,18 +75,16 @@ public final class SocketOptions {
     /** Value: {@code struct ipv6_mreq}, group at 0 and i32 interface index at 16. */
     public static final int IPV6_ADD_MEMBERSHIP = 20;
     public static final int IPV6_DROP_MEMBERSHIP = 21;
-    /** As IP_MTU_DISCOVER. */
+    /** IPv6 equivalent of IP_MTU_DISCOVER. */
     public static final int IPV6_MTU_DISCOVER = 23;
-    /** As IP_RECVERR. */
+    /** IPv6 equivalent of IP_RECVERR. */
     public static final int IPV6_RECVERR = 25;
     public static final int IPV6_V6ONLY = 26;
-    /** As IP_FREEBIND. */
+    /** IPv6 equivalent of IP_FREEBIND. */
     public static final int IPV6_FREEBIND = 78;
-    /**
-     * Packets are never cut, whatever the kernel knows of the path: what is longer than the interface takes is refused.
-     */
+    /** Never fragments packets and ignores the known path MTU. A send that exceeds the interface MTU fails. */
     public static final int IP_PMTUDISC_PROBE = 3;
-    /** Segmentation offload: the size of each datagram that one send is cut into. */
+    /** UDP segmentation offload (GSO): the size of the datagrams that one send is split into. */
     public static final int UDP_SEGMENT = 103;
     /** Receive offload: several datagrams in one receive, their size in a control message. */
     public static final int UDP_GRO = 104;

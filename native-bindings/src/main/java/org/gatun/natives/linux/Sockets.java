@@ -8,10 +8,10 @@ import java.lang.ref.Reference;
 import org.gatun.natives.link.CFunction;
 
 /**
- * {@code socket(7)} and its calls. Results are ≥ 0 or the negated errno. Any thread. A call blocks where the socket
- * does (not with SOCK_NONBLOCK or MSG_DONTWAIT). Sending and receiving allocate nothing.
+ * Bindings for the {@code socket(7)} system calls. Calls return a value ≥ 0 or the negated errno, and may block unless
+ * SOCK_NONBLOCK or MSG_DONTWAIT is used. Sending and receiving do not allocate. Thread-safe.
  *
- * <p>Addresses are segments made by {@link SocketAddresses}, message headers by {@link MessageHeaders}.
+ * <p>Build addresses with {@link SocketAddresses} and message headers with {@link MessageHeaders}.
  */
 public final class Sockets {
     public static final int AF_UNIX = 1;
@@ -57,57 +57,48 @@ public final class Sockets {
     private Sockets() {
     }
 
-    /**
-     * {@code int socket(int domain, int type, int protocol)}: a descriptor. EAFNOSUPPORT, EMFILE, EACCES,
-     * EPROTONOSUPPORT.
-     */
+    /** Calls {@code socket(2)}. Returns a file descriptor or -errno (EAFNOSUPPORT, EMFILE, EACCES, EPROTONOSUPPORT). */
     public static int socket(final int domain, final int type, final int protocol) {
         return Libc.result((int) SOCKET.call(domain, type, protocol));
     }
 
     /**
-     * {@code int socketpair(int domain, int type, int protocol, int sv[2])}: 0. EMFILE, EOPNOTSUPP.
+     * Calls {@code socketpair(2)}. Returns 0 or -errno (EMFILE, EOPNOTSUPP).
      *
-     * @param descriptors 8 bytes to fill: two i32
+     * @param descriptors 8 bytes that receive the two descriptors
      */
     public static int socketpair(final int domain, final int type, final int protocol,
         final MemorySegment descriptors) {
         return Libc.result((int) SOCKETPAIR.call(domain, type, protocol, Libc.address(descriptors)), descriptors);
     }
 
-    /**
-     * {@code int bind(int sockfd, const struct sockaddr *addr, socklen_t addrlen)}: 0. EADDRINUSE, EADDRNOTAVAIL,
-     * EACCES.
-     */
+    /** Calls {@code bind(2)}. Returns 0 or -errno (EADDRINUSE, EADDRNOTAVAIL, EACCES). */
     public static int bind(final int fd, final MemorySegment address, final int length) {
         return Libc.result((int) BIND.call(fd, Libc.address(address), length), address);
     }
 
-    /**
-     * {@code int connect(int sockfd, const struct sockaddr *addr, socklen_t addrlen)}: 0. ECONNREFUSED, EINPROGRESS,
-     * EAGAIN.
-     */
+    /** Calls {@code connect(2)}. Returns 0 or -errno (ECONNREFUSED, EINPROGRESS, EAGAIN). */
     public static int connect(final int fd, final MemorySegment address, final int length) {
         return Libc.result((int) CONNECT.call(fd, Libc.address(address), length), address);
     }
 
-    /** {@code int listen(int sockfd, int backlog)}: 0. EADDRINUSE, EOPNOTSUPP. */
+    /** Calls {@code listen(2)}. Returns 0 or -errno (EADDRINUSE, EOPNOTSUPP). */
     public static int listen(final int fd, final int backlog) {
         return Libc.result((int) LISTEN.call(fd, backlog));
     }
 
     /**
-     * {@code int accept4(int sockfd, NULL, NULL, int flags)}: a descriptor. EAGAIN, EINTR, ECONNABORTED (gone again:
-     * try the next), EMFILE.
+     * Calls {@code accept4(2)}. Returns a file descriptor or -errno (EAGAIN, EINTR, EMFILE; ECONNABORTED if the peer
+     * has already disconnected, so accept the next).
      */
     public static int accept4(final int fd, final int flags) {
         return Libc.result((int) ACCEPT4.call(fd, 0, 0, flags));
     }
 
     /**
-     * {@code int getsockname(int sockfd, struct sockaddr *addr, socklen_t *addrlen)}: 0.
+     * Calls {@code getsockname(2)}. Returns 0 or -errno.
      *
-     * @param lengthInOut 4 bytes: the room at {@code address}, then the address's length
+     * @param lengthInOut 4 bytes: the capacity of {@code address} on entry, the address length on return
      */
     public static int getsockname(final int fd, final MemorySegment address, final MemorySegment lengthInOut) {
         return Libc.result((int) GETSOCKNAME.call(fd, Libc.address(address), Libc.address(lengthInOut)), address,
@@ -115,9 +106,9 @@ public final class Sockets {
     }
 
     /**
-     * {@code int getpeername(int sockfd, struct sockaddr *addr, socklen_t *addrlen)}: 0. ENOTCONN.
+     * Calls {@code getpeername(2)}. Returns 0 or -errno (ENOTCONN).
      *
-     * @param lengthInOut 4 bytes: the room at {@code address}, then the address's length
+     * @param lengthInOut 4 bytes: the capacity of {@code address} on entry, the address length on return
      */
     public static int getpeername(final int fd, final MemorySegment address, final MemorySegment lengthInOut) {
         return Libc.result((int) GETPEERNAME.call(fd, Libc.address(address), Libc.address(lengthInOut)), address,
@@ -125,14 +116,14 @@ public final class Sockets {
     }
 
     /**
-     * {@code int setsockopt(…, const void *optval, socklen_t optlen)}: 0. ENOPROTOOPT, EINVAL, EPERM. All of the
-     * segment.
+     * Calls {@code setsockopt(2)} with the whole segment as the value. Returns 0 or -errno (ENOPROTOOPT, EINVAL,
+     * EPERM).
      */
     public static int setsockopt(final int fd, final int level, final int option, final MemorySegment value) {
         return Libc.result((int) SETSOCKOPT.call(fd, level, option, Libc.address(value), value.byteSize()), value);
     }
 
-    /** {@code setsockopt} with an {@code int}: 0. Allocates for a short time. */
+    /** Sets an {@code int} socket option, allocating temporary memory. Returns 0 or -errno. */
     public static int setsockopt(final int fd, final int level, final int option, final int value) {
         try (Arena arena = Arena.ofConfined()) {
             return setsockopt(fd, level, option, arena.allocateFrom(C_INT, value));
@@ -140,9 +131,9 @@ public final class Sockets {
     }
 
     /**
-     * {@code int getsockopt(int sockfd, int level, int optname, void *optval, socklen_t *optlen)}: 0. ENOPROTOOPT.
+     * Calls {@code getsockopt(2)}. Returns 0 or -errno (ENOPROTOOPT).
      *
-     * @param lengthInOut 4 bytes: the room at {@code value}, then the value's length
+     * @param lengthInOut 4 bytes: the capacity of {@code value} on entry, the value's length on return
      */
     public static int getsockopt(final int fd, final int level, final int option, final MemorySegment value,
         final MemorySegment lengthInOut) {
@@ -150,7 +141,7 @@ public final class Sockets {
             value, lengthInOut);
     }
 
-    /** {@code getsockopt} of an {@code int} that is never negative: the value. Allocates for a short time. */
+    /** Returns the value of a non-negative {@code int} socket option, or -errno. Allocates temporary memory. */
     public static int getsockoptInt(final int fd, final int level, final int option) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment value = arena.allocate(C_INT);
@@ -160,9 +151,9 @@ public final class Sockets {
     }
 
     /**
-     * {@code SO_PEERCRED}: 0, who opened the other end of a connected Unix socket.
+     * Reads the peer's credentials of a connected Unix socket with {@code SO_PEERCRED}. Returns 0 or -errno.
      *
-     * @param ucred 12 bytes to fill: {@code struct ucred}, i32 pid at 0, u32 uid at 4, u32 gid at 8
+     * @param ucred 12 bytes that receive a {@code struct ucred}: i32 pid at 0, u32 uid at 4, u32 gid at 8
      */
     public static int peerCredentials(final int fd, final MemorySegment ucred) {
         try (Arena arena = Arena.ofConfined()) {
@@ -171,14 +162,14 @@ public final class Sockets {
         }
     }
 
-    /** {@code int shutdown(int sockfd, int how)}: 0. ENOTCONN. */
+    /** Calls {@code shutdown(2)}. Returns 0 or -errno (ENOTCONN). */
     public static int shutdown(final int fd, final int how) {
         return Libc.result((int) SHUTDOWN.call(fd, how));
     }
 
     /**
-     * {@code ssize_t send(int sockfd, const void *buf, size_t len, int flags)}: bytes sent. EAGAIN, EINTR, EPIPE,
-     * ECONNREFUSED (a connected datagram socket tells about an earlier one), EMSGSIZE, ENOBUFS.
+     * Calls {@code send(2)}. Returns the number of bytes sent or -errno (EAGAIN, EINTR, EPIPE, EMSGSIZE, ENOBUFS;
+     * ECONNREFUSED for an earlier datagram on a connected socket).
      */
     public static long send(final int fd, final MemorySegment buffer, final long offset, final long length,
         final int flags) {
@@ -186,18 +177,15 @@ public final class Sockets {
     }
 
     /**
-     * {@code ssize_t recv(int sockfd, void *buf, size_t len, int flags)}: bytes, 0 = end of a stream. EAGAIN, EINTR,
-     * ECONNRESET.
+     * Calls {@code recv(2)}. Returns the number of bytes received, 0 at end of stream, or -errno (EAGAIN, EINTR,
+     * ECONNRESET).
      */
     public static long recv(final int fd, final MemorySegment buffer, final long offset, final long length,
         final int flags) {
         return Libc.result(RECV.call(fd, Libc.address(buffer, offset, length), length, flags), buffer);
     }
 
-    /**
-     * {@code ssize_t sendto(…, const struct sockaddr *dest_addr, socklen_t addrlen)}: bytes sent. As {@link #send};
-     * ENETUNREACH.
-     */
+    /** Calls {@code sendto(2)}. Returns the same as {@link #send}, or -ENETUNREACH. */
     public static long sendto(final int fd, final MemorySegment buffer, final long offset, final long length,
         final int flags, final MemorySegment address, final int addressLength) {
         return Libc.result(SENDTO.call(fd, Libc.address(buffer, offset, length), length, flags,
@@ -205,9 +193,9 @@ public final class Sockets {
     }
 
     /**
-     * {@code ssize_t recvfrom(…, struct sockaddr *src_addr, socklen_t *addrlen)}: bytes. As {@link #recv}.
+     * Calls {@code recvfrom(2)}. Returns the same as {@link #recv}.
      *
-     * @param lengthInOut 4 bytes: the room at {@code address}, then the address's length
+     * @param lengthInOut 4 bytes: the capacity of {@code address} on entry, the address length on return
      */
     public static long recvfrom(final int fd, final MemorySegment buffer, final long offset, final long length,
         final int flags, final MemorySegment address, final MemorySegment lengthInOut) {
@@ -219,21 +207,21 @@ public final class Sockets {
         }
     }
 
-    /** {@code ssize_t sendmsg(int sockfd, const struct msghdr *msg, int flags)}: bytes sent. As {@link #send}. */
+    /** Calls {@code sendmsg(2)}. Returns the same as {@link #send}. */
     public static long sendmsg(final int fd, final MemorySegment message, final int flags) {
         return Libc.result(SENDMSG.call(fd, Libc.address(message), flags), message);
     }
 
-    /** {@code ssize_t recvmsg(int sockfd, struct msghdr *msg, int flags)}: bytes. As {@link #recv}. */
+    /** Calls {@code recvmsg(2)}. Returns the same as {@link #recv}. */
     public static long recvmsg(final int fd, final MemorySegment message, final int flags) {
         return Libc.result(RECVMSG.call(fd, Libc.address(message), flags), message);
     }
 
     /**
-     * {@code int sendmmsg(int sockfd, struct mmsghdr *msgvec, unsigned int vlen, int flags)}: how many were sent, from
-     * the first on; an error only if the first failed. As {@link #send}.
+     * Calls {@code sendmmsg(2)}.
      *
-     * @param first index of the first message of the vector to send
+     * @param first the index of the first message to send
+     * @return the number of messages sent, or an error of {@link #send} if the first message failed
      */
     public static int sendmmsg(final int fd, final MemorySegment vector, final int first, final int count,
         final int flags) {
@@ -243,10 +231,11 @@ public final class Sockets {
     }
 
     /**
-     * {@code int recvmmsg(int sockfd, struct mmsghdr *msgvec, unsigned int vlen, int flags, NULL)}: how many were
-     * received. EAGAIN, EINTR, ECONNREFUSED (reported once for an earlier send).
+     * Calls {@code recvmmsg(2)}.
      *
-     * @param count at most so many, from the first of the vector on
+     * @param count the maximum number of messages, stored from the start of the vector
+     * @return the number of messages received, or -errno (EAGAIN, EINTR; ECONNREFUSED, reported once for an earlier
+     *     send)
      */
     public static int recvmmsg(final int fd, final MemorySegment vector, final int count, final int flags) {
         final long address = Libc.address(vector, 0, (long) count * MessageHeaders.MMSGHDR_SIZE);

@@ -5,8 +5,8 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.natives.link.CFunction;
 
 /**
- * {@code syslog(3)}: one connection for the process. Any thread, but {@link #openlog} and {@link #closelog} not at the
- * same time as others. A missing log daemon is no error.
+ * Bindings for {@code syslog(3)}, which has one connection per process. A missing syslog daemon is not an error.
+ * Thread-safe, except that {@link #openlog} and {@link #closelog} must not run concurrently with other calls.
  */
 public final class Syslog {
     public static final int LOG_EMERG = 0;
@@ -35,24 +35,21 @@ public final class Syslog {
     private Syslog() {
     }
 
-    /**
-     * {@code void openlog(const char *ident, int option, int facility)}: libc keeps the pointer, so the name is kept
-     * here.
-     */
+    /** Calls {@code openlog(3)}. Keeps the ident string allocated, because libc retains the pointer. */
     public static synchronized void openlog(final String ident, final int options, final int facility) {
         final Arena next = Arena.ofShared();
         OPENLOG.call(Libc.address(next.allocateFrom(ident)), options, facility);
         release(next);
     }
 
-    /** {@code void syslog(int priority, "%s", const char *message)}. May block on the socket of the log daemon. */
+    /** Logs a message with {@code syslog(3)}. May block on the syslog daemon's socket. */
     public static void syslog(final int priority, final String message) {
         try (Arena arena = Arena.ofConfined()) {
             SYSLOG.call(priority, Libc.address(FORMAT), Libc.address(arena.allocateFrom(message)));
         }
     }
 
-    /** {@code void closelog(void)}. */
+    /** Calls {@code closelog(3)} and frees the ident string. */
     public static synchronized void closelog() {
         CLOSELOG.call();
         release(null);

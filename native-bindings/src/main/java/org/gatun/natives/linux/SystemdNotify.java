@@ -5,12 +5,9 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 
-/**
- * Tells systemd of the service's state, where {@code NOTIFY_SOCKET} asks for it, as {@code sd_notify(3)} does. Any
- * thread.
- */
+/** Reports the service's state to systemd through {@code NOTIFY_SOCKET}, like {@code sd_notify(3)}. Thread-safe. */
 public final class SystemdNotify {
-    /** {@code sd_notify} has no longer ones. */
+    /** Maximum length in bytes of a socket name that {@code sd_notify} accepts. */
     private static final int NAME_MAX = 107;
 
     private final String socketName;
@@ -21,26 +18,36 @@ public final class SystemdNotify {
         this.watchdogNs = watchdogNs;
     }
 
-    /** Reads {@code NOTIFY_SOCKET}, without which nothing is told, and what {@code sd_watchdog_enabled(3)} does. */
+    /**
+     * Creates a notifier from {@code NOTIFY_SOCKET} and the variables that {@code sd_watchdog_enabled(3)} reads.
+     * Without {@code NOTIFY_SOCKET}, it sends nothing.
+     */
     public static SystemdNotify fromEnvironment() {
         return new SystemdNotify(System.getenv("NOTIFY_SOCKET"),
             watchdogNs(System.getenv("WATCHDOG_USEC"), System.getenv("WATCHDOG_PID"), Processes.getpid()));
     }
 
-    /** A process that is not meant has inherited the variables. */
+    /**
+     * Parses the watchdog timeout. Returns 0 if it is unset or invalid, or if {@code WATCHDOG_PID} names another
+     * process, from which the variables were inherited.
+     */
     static long watchdogNs(final String microseconds, final String meant, final int pid) {
         final boolean isMeant = meant == null || meant.equals(Integer.toString(pid));
         return isMeant && microseconds != null && microseconds.matches("[0-9]{1,15}")
             ? Long.parseLong(microseconds) * 1000 : 0;
     }
 
-    /** How long systemd waits for {@link #alive} before it ends the service, 0 = for ever. */
+    /**
+     * Returns how long systemd waits for {@link #alive} before it kills the service, in nanoseconds, or 0 if the
+     * watchdog is disabled.
+     */
     public long watchdogNs() {
         return watchdogNs;
     }
 
     /**
-     * The name that {@code NOTIFY_SOCKET} has, if it cannot be that of a socket and nothing is told; else {@code null}.
+     * Returns the value of {@code NOTIFY_SOCKET} if it is not a valid socket name, in which case nothing is sent.
+     * Otherwise returns {@code null}.
      */
     public String uselessName() {
         return socketName.isEmpty() || isUsable() ? null : socketName;
@@ -52,24 +59,25 @@ public final class SystemdNotify {
     }
 
     /**
-     * The service has started: 0, also where nobody is to be told, or -errno. EAGAIN while systemd has too much to
-     * read. Does not wait.
+     * Reports that the service has started. Does not block.
+     *
+     * @return 0, also if there is no socket to notify, or -errno (EAGAIN while systemd's receive queue is full)
      */
     public int ready() {
         return send("READY=1");
     }
 
-    /** The service works. */
+    /** Sends a watchdog keep-alive. */
     public void alive() {
         send("WATCHDOG=1");
     }
 
-    /** The service hangs: systemd ends it as its watchdog would, from version 243 on. */
+    /** Reports that the service hangs. systemd 243 and later then act as if the watchdog had expired. */
     public void hangs() {
         send("WATCHDOG=trigger");
     }
 
-    /** The service is about to end. */
+    /** Reports that the service is shutting down. */
     public void stopping() {
         send("STOPPING=1");
     }
@@ -89,7 +97,7 @@ public final class SystemdNotify {
             final MemorySegment address = scratch.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             int length = SocketAddresses.setUnixPath(address, 0, socketName);
             if (socketName.charAt(0) == '@') {
-                // An abstract name: a zero byte comes before it, and none ends it.
+                // An abstract name starts with a NUL byte and has no terminating NUL.
                 address.set(ValueLayout.JAVA_BYTE, Short.BYTES, (byte) 0);
                 length--;
             }

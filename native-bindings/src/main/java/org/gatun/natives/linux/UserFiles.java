@@ -6,8 +6,9 @@ import java.lang.foreign.ValueLayout;
 import org.gatun.natives.link.CFunction;
 
 /**
- * What a process with many rights needs for a file that somebody with fewer has named: to have that user's rights for a
- * while, and to get nowhere but into one directory. Results are ≥ 0 or the negated errno. Any platform thread.
+ * System calls that let a privileged process safely access a file named by a less privileged user: temporarily assuming
+ * that user's file system ids, and confining path resolution to one directory. Calls return a value ≥ 0 or the negated
+ * errno. May be called from any platform thread.
  */
 public final class UserFiles {
     public static final int RESOLVE_NO_XDEV = 1;
@@ -30,10 +31,11 @@ public final class UserFiles {
     }
 
     /**
-     * {@code int openat2(int dirfd, const char *pathname, struct open_how *how, size_t size)}, which the C library
-     * lacks: a descriptor. EXDEV or ELOOP: the way leads where it must not; ENOSYS before Linux 5.6; what open(2) has.
+     * Calls {@code openat2(2)}, for which glibc has no wrapper.
      *
      * @param resolve RESOLVE_* bits
+     * @return a file descriptor, or -errno (EXDEV or ELOOP if the path violates a restriction, ENOSYS before Linux 5.6,
+     *     or any error of {@code open(2)})
      */
     public static int openat2(final int directory, final String path, final int flags, final int resolve) {
         try (Arena arena = Arena.ofConfined()) {
@@ -46,7 +48,7 @@ public final class UserFiles {
     }
 
     /**
-     * {@code int unlinkat(int dirfd, const char *pathname, 0)}: 0. ENOENT, EACCES, EPERM (another user's, in a sticky
+     * Calls {@code unlinkat(2)}. Returns 0 or -errno (ENOENT, EACCES; EPERM for another user's file in a sticky
      * directory).
      */
     public static int unlinkat(final int directory, final String path) {
@@ -56,24 +58,24 @@ public final class UserFiles {
     }
 
     /**
-     * {@code int setfsuid(uid_t fsuid)}: whether the calling thread has this user's rights to files from now on.
-     * Without CAP_SETUID only the process's own user is possible. The process leaves no core any more, until
-     * PR_SET_DUMPABLE is set again.
+     * Sets the calling thread's file system user id with {@code setfsuid(2)}. Without CAP_SETUID, only the process's
+     * own user is allowed. Disables core dumps until PR_SET_DUMPABLE is set again.
+     *
+     * @return true if the thread now has this id
      */
     public static boolean setfsuid(final int uid) {
         return set(SETFSUID, uid);
     }
 
-    /**
-     * {@code int setfsgid(gid_t fsgid)}: as {@link #setfsuid}, for the group; the process's supplementary groups stay.
-     */
+    /** Same as {@link #setfsuid}, for the group id. The process's supplementary groups are unchanged. */
     public static boolean setfsgid(final int gid) {
         return set(SETFSGID, gid);
     }
 
     private static boolean set(final CFunction function, final int id) {
         final int before = (int) function.call(id);
-        // The answer is the one before, whether it worked or not; with an id that nobody has it is the present one.
+        // The call returns the previous id whether or not it succeeded. Calling it with an invalid id reads the current
+        // one.
         return before == id || (int) function.call(NOBODY) == id;
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Kernel and libc calls through the Foreign Function and Memory API: one thin static method a call, errno captured in
- * the same call. No word of the cluster protocol lives here.
+ * Bindings for system calls and libc functions, built on the Foreign Function and Memory API. Each is a thin static
+ * method that captures errno as part of the call. Contains no cluster protocol logic.
  */
 package org.gatun.natives.linux;

@@ -13,20 +13,23 @@ import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.nozzle.generated.LibNozzle;
 
 /**
- * A tap device that exists as long as this object. Results are 0 or the negated errno; {@code -EINVAL} after {@link
- * #close}. Any thread; libnozzle lets one work at a time.
+ * A tap device, managed through libnozzle, that exists until this object is closed. Calls return 0 or the negated
+ * errno, and {@code -EINVAL} after {@link #close}. Thread-safe, because libnozzle serializes calls.
  */
 public final class NozzleDevice implements AutoCloseable {
-    /** The first of all: what is generated fails without a word where the library is missing. */
+    /**
+     * Must be initialized first, because the generated bindings fail without a useful message if the library is
+     * missing.
+     */
     private static final NativeLibrary LIBRARY = NativeLibrary.load("libnozzle.so.1", "libnozzle1", "1.25");
 
     public static final int PRE_UP = LibNozzle.NOZZLE_PREUP();
     public static final int UP = LibNozzle.NOZZLE_UP();
     public static final int DOWN = LibNozzle.NOZZLE_DOWN();
     public static final int POST_DOWN = LibNozzle.NOZZLE_POSTDOWN();
-    /** Bytes of the longest name of a device. */
+    /** Maximum length of a device name in bytes. */
     public static final int NAME_MAX = 15;
-    /** The script failed: the answer of {@link #runScript}. */
+    /** Result of {@link #runScript} when the script failed. */
     public static final int SCRIPT_FAILED = -2000;
 
     private static final MethodHandle OPEN = LIBRARY.withErrno("nozzle_open", LibNozzle::nozzle_open$descriptor);
@@ -57,12 +60,12 @@ public final class NozzleDevice implements AutoCloseable {
     }
 
     /**
-     * {@code nozzle_open}: makes a device, down and without addresses.
+     * Creates a device with {@code nozzle_open}. It starts down and without addresses.
      *
-     * @param wantedName at most {@link #NAME_MAX} bytes; empty: the kernel chooses
-     * @param scripts absolute path of the directory of {@link #runScript}, {@code null} = none
-     * @throws LinuxException E2BIG: the name is too long; EBUSY: it is in use; EPERM: the process has no CAP_NET_ADMIN;
-     *     ENOENT: no {@code /dev/net/tun}
+     * @param wantedName at most {@link #NAME_MAX} bytes, or empty to let the kernel choose
+     * @param scripts the absolute path of the script directory for {@link #runScript}, or {@code null} for none
+     * @throws LinuxException with E2BIG if the name is too long, EBUSY if it is in use, EPERM without CAP_NET_ADMIN, or
+     *     ENOENT if {@code /dev/net/tun} is missing
      */
     public static NozzleDevice open(final String wantedName, final String scripts) {
         final MemorySegment state = ErrnoCapture.state();
@@ -80,30 +83,32 @@ public final class NozzleDevice implements AutoCloseable {
         }
     }
 
-    /** The name of the interface. */
+    /** Returns the interface name. */
     public String name() {
         return name;
     }
 
-    /** {@code nozzle_get_fd}: the descriptor to read and write frames with; it goes with the device. */
+    /**
+     * Returns the descriptor for reading and writing frames, from {@code nozzle_get_fd}. It is closed with the device.
+     */
     public int fd() {
         return call(state -> (int)GET_FD.invokeExact(state, handle));
     }
 
-    /** {@code nozzle_set_up}. Once more does nothing. */
+    /** Brings the device up with {@code nozzle_set_up}. Idempotent. */
     public int setUp() {
         return call(state -> (int)SET_UP.invokeExact(state, handle));
     }
 
-    /** {@code nozzle_set_down}. Once more does nothing. */
+    /** Takes the device down with {@code nozzle_set_down}. Idempotent. */
     public int setDown() {
         return call(state -> (int)SET_DOWN.invokeExact(state, handle));
     }
 
-    /** {@code nozzle_set_mac}: six numbers in hexadecimal, with colons. */
+    /** Sets the MAC address, given as six colon-separated hexadecimal numbers, with {@code nozzle_set_mac}. */
     public int setMac(final String mac) {
         if (!mac.matches(MAC)) {
-            // libnozzle would crash.
+            // libnozzle would crash on a malformed address.
             throw new IllegalArgumentException("not a MAC address: mac=" + mac);
         }
         try (Arena scratch = Arena.ofConfined()) {
@@ -112,17 +117,19 @@ public final class NozzleDevice implements AutoCloseable {
         }
     }
 
-    /** {@code nozzle_set_mtu}, bytes. */
+    /** Sets the MTU in bytes with {@code nozzle_set_mtu}. */
     public int setMtu(final int bytes) {
         return call(state -> (int)SET_MTU.invokeExact(state, handle, bytes));
     }
 
-    /** {@code nozzle_get_mtu}, bytes. */
+    /** Returns the MTU in bytes, from {@code nozzle_get_mtu}. */
     public int mtu() {
         return call(state -> (int)GET_MTU.invokeExact(state, handle));
     }
 
-    /** {@code nozzle_add_ip}. EINVAL: no address, or no prefix of its family. */
+    /**
+     * Adds an IP address with {@code nozzle_add_ip}. Returns -EINVAL if the address or its prefix length is invalid.
+     */
     public int addAddress(final String address, final String prefix) {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment addressText = scratch.allocateFrom(address);
@@ -132,17 +139,17 @@ public final class NozzleDevice implements AutoCloseable {
     }
 
     /**
-     * What a script said.
+     * The result of running an up/down script.
      *
-     * @param result 0, {@code -ENOENT} if there is none, or {@link #SCRIPT_FAILED}
-     * @param output of both streams
+     * @param result 0, {@code -ENOENT} if there is no script, or {@link #SCRIPT_FAILED}
+     * @param output the combined standard output and standard error
      */
     public record Script(int result, Optional<String> output) {
     }
 
     /**
-     * {@code nozzle_run_updown}: runs the device's script of {@link #PRE_UP} to {@link #POST_DOWN} and waits for its
-     * end.
+     * Runs the device's script for an action ({@link #PRE_UP} to {@link #POST_DOWN}) with {@code nozzle_run_updown},
+     * and waits for it to exit.
      */
     public Script runScript(final int action) {
         final MemorySegment state = ErrnoCapture.state();
@@ -162,7 +169,7 @@ public final class NozzleDevice implements AutoCloseable {
         }
     }
 
-    /** {@code nozzle_close}: removes the device. Once more does nothing. */
+    /** Removes the device with {@code nozzle_close}. Idempotent. */
     @Override
     public void close() {
         call(state -> (int)CLOSE.invokeExact(state, handle));

@@ -13,13 +13,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The Java VM goes on while OpenSSL waits for its configuration: a pipe, which ends when the test says so. */
+/**
+ * Verifies that the JVM keeps running while OpenSSL blocks on reading its configuration, which is a named pipe
+ * controlled by the test.
+ */
 class HungDiskTest {
     private static final int KEY = 32;
 
     /**
-     * A Java VM of its own, in which OpenSSL has read nothing yet. Its arguments: the pipe, and what uses OpenSSL
-     * first.
+     * Runs in a separate JVM in which OpenSSL is not initialized yet. The arguments are the pipe and the primitive to
+     * use first.
      */
     static final class Program {
         private Program() {
@@ -27,7 +30,7 @@ class HungDiskTest {
 
         public static void main(final String[] arguments) throws IOException, InterruptedException {
             final Thread first = Thread.ofPlatform().start(() -> use(arguments[1]));
-            // Opened when OpenSSL reads.
+            // Opening the pipe blocks until OpenSSL opens it for reading.
             try (OutputStream configuration = new FileOutputStream(arguments[0])) {
                 System.gc();
                 configuration.write('\n');

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Functions of libknet, on handles that talk over the loopback interface. Each takes a second to begin and to end. */
+/**
+ * Tests the libknet bindings with handles connected over the loopback interface. Opening and closing each handle takes
+ * about a second.
+ */
 @Tag("slow")
 @Timeout(60)
 class KnetHandleTest {
@@ -45,10 +48,10 @@ class KnetHandleTest {
     }
 
     /**
-     * knet_handle_enable_filter, knet_handle_add_datafd, knet_host_add, knet_host_set_policy, knet_link_set_config,
-     * knet_link_set_priority, knet_link_set_ping_timers, knet_link_set_pong_count, knet_link_set_enable,
-     * knet_handle_setfwd, knet_host_get_status, knet_link_get_status, knet_handle_get_stats, knet_handle_pmtud_get,
-     * knet_handle_clear_stats.
+     * Covers knet_handle_enable_filter, knet_handle_add_datafd, knet_host_add, knet_host_set_policy,
+     * knet_link_set_config, knet_link_set_priority, knet_link_set_ping_timers, knet_link_set_pong_count,
+     * knet_link_set_enable, knet_handle_setfwd, knet_host_get_status, knet_link_get_status, knet_handle_get_stats,
+     * knet_handle_pmtud_get and knet_handle_clear_stats.
      */
     @Test
     void shouldCarryMessagesBetweenTwoNodes() {
@@ -82,7 +85,7 @@ class KnetHandleTest {
         assertEquals(null, one.knet.failure());
     }
 
-    /** knet_send_sync. */
+    /** Covers knet_send_sync. */
     @Test
     void shouldSendToOneNodeOnTheCallersThread() {
         final Node one = node(1, 2);
@@ -101,7 +104,7 @@ class KnetHandleTest {
         assertEquals(null, one.knet.failure());
     }
 
-    /** knet_handle_crypto_set_config, knet_handle_crypto_use_config, knet_handle_crypto_rx_clear_traffic. */
+    /** Covers knet_handle_crypto_set_config, knet_handle_crypto_use_config and knet_handle_crypto_rx_clear_traffic. */
     @Test
     void shouldSealPacketsAndChangeTheKey() {
         final Node one = node(1, 2);
@@ -135,8 +138,8 @@ class KnetHandleTest {
     }
 
     /**
-     * knet_handle_compress, knet_handle_enable_access_lists, knet_handle_pmtud_setfreq, knet_handle_pmtud_set,
-     * knet_log_set_loglevel.
+     * Covers knet_handle_compress, knet_handle_enable_access_lists, knet_handle_pmtud_setfreq, knet_handle_pmtud_set
+     * and knet_log_set_loglevel.
      */
     @Test
     void shouldRefuseWhatLibknetRefuses() {
@@ -154,7 +157,7 @@ class KnetHandleTest {
         assertEquals(-Errno.EINVAL, knet.reachable(9));
     }
 
-    /** knet_handle_remove_datafd, knet_link_clear_config, knet_host_remove, knet_handle_free. */
+    /** Covers knet_handle_remove_datafd, knet_link_clear_config, knet_host_remove and knet_handle_free. */
     @Test
     void shouldTakeDownInOrder() {
         final Node one = node(1, 2);
@@ -172,7 +175,9 @@ class KnetHandleTest {
         assertEquals(-Errno.EINVAL, one.knet.addHost(2));
     }
 
-    /** knet_handle_enable_pmtud_notify, knet_handle_enable_sock_notify, knet_host_enable_status_change_notify. */
+    /**
+     * Covers knet_handle_enable_pmtud_notify, knet_handle_enable_sock_notify and knet_host_enable_status_change_notify.
+     */
     @Test
     void shouldTellOfTheMtuAndOfABrokenDescriptor() throws Exception {
         final Node one = node(1, 2);
@@ -204,7 +209,7 @@ class KnetHandleTest {
         });
     }
 
-    /** knet_handle_new_ex, knet_log_get_subsystem_name. */
+    /** Covers knet_handle_new_ex and knet_log_get_subsystem_name. */
     @Test
     void shouldWriteMessagesToTheLog() {
         assertEquals(Errno.EINVAL,
@@ -239,8 +244,8 @@ class KnetHandleTest {
     }
 
     /**
-     * A handle with one channel. The first byte of a message says where it goes: B = all, X = nobody, ! = fails, else a
-     * host.
+     * A handle with one channel. A message's first byte selects its destination: B broadcasts, X drops, ! throws, and
+     * any other value is a host id.
      */
     private final class Node implements KnetListener, AutoCloseable {
         private final int id;

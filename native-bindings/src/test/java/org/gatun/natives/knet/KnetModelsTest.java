@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The models of the installed libknet, which Debian builds with all. */
+/** Checks the models of the installed libknet. Debian's build includes all of them. */
 class KnetModelsTest {
     @Test
     void shouldListCryptoModels() {

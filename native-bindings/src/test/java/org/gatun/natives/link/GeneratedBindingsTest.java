@@ -20,7 +20,10 @@ import org.gatun.natives.nozzle.generated.LibNozzle;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every constant, structure size and offset that jextract generated, against the headers of this machine. */
+/**
+ * Checks every constant, struct size and offset that jextract generated against the C headers installed on this
+ * machine.
+ */
 class GeneratedBindingsTest {
     private static final Path SOURCES = Path.of("src/main/java");
 

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** No wrapper without a test: every function that is linked is named in the test of its class. */
+/** Checks that every linked C function is mentioned in the test of the class that wraps it. */
 class WrappedSymbolsTest {
     private static final Pattern LINKED = Pattern.compile("withErrno\\(\"(\\w+)\"");
 

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** No binding without a test: every public static method of a type that links C functions is called by some test. */
+/** Checks that every public static method of a class that links C functions is called by a test. */
 class BoundSymbolsTest {
     private static final Path PACKAGE = Path.of("org/gatun/natives/linux");
     private static final Pattern METHOD = Pattern.compile("public static (?:synchronized )?\\w+ (\\w+)\\(");

@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Compiles a small C program that lies beside the tests, to ask the real headers or to play the other process. */
+/**
+ * Compiles and runs small C programs for tests, to read values from the system headers or to act as a second process.
+ */
 public final class CProbe {
     private CProbe() {
     }
@@ -21,12 +23,12 @@ public final class CProbe {
         return compile(source);
     }
 
-    /** Runs a program made of this text; the numbers that it prints, by the words before them. */
+    /** Compiles and runs the given C source. Returns its {@code name number} output lines as a map. */
     public static Map<String, Long> ask(final Path dir, final String text) throws IOException, InterruptedException {
         return ask(compile(Files.writeString(dir.resolve("probe.c"), text)));
     }
 
-    /** Runs a program; the numbers that it prints, by the words before them. */
+    /** Runs a program and returns its {@code name number} output lines as a map. */
     static Map<String, Long> ask(final Path binary) throws IOException, InterruptedException {
         final Process probe = new ProcessBuilder(binary.toString()).start();
         final Map<String, Long> numbers = new HashMap<>();

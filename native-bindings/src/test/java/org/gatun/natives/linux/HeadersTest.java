@@ -14,13 +14,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every constant and every layout against the C headers of this machine. */
+/** Checks every constant and struct layout against the C headers installed on this machine. */
 class HeadersTest {
     private static final List<Class<?>> TYPES =
         List.of(Errno.class, Files.class, Sockets.class, SocketOptions.class, SocketFilter.class, SocketAddresses.class,
         MessageHeaders.class, Epoll.class, Events.class, Clock.class, Memory.class, Semaphores.class, Processes.class,
         Signals.class, Syslog.class, Interfaces.class, Machine.class, Watchdog.class, UserFiles.class);
-    /** Constants that are ours and in no header. */
+    /** Constants that Gatun defines itself and that appear in no header. */
     private static final List<String> OWN = List.of("SOCKADDR_MAX");
 
     private static final Map<String, Long> C = new HashMap<>();

@@ -11,14 +11,14 @@ import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Only what the second compiler of the Java VM has compiled is clean, see below. */
+/** Checks that hot-path system calls do not allocate once C2 has compiled them. */
 @Tag("slow")
 class HotCallsAllocationTest {
     private static final int WARM_UP = 20_000;
     private static final long COMPILED_NS = 30_000_000_000L;
     private static final int ROUNDS = 5_000;
 
-    /** A call or a pair of calls that leaves the sockets as they were. */
+    /** One call or pair of calls that leaves the sockets in their original state. */
     private interface Round {
         boolean run();
     }
@@ -58,8 +58,8 @@ class HotCallsAllocationTest {
     }
 
     /**
-     * The linker makes a short-lived object a call, which the compiler removes: only compiled code is clean, and the
-     * compiler takes its time where the machine is busy.
+     * Asserts that a round eventually stops allocating. The linker allocates a short-lived object per call that only
+     * compiled code eliminates, and compilation can take long on a busy machine.
      */
     private void assertClean(final String what, final Round round) {
         assertTrue(run(round, WARM_UP), what);

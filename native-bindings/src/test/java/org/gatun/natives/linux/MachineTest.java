@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class MachineTest {
-    /** No command of the kernel's: nothing would happen even to a process that may. */
+    /** An invalid reboot command, which is harmless even in a privileged process. */
     private static final int NO_COMMAND = 1;
 
     @Test

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class SignalsTest {
-    /** Ignored by default. */
+    /** A signal whose default action is to be ignored. */
     private static final int SIGWINCH = 28;
 
     @Test
@@ -31,7 +31,7 @@ class SignalsTest {
         assertEquals(Signals.SIGUSR2, seen.poll(10, TimeUnit.SECONDS));
     }
 
-    /** As a process that a shell has started in the background, for INT. */
+    /** A shell's background jobs start with INT ignored in the same way. */
     @Test
     void shouldTakeAnIgnoredSignalOnlyWhenAskedTo() throws ReflectiveOperationException, InterruptedException {
         final Class<?> signal = Class.forName("sun.misc.Signal");
@@ -46,7 +46,7 @@ class SignalsTest {
         assertEquals(-Signals.SIGHUP, seen.poll(10, TimeUnit.SECONDS));
     }
 
-    /** Whole-system tests take it in engines, which have it free. */
+    /** System tests cover the successful case in engines, whose launcher reserves descriptor 3. */
     @Test
     void shouldLeaveQuitToTheVmThatHasAFileOfItsOwnForIt() {
         assertEquals(-Errno.EBUSY, Signals.quitEvents());

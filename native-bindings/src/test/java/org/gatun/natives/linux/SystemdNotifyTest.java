@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SystemdNotifyTest {
-    /** As systemd binds it: no zero byte ends the name. */
+    /** Binds the name as systemd does, without a terminating NUL. */
     @Test
     void shouldTellAnAbstractName() {
         final String name = "@gatun-notify-" + Processes.getpid();
@@ -30,7 +30,7 @@ class SystemdNotifyTest {
             assertEquals("READY=1", new String(buffer.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE),
                 StandardCharsets.US_ASCII));
 
-            // Some messages that nobody has read, and there is no room.
+            // Fill the receive queue with unread messages.
             int result = 0;
             while (result == 0) {
                 result = systemd.ready();

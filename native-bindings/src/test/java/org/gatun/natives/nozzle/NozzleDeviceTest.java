@@ -15,7 +15,7 @@ import org.gatun.natives.linux.LinuxException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Functions of libnozzle on a device of this machine, which needs the right to make one. */
+/** Tests the libnozzle functions on a real tap device, which requires permission to create one. */
 class NozzleDeviceTest {
     private static final String NAME = "gatun-test0";
 
@@ -23,8 +23,8 @@ class NozzleDeviceTest {
     Path scripts;
 
     /**
-     * nozzle_open, nozzle_get_fd, nozzle_set_mac, nozzle_set_mtu, nozzle_get_mtu, nozzle_add_ip, nozzle_set_up,
-     * nozzle_set_down, nozzle_close.
+     * Covers nozzle_open, nozzle_get_fd, nozzle_set_mac, nozzle_set_mtu, nozzle_get_mtu, nozzle_add_ip, nozzle_set_up,
+     * nozzle_set_down and nozzle_close.
      */
     @Test
     void shouldMakeAndRemoveADevice() throws Exception {
@@ -48,7 +48,7 @@ class NozzleDeviceTest {
         assertEquals(null, NetworkInterface.getByName(NAME));
     }
 
-    /** nozzle_run_updown. */
+    /** Covers nozzle_run_updown. */
     @Test
     void shouldRunScripts() throws Exception {
         script("up.d", "echo hello $0");
