@@ -1,4 +1,4 @@
-/** The engine: configuration, the Totem protocol, transports, services and the daemon that joins them. */
+/** The engine: configuration, the Totem protocol, transports, services and the daemon that wires them together. */
 module org.gatun.engine {
     requires aircompressor.v3;
     requires static ch.qos.logback.classic;

@@ -51,8 +51,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The direction of imports inside the engine, what the Totem core and the knet protocol must not use so that they stay
- * deterministic, and which classes write the ring's state.
+ * Checks the engine's package dependencies, the APIs that the Totem core and the knet protocol must avoid to stay
+ * deterministic, and which classes may write the ring's state.
  */
 final class ArchitectureTest {
     private static final JavaClasses CLASSES =
@@ -61,7 +61,7 @@ final class ArchitectureTest {
     private static final String CONFIG = "org.gatun.engine.config..";
     private static final String TOTEM = "org.gatun.engine.totem..";
     private static final String TRANSPORT = "org.gatun.engine.transport..";
-    /** Without its subpackage {@code host}. */
+    /** Excludes the subpackage {@code host}. */
     private static final String KNET = "org.gatun.engine.transport.knet";
     private static final String SERVICE = "org.gatun.engine.service..";
     private static final String RUNTIME = "org.gatun.engine.runtime..";

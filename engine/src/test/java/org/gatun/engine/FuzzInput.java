@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** The bytes of a fuzzer read as numbers, little-endian; zero when they are used up. */
+/** Reads fuzzer input as little-endian numbers, returning zero once it is exhausted. */
 public final class FuzzInput {
     private static final int PATCHES_MAX = 4;
     private static final int CUT = 16;
@@ -31,7 +31,7 @@ public final class FuzzInput {
         return u16() | u16() << 16;
     }
 
-    /** As many bytes as the next number says, or as there are. */
+    /** Reads a block with a 16-bit length prefix, truncated to the remaining input. */
     public byte[] block() {
         final byte[] block = new byte[Math.min(u16(), bytes.remaining())];
         bytes.get(block);
@@ -39,9 +39,9 @@ public final class FuzzInput {
     }
 
     /**
-     * Damages {@code original}: up to three integers elsewhere are replaced, and it may be cut.
+     * Returns a corrupted copy of {@code original}, with up to three integers overwritten and optionally truncated.
      *
-     * @param how bits 0 and 1 the number of integers, bit 4 whether to cut
+     * @param how bits 0 and 1 give the number of integers, and bit 4 enables truncation
      */
     public byte[] patched(final byte[] original, final int how) {
         final byte[] patched = original.clone();

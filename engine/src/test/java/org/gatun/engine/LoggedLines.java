@@ -7,7 +7,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** What a subsystem writes to the log from now on, which nothing else gets. One thread. */
+/** Captures a subsystem's log output for a test, diverting it from all other appenders. Not thread-safe. */
 public final class LoggedLines implements AutoCloseable {
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final Logger logger;
@@ -22,7 +22,7 @@ public final class LoggedLines implements AutoCloseable {
         logger.addAppender(lines);
     }
 
-    /** Those since the last call, each behind its level. */
+    /** Returns the messages logged since the last call, each prefixed with its level. */
     public List<String> take() {
         final List<String> taken =
             lines.list.stream().map(event -> event.getLevel() + " " + event.getFormattedMessage()).toList();

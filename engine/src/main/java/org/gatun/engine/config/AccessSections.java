@@ -1,8 +1,8 @@
 package org.gatun.engine.config;
 
 /**
- * The files of {@code uidgid.d}: sections {@code uidgid}, and nothing else. The state of a section tells whether it is
- * one.
+ * Handles the files in {@code uidgid.d}, which may contain only {@code uidgid} sections. The section state is true
+ * inside such a section.
  */
 final class AccessSections implements SectionSink<Boolean> {
     private final FileSections sections;

@@ -3,30 +3,30 @@ package org.gatun.engine.config;
 import java.util.function.ToLongFunction;
 import org.gatun.natives.linux.Processes;
 
-/** The numbers of users and groups. One thread; asks the host's directory of accounts, which may take long. */
+/** Resolves user and group names to ids. Lookups go through the host's name services and may block. Not thread-safe. */
 final class Accounts {
     private static final long LAST = 0xffff_fffeL;
 
     private final ToLongFunction<String> users;
     private final ToLongFunction<String> groups;
 
-    /** Both functions give the number of a name, and a negative one where there is none. */
+    /** Creates a resolver from functions that map a name to its id, or to a negative value if it is unknown. */
     Accounts(final ToLongFunction<String> users, final ToLongFunction<String> groups) {
         this.users = users;
         this.groups = groups;
     }
 
-    /** Those that the host knows, in its files or by its name services. */
+    /** Returns a resolver that uses the host's account files and name services. */
     static Accounts ofSystem() {
         return new Accounts(Processes::userId, Processes::groupId);
     }
 
-    /** The number of a user given by name or number, -1 if there is none. */
+    /** Returns the uid for a user name or number, or -1 if it is unknown. */
     long user(final String text) {
         return find(users, text);
     }
 
-    /** The number of a group given by name or number, -1 if there is none. */
+    /** Returns the gid for a group name or number, or -1 if it is unknown. */
     long group(final String text) {
         return find(groups, text);
     }

@@ -2,14 +2,17 @@ package org.gatun.engine.config;
 
 import java.net.InetAddress;
 
-/** Addresses as {@code inet_ntop(3)} writes them, which is how tools and logs show them. Any thread. */
+/** Formats IP addresses like {@code inet_ntop(3)}, for tools and logs. Thread-safe. */
 public final class AddressText {
     private static final int GROUPS = 8;
 
     private AddressText() {
     }
 
-    /** IPv4 dotted; IPv6 with the longest run of two or more zero groups shortened, no scope. */
+    /**
+     * Returns dotted decimal for IPv4. For IPv6, compresses the longest run of two or more zero groups and omits the
+     * scope.
+     */
     public static String of(final InetAddress address) {
         final byte[] bytes = address.getAddress();
         if (bytes.length == 4) {

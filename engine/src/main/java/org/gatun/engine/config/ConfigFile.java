@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a {@code corosync.conf} and the {@code uidgid.d} directory beside it hold: a map of typed keys, not yet checked
- * against each other, and the line of each key. One thread.
+ * The parsed contents of {@code corosync.conf} and the adjacent {@code uidgid.d} directory: typed keys with their
+ * source lines, not yet checked for consistency. Not thread-safe.
  */
 public final class ConfigFile {
     private final String name;
@@ -24,15 +24,15 @@ public final class ConfigFile {
         this.keys = keys;
     }
 
-    /** Keys that an engine has, to be read as if a file of this name had them. */
+    /** Wraps an engine's keys so that they can be read as if they came from a file with the given name. */
     public static ConfigFile of(final String name, final ConfigMap keys) {
         return new ConfigFile(name, keys);
     }
 
     /**
-     * Reads the file, and the files of {@code uidgid.d} beside it, if there is one.
+     * Reads the file and, if present, the files in the adjacent {@code uidgid.d} directory.
      *
-     * @throws ConfigurationException with exit status 8 and the text {@code parser error: FILE:LINE: reason}
+     * @throws ConfigurationException with exit status 8 and the message {@code parser error: FILE:LINE: reason}
      */
     public static ConfigFile read(final Path path) throws ConfigurationException {
         final ConfigFile file = new ConfigFile(path.toString(), new ConfigMap());
@@ -48,7 +48,7 @@ public final class ConfigFile {
         return file;
     }
 
-    /** Parses the text of a file that stands nowhere. */
+    /** Parses configuration text held in memory. */
     static ConfigFile parse(final String name, final byte[] text, final Accounts accounts)
         throws ConfigurationException {
         final ConfigFile file = new ConfigFile(name, new ConfigMap());
@@ -70,28 +70,32 @@ public final class ConfigFile {
         return files;
     }
 
-    /** The file's name as it was given. */
+    /** Returns the file name as given. */
     public String name() {
         return name;
     }
 
-    /** The keys; the map is the caller's to extend. */
+    /** Returns the keys. The caller may add to the map. */
     public ConfigMap keys() {
         return keys;
     }
 
-    /** Whether the file itself has this key; others of the map were made of what it has. */
+    /** Returns whether the key is set explicitly in the file, rather than derived from other keys. */
     public boolean sets(final String key) {
         return lines.containsKey(key);
     }
 
-    /** Where a key was set, the file alone if it was not. */
+    /** Returns the file and line where a key was set, or only the file name if it was not set. */
     public String where(final String key) {
         final SourceLine line = lines.get(key);
         return line == null ? name : line.toString();
     }
 
-    /** The path that a key holds, {@code otherwise} without one; a refusal when this system's locale cannot name it. */
+    /**
+     * Returns the value of a key as a path, or the default if the key is not set.
+     *
+     * @throws ConfigurationException if the path cannot be represented in this system's locale
+     */
     Path path(final String key, final Path otherwise) throws ConfigurationException {
         final String text = keys.getString(key);
         try {
@@ -105,7 +109,7 @@ public final class ConfigFile {
         lines.put(key, where);
     }
 
-    /** A refusal that names the key and where it stands. */
+    /** Returns an exception that reports an invalid key and its location. */
     public ConfigurationException refuse(final int exitStatus, final String key, final String problem) {
         return new ConfigurationException(exitStatus, "parse error in config: " + where(key)
             + ": " + key + ": " + problem);

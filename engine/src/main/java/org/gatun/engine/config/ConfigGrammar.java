@@ -8,21 +8,21 @@ import java.nio.file.Path;
 import org.gatun.engine.config.SectionSink.ParseProblem;
 
 /**
- * The line grammar of {@code corosync.conf}: empty lines, comments, {@code name {}, {@code }} and {@code key: value}.
- * Text is taken as bytes, one character each.
+ * The line-based parser of {@code corosync.conf}. A line is blank, a comment, a section's name with an opening brace, a
+ * closing brace, or {@code key: value}. Each byte is treated as one character.
  *
- * <p>A line is tested for an opening brace first, then for a colon, then for a closing brace, so a value cannot hold an
- * opening brace. There are no comments behind a value and no quoting.
+ * <p>A line is tested for an opening brace first, then for a colon, then for a closing brace, so a value cannot contain
+ * an opening brace. Trailing comments and quoting are not supported.
  */
 final class ConfigGrammar<S> {
-    /** Bytes of the longest line, its newline included. */
+    /** The maximum line length in bytes, including the newline. */
     static final int LINE_LENGTH_MAX = 511;
-    /** Bytes of the longest path and key. */
+    /** The maximum length in bytes of a key with its section path. */
     static final int PATH_LENGTH_MAX = 254;
 
-    /** That of UTF-8, as it is read. */
+    /** The UTF-8 byte order mark, decoded as one character per byte. */
     private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
-    /** Bytes of the longest file: some hundred times that of the largest cluster. */
+    /** The maximum file size in bytes, several hundred times what the largest cluster needs. */
     private static final int FILE_LENGTH_MAX = 16 << 20;
 
     private final String file;
@@ -37,11 +37,11 @@ final class ConfigGrammar<S> {
         this.sink = sink;
     }
 
-    /** Reads a file and tells {@code sink} what it holds. */
+    /** Parses a file and passes its sections and keys to {@code sink}. */
     static <S> void read(final Path path, final String shownName, final SectionSink<S> sink, final S top)
         throws ConfigurationException {
         final byte[] text;
-        // As far as it is to be read: the size that the file system tells may be anything.
+        // Bound the read itself: the size reported by the file system is unreliable.
         try (InputStream stream = Files.newInputStream(path)) {
             text = stream.readNBytes(FILE_LENGTH_MAX + 1);
         } catch (final IOException e) {
@@ -168,7 +168,7 @@ final class ConfigGrammar<S> {
         return text.substring(start, end);
     }
 
-    /** The text without blanks, colons and braces at its end. */
+    /** Strips trailing blanks, colons and opening braces. */
     private static String name(final String text) {
         int end = text.length();
         while (end > 0 && (isBlank(text.charAt(end - 1)) || text.charAt(end - 1) == ':'

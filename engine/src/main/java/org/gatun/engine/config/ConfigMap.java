@@ -6,98 +6,98 @@ import java.util.TreeMap;
 import org.gatun.ipc.message.CsError;
 
 /**
- * The typed key/value map of a node: configuration, run-time state and counters (corosync's icmap). Keys are 3..255
- * characters of {@code a-z A-Z 0-9 . _ - / :}, values at most 16384 bytes.
+ * A node's typed key-value map of configuration, runtime state and counters (corosync's icmap). Keys have 3..255
+ * characters from {@code a-z A-Z 0-9 . _ - / :}, and values at most 16384 bytes.
  *
- * <p>The {@code …ByClient} calls obey the read-only rules; the others are for the engine. Changes are reported to the
- * tracks that match before the call returns; setting an equal value (type and bytes) is no change. Single-threaded.
+ * <p>The {@code …ByClient} methods enforce the read-only rules; the others are for the engine. Matching trackers are
+ * notified synchronously. Setting a value with the same type and bytes is not a change. Not thread-safe.
  */
 public final class ConfigMap {
     /** The key was deleted. */
     public static final int TRACK_DELETE = 1;
     /** The value or its type changed. */
     public static final int TRACK_MODIFY = 2;
-    /** The key is new. */
+    /** The key was added. */
     public static final int TRACK_ADD = 4;
     /** The tracked name is a prefix. */
     public static final int TRACK_PREFIX = 8;
 
-    /** Bytes of the shortest key. */
+    /** The minimum key length in bytes. */
     public static final int KEY_LENGTH_MIN = 3;
-    /** Bytes of the longest key. */
+    /** The maximum key length in bytes. */
     public static final int KEY_LENGTH_MAX = 255;
-    /** Bytes of the longest value. */
+    /** The maximum value length in bytes. */
     public static final int VALUE_LENGTH_MAX = 16384;
-    /** Longest text in bytes, its zero byte counted. */
+    /** The maximum string length in bytes, including the terminating NUL. */
     public static final int TEXT_LENGTH_MAX = VALUE_LENGTH_MAX + 1;
 
     private static final int TRACK_ALL = TRACK_DELETE | TRACK_MODIFY | TRACK_ADD | TRACK_PREFIX;
     private static final Track[] NO_TRACKS = {};
-    /** Most bytes of all entries up to which clients may add to them: the engine's heap is small. */
+    /** The total size in bytes beyond which clients cannot grow the map. Protects the engine's small heap. */
     private static final long CLIENTS_WEIGHT_MAX = 8L << 20;
-    /** What an entry takes besides the bytes of key and value. */
+    /** The estimated overhead in bytes per entry, in addition to its key and value. */
     private static final int ENTRY_WEIGHT = 200;
 
-    /** The values are {@link Value} or {@link Counter}; ASCII keys, so the natural order is the order of bytes. */
+    /** Maps keys to {@link Value} or {@link Counter} objects. Keys are ASCII, so natural order is byte order. */
     private final TreeMap<String, Object> entries = new TreeMap<>();
     private final ReadOnlyKeys readOnly = new ReadOnlyKeys();
-    /** Replaced at each change, so that a walk is not disturbed by trackers that come and go. */
+    /** Copy-on-write, so that trackers can be added and removed during notification. */
     private Track[] tracks = NO_TRACKS;
     private long weight;
 
-    /** An empty map with the read-only rules that every node has. */
+    /** Creates an empty map with the default read-only rules. */
     public ConfigMap() {
     }
 
-    /** A map of its own with the present values, without tracks. */
+    /** Returns an independent copy of the current values, without trackers. */
     public ConfigMap copy() {
         final ConfigMap copy = new ConfigMap();
         entries.forEach((key, entry) -> copy.entries.put(key, materialise(entry)));
         return copy;
     }
 
-    /** The value, {@code null} if there is none. */
+    /** Returns the value of a key, or {@code null} if it does not exist. */
     public Value get(final String key) {
         return materialise(entries.get(key));
     }
 
-    /** The text of a {@code str} key, {@code null} if it is missing or of another type. */
+    /** Returns the value of a {@code str} key, or {@code null} if it is missing or has another type. */
     public String getString(final String key) {
         final Value value = get(key);
         return value != null && value.type() == ValueType.STR ? value.asString() : null;
     }
 
-    /** The number of an integer key, {@code otherwise} if it is missing or not of exactly this type. */
+    /** Returns the value of an integer key, or the default if it is missing or not of exactly the given type. */
     public long getInteger(final ValueType type, final String key, final long otherwise) {
         final Value value = get(key);
         return value != null && value.type() == type ? value.asLong() : otherwise;
     }
 
-    /** {@link #getInteger} of a {@code u8}. */
+    /** Returns a {@code u8} value; see {@link #getInteger}. */
     public int getU8(final String key, final int otherwise) {
         return (int)getInteger(ValueType.U8, key, otherwise);
     }
 
-    /** {@link #getInteger} of a {@code u16}. */
+    /** Returns a {@code u16} value; see {@link #getInteger}. */
     public int getU16(final String key, final int otherwise) {
         return (int)getInteger(ValueType.U16, key, otherwise);
     }
 
-    /** {@link #getInteger} of a {@code u32}, 0..2^32-1. */
+    /** Returns a {@code u32} value in the range 0..2^32-1; see {@link #getInteger}. */
     public long getU32(final String key, final long otherwise) {
         return getInteger(ValueType.U32, key, otherwise);
     }
 
-    /** {@link #getInteger} of a {@code u64}, as its bits. */
+    /** Returns the bits of a {@code u64} value; see {@link #getInteger}. */
     public long getU64(final String key, final long otherwise) {
         return getInteger(ValueType.U64, key, otherwise);
     }
 
     /**
-     * Sets a key, creating it if need be; the type may change.
+     * Creates a key, or replaces its value and type.
      *
-     * @return {@code OK}; {@code NAME_TOO_LONG} for a new key that is too short, too long or has other characters;
-     *     {@code INVALID_PARAM} for a value that is too long
+     * @return {@code OK}; {@code NAME_TOO_LONG} if a new key is too short, too long or has invalid characters;
+     *     {@code INVALID_PARAM} if the value is too long
      */
     public CsError set(final String key, final Value value) {
         if (value.length() > (value.type() == ValueType.STR ? TEXT_LENGTH_MAX : VALUE_LENGTH_MAX)) {
@@ -123,9 +123,9 @@ public final class ConfigMap {
     }
 
     /**
-     * {@link #set} for keys of the engine's own making.
+     * Sets a key that the engine itself defines and that must therefore be valid.
      *
-     * @throws IllegalArgumentException where {@code set} would return an error
+     * @throws IllegalArgumentException if {@link #set} returns an error
      */
     public void put(final String key, final Value value) {
         final CsError error = set(key, value);
@@ -136,7 +136,8 @@ public final class ConfigMap {
     }
 
     /**
-     * As {@link #set}, but {@code ACCESS} for a read-only key, and {@code NO_MEMORY} when clients have filled the map.
+     * Sets a key for a client like {@link #set}, but returns {@code ACCESS} if it is read-only and {@code NO_MEMORY} if
+     * the size limit would be exceeded.
      */
     public CsError setByClient(final String key, final Value value) {
         if (readOnly.contains(key)) {
@@ -151,7 +152,11 @@ public final class ConfigMap {
         return ENTRY_WEIGHT + key.length() + value.length();
     }
 
-    /** {@code OK}, or {@code NOT_EXIST}. */
+    /**
+     * Deletes a key.
+     *
+     * @return {@code OK} or {@code NOT_EXIST}
+     */
     public CsError delete(final String key) {
         final Object before = entries.remove(key);
         if (before == null) {
@@ -166,12 +171,12 @@ public final class ConfigMap {
         return CsError.OK;
     }
 
-    /** As {@link #delete}, but {@code ACCESS} for a read-only key. */
+    /** Deletes a key for a client like {@link #delete}, but returns {@code ACCESS} if it is read-only. */
     public CsError deleteByClient(final String key) {
         return readOnly.contains(key) ? CsError.ACCESS : delete(key);
     }
 
-    /** Deletes all keys that start with {@code prefix}, each with its event. */
+    /** Deletes all keys that start with {@code prefix}, notifying trackers of each. */
     public void deletePrefix(final String prefix) {
         final KeyCursor cursor = iterate(prefix);
         for (String key = cursor.next(); key != null; key = cursor.next()) {
@@ -200,14 +205,14 @@ public final class ConfigMap {
         return set(key, Value.ofInteger(value.type(), value.asLong() + step));
     }
 
-    /** As {@link #adjust}, but {@code ACCESS} for a read-only key. */
+    /** Adjusts a key for a client like {@link #adjust}, but returns {@code ACCESS} if it is read-only. */
     public CsError adjustByClient(final String key, final int step) {
         return readOnly.contains(key) ? CsError.ACCESS : adjust(key, step);
     }
 
     /**
-     * A counter on a {@code u64} key, which keeps its value if it has one of that type, and is made with 0 (and an
-     * event) if not.
+     * Returns a counter backed by a {@code u64} key. An existing {@code u64} value is kept. Otherwise the key is set to
+     * 0 and trackers are notified.
      */
     public Counter counter(final String key) {
         final Object before = entries.get(key);
@@ -223,7 +228,10 @@ public final class ConfigMap {
         return counter;
     }
 
-    /** Walks the keys that start with {@code prefix} in ascending order of bytes; an empty prefix means all. */
+    /**
+     * Returns a cursor over the keys that start with {@code prefix}, in ascending byte order. An empty prefix matches
+     * all keys.
+     */
     public KeyCursor iterate(final String prefix) {
         return new KeyCursor(entries, prefix);
     }
@@ -233,13 +241,16 @@ public final class ConfigMap {
     }
 
     /**
-     * Reports changes from now on. Of one change the tracks of longer keys hear first; of the same key those of the key
-     * alone, the newer before the older, and then those of the prefix, the older before the newer; of all keys the
-     * newer. (libqb's trie keeps them so.)
+     * Registers a tracker for future changes.
+     *
+     * <p>Trackers are notified in the order of libqb's trie: longer keys first. For the same key, exact-match trackers
+     * come first, newest first, followed by prefix trackers, oldest first. Trackers of all keys are notified newest
+     * first.
      *
      * @param key the key, which need not exist, or the prefix; empty with {@link #TRACK_PREFIX} for all keys
-     * @param flags {@code TRACK_…} bits
-     * @return {@code null} if {@code flags} has other bits (the answer is then {@code CS_ERR_INVALID_PARAM})
+     * @param flags a combination of the {@code TRACK_…} bits
+     * @return the registration, or {@code null} if {@code flags} has unknown bits, which clients see as
+     *     {@code CS_ERR_INVALID_PARAM}
      */
     public Track track(final String key, final int flags, final Tracker tracker) {
         if ((flags & ~TRACK_ALL) != 0) {
@@ -247,7 +258,7 @@ public final class ConfigMap {
         }
         final Track track = new Track(this, key, flags, tracker);
         int position = 0;
-        // Keys of one length that begin a changed one are the same.
+        // Comparing lengths is enough: two equally long prefixes of a changed key are identical.
         final int behind = key.isEmpty() || (flags & TRACK_PREFIX) == 0 ? key.length() + 1 : key.length();
         while (position < tracks.length && tracks[position].key().length() >= behind) {
             position++;
@@ -281,7 +292,7 @@ public final class ConfigMap {
         return readOnly.contains(key);
     }
 
-    /** True if a key of this name can be created. */
+    /** Returns whether the name is valid for a new key. */
     public static boolean isValidKey(final String key) {
         final int length = key.length();
         if (length < KEY_LENGTH_MIN || length > KEY_LENGTH_MAX) {
@@ -315,7 +326,10 @@ public final class ConfigMap {
         return false;
     }
 
-    /** Only those that the track is about: a client that ends may have had thousands. */
+    /**
+     * Updates the tracked flag of only the counters that the track matches, since a disconnecting client may remove
+     * thousands of tracks.
+     */
     private void refreshCounters(final Track track) {
         for (final Map.Entry<String, Object> entry : entries.entrySet()) {
             if (entry.getValue() instanceof final Counter counter && track.concerns(entry.getKey(), TRACK_MODIFY)) {

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A reload of the configuration: first everything is read and checked in a map of its own, by any thread, as disks and
- * name servers may take their time; then the difference is carried over to the live map, by that map's thread.
+ * A two-phase configuration reload. First, the file is read and validated into a separate map, on any thread, because
+ * disk and DNS access may block. Then the thread that owns the live map applies the differences.
  */
 public final class ConfigReload {
-    /** Keys of these sections vanish from the live map when the file has them no more. */
+    /** Prefixes of the keys that are deleted from the live map when they are no longer in the file. */
     private static final List<String> REPLACED =
         List.of("logging.", "totem.", "nodelist.", "quorum.", "uidgid.config.", "nozzle.",
         LoggingReader.JSON_LOG);
@@ -44,10 +44,10 @@ public final class ConfigReload {
     }
 
     /**
-     * Checks what was read anew. Keys that cannot change while the engine runs keep their value. Any thread; may wait
-     * for a disk or a name server.
+     * Validates a reloaded file. Keys that cannot change at run time keep their current values. Thread-safe; may block
+     * on disk or DNS access.
      *
-     * @throws ConfigurationException if the file cannot be taken
+     * @throws ConfigurationException if the file is invalid
      */
     public static ConfigReload prepare(final ConfigFile file, final SettingsInForce before, final HostNames host)
         throws ConfigurationException {
@@ -56,22 +56,25 @@ public final class ConfigReload {
         return reload;
     }
 
-    /** Changed keys that are not taken over; each is worth a line in the log. */
+    /** Returns the changed keys that are ignored because they cannot change at run time. The caller should log each. */
     public List<String> ignoredKeys() {
         return List.copyOf(ignored);
     }
 
-    /** Warnings for the log. */
+    /** Returns the warnings to log. */
     public List<String> warnings() {
         return warnings;
     }
 
-    /** What the engine runs with from {@link #commit} on. */
+    /** Returns the configuration that takes effect with {@link #commit}. */
     public SettingsInForce inForce() {
         return inForce;
     }
 
-    /** Makes the live map as the file says, with an event for each real change, and publishes the values in force. */
+    /**
+     * Updates the live map to match the file, notifying trackers of each actual change, and publishes the effective
+     * values.
+     */
     public void commit(final ConfigMap live) {
         final ConfigMap fresh = file.keys();
         for (final String prefix : REPLACED) {
@@ -90,8 +93,9 @@ public final class ConfigReload {
     }
 
     /**
-     * The link with the sockets that it has: who wants others takes it out of the file by one reload and puts it back
-     * by another. The port of {@code udpu} changes at once, as with corosync, or the nodes of both would not meet.
+     * Returns the link with its current socket settings. Changing them takes one reload to remove the link and another
+     * to add it back. The exception is the {@code udpu} port, which changes immediately as in corosync; otherwise a
+     * mixed cluster would be partitioned.
      */
     private LinkSettings keepSocket(final LinkSettings link) {
         for (final LinkSettings old : before.totem().links()) {

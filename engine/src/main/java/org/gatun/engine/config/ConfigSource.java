@@ -3,18 +3,21 @@ package org.gatun.engine.config;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Where an engine's configuration is, for its start and each reload. Any thread; may wait for a disk. */
+/**
+ * Supplies an engine's configuration at startup and on each reload. May be called from any thread and may block on disk
+ * access.
+ */
 @FunctionalInterface
 public interface ConfigSource {
-    /** Reads all of it anew; errors as of {@link ConfigFile#read}. */
+    /** Reads the whole configuration. Throws the same exceptions as {@link ConfigFile#read}. */
     ConfigFile read() throws ConfigurationException;
 
-    /** A file, and {@code uidgid.d} beside it. */
+    /** Returns a source that reads a file and the adjacent {@code uidgid.d} directory. */
     static ConfigSource of(final Path file) {
         return () -> ConfigFile.read(file);
     }
 
-    /** What such a file would have, under a name for messages. */
+    /** Returns a source that parses the given text. The name appears in error messages. */
     static ConfigSource ofText(final String name, final String text) {
         return () -> ConfigFile.parse(name, text.getBytes(StandardCharsets.UTF_8), Accounts.ofSystem());
     }

@@ -1,8 +1,8 @@
 package org.gatun.engine.config;
 
-/** A configuration that cannot be used. The message says what is wrong and where; it is meant for the operator. */
+/** Thrown when the configuration is invalid. The message tells the operator what is wrong and where. */
 public final class ConfigurationException extends Exception {
-    /** Exit status for logging settings that are wrong. */
+    /** Exit status for invalid logging settings. */
     public static final int EXIT_LOGGING = 7;
     /** Exit status for a file that cannot be read, parsed or accepted. */
     public static final int EXIT_CONFIGURATION = 8;
@@ -13,13 +13,13 @@ public final class ConfigurationException extends Exception {
 
     private final int exitStatus;
 
-    /** A refusal with the exit status of a daemon that meets it at its start. */
+    /** Creates an exception with the status that the daemon exits with if it occurs at startup. */
     public ConfigurationException(final int exitStatus, final String message) {
         super(message);
         this.exitStatus = exitStatus;
     }
 
-    /** The exit status of the daemon that meets this at its start. */
+    /** Returns the status that the daemon exits with if this exception occurs at startup. */
     public int exitStatus() {
         return exitStatus;
     }

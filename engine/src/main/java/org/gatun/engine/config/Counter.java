@@ -1,10 +1,10 @@
 package org.gatun.engine.config;
 
 /**
- * A {@code u64} key that the engine counts in place: a bump allocates nothing unless somebody tracks the key. The map's
- * thread.
+ * A {@code u64} cmap key that the engine increments in place, without allocating unless the key is tracked. Confined to
+ * the map's thread.
  *
- * <p>It counts on unseen if its key is deleted or overwritten through the map.
+ * <p>If the key is deleted or overwritten, the counter keeps counting but is no longer visible in the map.
  */
 public final class Counter {
     private final ConfigMap map;

@@ -6,14 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Reads the crypto keys of the {@code totem} section, and the key itself where one is needed. */
+/** Reads the crypto options of the {@code totem} section and, if needed, the secret key. */
 public final class CryptoReader {
     /** Used when neither {@code keyfile} nor {@code key} is configured. */
     static final Path DEFAULT_KEY_FILE = Path.of("/etc/corosync/authkey");
 
-    /** Bytes of the shortest key. */
+    /** The minimum key length in bytes. */
     public static final int KEY_LENGTH_MIN = 128;
-    /** Bytes of the longest key; of a longer file only these count. */
+    /** The maximum key length in bytes. The rest of a longer key file is ignored. */
     public static final int KEY_LENGTH_MAX = 4096;
 
     private static final String KEY_FILE = "totem.keyfile";
@@ -34,7 +34,7 @@ public final class CryptoReader {
             enabled ? key(file) : new byte[0]);
     }
 
-    /** The file with the key, should one be needed; {@code null} if the configuration has the key itself. */
+    /** Returns the path of the key file, or {@code null} if the key is given inline in the configuration. */
     public static Path keyFile(final ConfigFile file) throws ConfigurationException {
         return file.keys().get("totem.key") == null || file.keys().getString(KEY_FILE) != null
             ? file.path(KEY_FILE, DEFAULT_KEY_FILE) : null;
@@ -46,7 +46,7 @@ public final class CryptoReader {
             return keyFromFile(file, path);
         }
         final Value inline = file.keys().get("totem.key");
-        // Its terminating zero byte is part of the key, as in corosync.
+        // The terminating NUL is part of the key, as in corosync.
         if (inline.length() < KEY_LENGTH_MIN || inline.length() > KEY_LENGTH_MAX) {
             throw file.refuse("totem.key", "must have " + (KEY_LENGTH_MIN - 1) + " to " + (KEY_LENGTH_MAX - 1)
                 + " characters, but has " + (inline.length() - 1));

@@ -5,9 +5,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/**
- * How knet packets are protected. Immutable. The key is never shown.
- */
+/** The encryption and authentication settings for knet packets. Immutable. The string form never includes the key. */
 public final class CryptoSettings {
     private static final int FINGERPRINT_LENGTH = 8;
 
@@ -23,29 +21,31 @@ public final class CryptoSettings {
         this.key = key.clone();
     }
 
-    /** {@code nss} or {@code openssl}. */
+    /** Returns the crypto model: {@code nss} or {@code openssl}. */
     public String model() {
         return model;
     }
 
-    /** {@code none}, {@code aes256}, {@code aes192} or {@code aes128}. */
+    /** Returns the cipher: {@code none}, {@code aes256}, {@code aes192} or {@code aes128}. */
     public String cipher() {
         return cipher;
     }
 
-    /** {@code none}, {@code md5}, {@code sha1}, {@code sha256}, {@code sha384} or {@code sha512}. */
+    /**
+     * Returns the HMAC hash: {@code none}, {@code md5}, {@code sha1}, {@code sha256}, {@code sha384} or {@code sha512}.
+     */
     public String hash() {
         return hash;
     }
 
-    /** A copy of the 128..4096 bytes of the key; empty if neither cipher nor hash is used. */
+    /** Returns a copy of the key, 128..4096 bytes, or an empty array if neither cipher nor hash is used. */
     public byte[] key() {
         return key.clone();
     }
 
     /**
-     * Tells the key from others without giving it away: the first 16 digits that sha256sum(1) prints of its file; empty
-     * without a key.
+     * Returns a fingerprint that identifies the key without revealing it: the first 16 hex digits of its SHA-256
+     * digest, as printed by sha256sum(1). Empty if there is no key.
      */
     public String fingerprint() {
         if (key.length == 0) {
@@ -58,12 +58,12 @@ public final class CryptoSettings {
         }
     }
 
-    /** True if packets are at least authenticated. */
+    /** Returns whether packets are at least authenticated. */
     public boolean isEnabled() {
         return !cipher.equals("none") || !hash.equals("none");
     }
 
-    /** Whether these are the same settings and the same key. */
+    /** Returns whether the other settings have the same model, algorithms and key. */
     public boolean isSameAs(final CryptoSettings other) {
         return model.equals(other.model) && cipher.equals(other.cipher) && hash.equals(other.hash)
             && Arrays.equals(key, other.key);

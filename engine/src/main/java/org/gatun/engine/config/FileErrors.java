@@ -5,12 +5,12 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
-/** What is told of a file that cannot be used. */
+/** Formats file I/O errors for messages. */
 public final class FileErrors {
     private FileErrors() {
     }
 
-    /** The words of the C library for the error. */
+    /** Returns the reason for the error in the wording of {@code strerror(3)}. */
     public static String reason(final IOException e) {
         if (e instanceof NoSuchFileException) {
             return "No such file or directory";

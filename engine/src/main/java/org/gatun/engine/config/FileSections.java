@@ -8,8 +8,9 @@ import java.util.Map;
 import org.gatun.ipc.message.CsError;
 
 /**
- * Turns sections and keys into entries of the map. Most sections just lend their path; those of links, nodes and log
- * subsystems are renamed after their number or name when they end. A section inside of such a one belongs to it.
+ * Converts the sections and keys of {@code corosync.conf} into cmap entries. Most sections only contribute their path
+ * as a key prefix. Keys of links, nodes and log subsystems are stored under the section's number or name, which may be
+ * known only when it closes. A section nested in one of these is treated as part of it.
  */
 final class FileSections implements SectionSink<FileSections.Section> {
     static final Section TOP = new Section(Kind.PLAIN);
@@ -43,7 +44,7 @@ final class FileSections implements SectionSink<FileSections.Section> {
     enum Kind { PLAIN, INTERFACE, MEMBER, LOGGER_SUBSYS, LOGGING_DAEMON, NODELIST, NODE, UIDGID,
         RESOURCES, POLLED_RESOURCES }
 
-    /** An open section with the keys that wait for its end. */
+    /** An open section, with the keys that are buffered until it closes. */
     static final class Section {
         private final Kind kind;
         private final Section owner;
@@ -57,7 +58,7 @@ final class FileSections implements SectionSink<FileSections.Section> {
             this.members = new ArrayList<>();
         }
 
-        /** A section inside of {@code parent} that has no meaning of its own. */
+        /** Creates a nested section that shares its parent's state. */
         private Section(final Section parent) {
             this.kind = parent.kind;
             this.owner = parent.owner;
@@ -65,7 +66,7 @@ final class FileSections implements SectionSink<FileSections.Section> {
             this.members = parent.members;
         }
 
-        /** A member section of a link. */
+        /** Creates a {@code member} section of a link. */
         private Section(final Kind kind, final Section parent) {
             this.kind = kind;
             this.owner = this;
@@ -125,7 +126,7 @@ final class FileSections implements SectionSink<FileSections.Section> {
         }
     }
 
-    /** A key of a {@code uidgid} section. */
+    /** Handles a key of a {@code uidgid} section. */
     void accessKey(final String name, final byte[] value, final SourceLine where) throws ParseProblem {
         final String text = new String(value, StandardCharsets.UTF_8);
         if (!name.equals("uid") && !name.equals("gid")) {

@@ -5,27 +5,26 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The {@code gatun} section: what corosync does not know, and ignores. Immutable. All keys have defaults, with which a
- * cluster may have C engines, too.
+ * The {@code gatun} section, which C corosync ignores. Immutable. All keys have defaults that are compatible with mixed
+ * clusters.
  *
- * @param ipcNameSuffix {@code ipc_name_suffix}: appended to the names of the local services, so that several engines
- *     fit one host; letters, digits, {@code .}, {@code _} and {@code -}, at most 32; default empty
- * @param pidFile {@code pid_file}: the lock file; default /run/corosync.pid
+ * @param ipcNameSuffix {@code ipc_name_suffix}: appended to the IPC service names so that one host can run several
+ *     engines. Up to 32 letters, digits, {@code .}, {@code _} and {@code -}; empty by default
+ * @param pidFile {@code pid_file}: the lock file; /run/corosync.pid by default
  * @param threading {@code threading}: {@code shared} (default) or {@code dedicated}
- * @param idle {@code idle_strategy}: what a thread does that has nothing to do: {@code block} (default), {@code
- *     backoff}, {@code yield} or {@code spin}
- * @param recorder {@code flight_recorder}: whether the Java VM records its own events, for the black box: {@code off}
- *     (default) or {@code on}, which costs some tenths of a second of a processor at the start, and 16 MiB
- * @param knet {@code knet_implementation}: who speaks knet, {@code auto} (default), {@code java} or {@code libknet}
- * @param crypto {@code crypto_provider}: who encrypts and hashes for {@link Knet#JAVA}, {@code auto} (default), {@code
- *     openssl}, {@code java} or {@code bouncycastle}
- * @param tokenStay {@code token_linger}: whether the token waits for clients, for some rotations at most: {@code on}
- *     (default) or {@code off}
+ * @param idle {@code idle_strategy}: {@code block} (default), {@code backoff}, {@code yield} or {@code spin}
+ * @param recorder {@code flight_recorder}: whether the JVM records its own events for the black box, {@code off}
+ *     (default) or {@code on}. Costs 16 MiB and a few tenths of a second of CPU time at startup
+ * @param knet {@code knet_implementation}: {@code auto} (default), {@code java} or {@code libknet}
+ * @param crypto {@code crypto_provider}: the provider for {@link Knet#JAVA}, {@code auto} (default), {@code openssl},
+ *     {@code java} or {@code bouncycastle}
+ * @param tokenStay {@code token_linger}: whether the token briefly waits for clients to send, for at most a few
+ *     rotations, {@code on} (default) or {@code off}
  * @param failureDetection {@code failure_detection}: {@code fast} (default) or {@code timeout}
  */
 public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading threading,
     Idle idle, Switch recorder, Knet knet, Crypto crypto, Switch tokenStay, FailureDetection failureDetection) {
-    /** The lock file when none is configured. */
+    /** The default lock file. */
     public static final Path DEFAULT_PID_FILE = Path.of("/run/corosync.pid");
 
     private static final String PREFIX = "gatun.";
@@ -33,32 +32,32 @@ public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading thread
         List.of("ipc_name_suffix", "pid_file", "threading", "idle_strategy", "flight_recorder", "knet_implementation",
         "crypto_provider", "token_linger", "failure_detection", "json_log");
 
-    /** All keys. */
+    /** Returns the full names of all keys in this section. */
     static List<String> keys() {
         return NAMES.stream().map(PREFIX::concat).toList();
     }
 
-    /** How the agents share threads. */
+    /** How agents are assigned to threads. */
     public enum Threading {
-        /** One thread for ring and services. */
+        /** The ring and the services share one thread. */
         SHARED,
-        /** A thread for the ring, one for the services. */
+        /** The ring and the services each have a thread. */
         DEDICATED
     }
 
-    /** What a thread without work does, from the thriftiest to the quickest. */
+    /** The idle strategies, from lowest CPU usage to lowest latency. */
     public enum Idle {
-        /** Waits in the kernel. */
+        /** Blocks in the kernel. */
         BLOCK,
-        /** Looks for work for 50 microseconds after the last, then waits in the kernel. */
+        /** Polls for 50 microseconds after the last work, then blocks in the kernel. */
         BACKOFF,
-        /** Never sleeps, but yields the processor between two looks for work. */
+        /** Never sleeps, but yields the CPU between polls. */
         YIELD,
-        /** Never sleeps: burns a processor for each thread. */
+        /** Busy-spins, occupying one CPU per thread. */
         SPIN
     }
 
-    /** What can be had or not. */
+    /** The value of an on/off option. */
     public enum Switch {
         OFF,
         ON
@@ -72,23 +71,23 @@ public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading thread
         TIMEOUT
     }
 
-    /** Who speaks knet on the wire. */
+    /** The implementation of the knet protocol. */
     public enum Knet {
-        /** {@link #JAVA}, where it has all that the configuration wants. */
+        /** {@link #JAVA} if it supports all configured features, otherwise {@link #LIBKNET}. */
         AUTO,
-        /** The library of the C engine, on its own threads. */
+        /** The C library, on its own threads. */
         LIBKNET,
-        /** This engine itself, on the ring's thread. */
+        /** Gatun's own implementation, on the ring thread. */
         JAVA
     }
 
-    /** Who encrypts and hashes what knet in Java sends. The wire is the same. */
+    /** The crypto provider of the Java knet implementation. All use the same wire format. */
     public enum Crypto {
-        /** {@link #OPENSSL} where it is installed and may do what is wanted, else {@link #JAVA}. */
+        /** {@link #OPENSSL} if it is installed and permits the configured algorithms, otherwise {@link #JAVA}. */
         AUTO,
         /** OpenSSL's libcrypto, version 3 or 1.1. */
         OPENSSL,
-        /** The Java runtime. */
+        /** The JDK's providers. */
         JAVA,
         /** Bouncy Castle. */
         BOUNCYCASTLE
@@ -124,8 +123,8 @@ public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading thread
     }
 
     /**
-     * What a thread without work does where the engine may use so many processors: {@link #idle}, unless it never
-     * sleeps and so, with its real-time priority, keeps the engine's other threads off the last one.
+     * Returns the idle strategy to use with the given number of CPUs. This is {@link #idle}, unless non-sleeping
+     * real-time threads would occupy every CPU and starve the engine's other threads. Then it is {@link Idle#BLOCK}.
      */
     public Idle idleOn(final int processors) {
         final boolean isAwake = idle == Idle.YIELD || idle == Idle.SPIN;

@@ -4,23 +4,27 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * What a host knows about names and addresses, its own and others'. May block on a name service; used at start and
- * reload only.
+ * Resolves host names and addresses, and lists the local ones. May block on a name service, so it is used only at
+ * startup and on reload.
  */
 public interface HostNames {
-    /** The node name of the kernel ({@code uname -n}). */
+    /** Returns the kernel's node name ({@code uname -n}). */
     String nodeName();
 
-    /** The addresses of the interfaces of this host, both families, also of those that are down or without a cable. */
+    /**
+     * Returns the IPv4 and IPv6 addresses of all local interfaces, including those that are down or have no carrier.
+     */
     List<InetAddress> interfaceAddresses();
 
-    /** All addresses of a name or of an address in text form, in the resolver's order; empty if there is none. */
+    /**
+     * Returns all addresses of a host name or address literal in resolver order, or an empty list if there are none.
+     */
     List<InetAddress> resolve(String name);
 
-    /** The name of an address, {@code null} if it has none. */
+    /** Returns the host name of an address, or {@code null} if it has none. */
     String nameOf(InetAddress address);
 
-    /** The host we run on. */
+    /** Returns the resolver of the local system. */
     static HostNames ofSystem() {
         return new SystemHostNames();
     }

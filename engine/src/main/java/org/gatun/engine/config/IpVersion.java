@@ -4,15 +4,15 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
 
-/** Which address of a name is taken ({@code totem.ip_version}). Immutable; any thread. */
+/** The address family preference for resolving host names ({@code totem.ip_version}). */
 public enum IpVersion {
     /** IPv4 only. */
     IPV4("ipv4", true, false),
     /** IPv6 only. */
     IPV6("ipv6", false, false),
-    /** IPv4, else IPv6. */
+    /** IPv4, falling back to IPv6. */
     IPV4_6("ipv4-6", true, true),
-    /** IPv6, else IPv4; the default of udpu and knet. */
+    /** IPv6, falling back to IPv4. The default for udpu and knet. */
     IPV6_4("ipv6-4", false, true);
 
     private final String word;
@@ -25,12 +25,12 @@ public enum IpVersion {
         this.takesOther = takesOther;
     }
 
-    /** The word in the configuration file. */
+    /** Returns the value as written in the configuration file. */
     public String word() {
         return word;
     }
 
-    /** The address to take, {@code null} if none is of a family that is allowed. */
+    /** Returns the preferred address, or {@code null} if none is of an allowed family. */
     public InetAddress choose(final List<InetAddress> addresses) {
         InetAddress other = null;
         for (final InetAddress address : addresses) {

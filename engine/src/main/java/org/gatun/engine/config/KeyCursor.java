@@ -2,7 +2,9 @@ package org.gatun.engine.config;
 
 import java.util.TreeMap;
 
-/** A walk over the keys of a {@link ConfigMap}, which may change meanwhile. The map's thread. */
+/**
+ * A cursor over the keys of a {@link ConfigMap} that tolerates changes during iteration. Confined to the map's thread.
+ */
 public final class KeyCursor {
     private final TreeMap<String, ?> entries;
     private final String prefix;
@@ -13,7 +15,7 @@ public final class KeyCursor {
         this.prefix = prefix;
     }
 
-    /** The next key, {@code null} at the end. */
+    /** Returns the next key, or {@code null} at the end. */
     public String next() {
         final String key = last == null ? entries.ceilingKey(prefix) : entries.higherKey(last);
         if (key == null || !key.startsWith(prefix)) {
@@ -23,7 +25,7 @@ public final class KeyCursor {
         return key;
     }
 
-    /** Goes on behind all keys that begin so, which the last one does. */
+    /** Skips all remaining keys with the given prefix, which must be a prefix of the last returned key. */
     void skip(final String begin) {
         last = begin + Character.MAX_VALUE;
     }

@@ -3,41 +3,41 @@ package org.gatun.engine.config;
 import java.util.regex.Pattern;
 
 /**
- * What the keys of the configuration file mean to a cluster as a whole: what comes of it when nodes have different
- * values, and what a ring feels when they change while it runs. Of the rules that fit a key the first holds.
+ * Classifies configuration keys by their cluster-wide effect: what happens if nodes have different values, and how a
+ * change at run time affects the ring. The first matching rule applies.
  */
 public enum KeyRule {
-    /** What is sent and understood. */
+    /** Keys that affect wire compatibility. */
     WIRE(Agreement.NEEDED,
         "totem\\.(transport|secauth|crypto_cipher|crypto_hash|key)|totem\\.interface\\.\\d\\.(mcastport|mcastaddr|broadcast|knet_transport)", "nodes with different values cannot communicate and do not form a ring",
         "until all nodes have the new value, some may be unable to communicate, and the ring may re-form"),
-    /** Who is in the cluster. */
+    /** The node list. */
     NODES(Agreement.NEEDED, "nodelist\\..*", "nodes ignore a peer that is missing from their nodelist or is listed differently",
         null),
-    /** Which file is the newest. */
+    /** The configuration version. */
     VERSION(Agreement.NEEDED, "totem\\.config_version",
         "an engine that starts with a lower version than the ring's exits", null),
-    /** Who may go on alone. */
+    /** The quorum settings. */
     VOTES(Agreement.NEEDED, "quorum\\..*",
         "nodes that count votes differently may have quorum in both partitions (split brain), or in neither", null),
-    /** Names by which others know the cluster. */
+    /** The cluster name, by which other software identifies the cluster. */
     NAME(Agreement.WANTED, "totem\\.cluster_name",
         "programs such as DLM and corosync-qnetd treat the nodes as members of different clusters", null),
-    /** Where a key lies, and who seals with it; what it holds is {@link #WIRE}. */
+    /** The key file path and the crypto model. The key's content falls under {@link #WIRE}. */
     PLACE(Agreement.FREE, "totem\\.(keyfile|crypto_model)", null, null),
     /** Timers and limits of the ring. */
     TIMERS(Agreement.WANTED, "totem\\..*",
         "the node with the shortest timeouts determines when another node is declared failed", null),
-    /** Matters of one node. */
+    /** Node-local settings. */
     OWN(Agreement.FREE, ".*", null, null);
 
-    /** Whether the nodes of a cluster have to have the same value. */
+    /** Whether all nodes must have the same value. */
     public enum Agreement {
-        /** Without it there is no cluster, or none that can be relied upon. */
+        /** Required: otherwise the cluster does not form or is unsafe. */
         NEEDED,
-        /** The cluster works, but not as its file says. */
+        /** Recommended: otherwise the cluster works, but not as configured. */
         WANTED,
-        /** Each node as it likes. */
+        /** Nodes may differ. */
         FREE
     }
 
@@ -53,7 +53,7 @@ public enum KeyRule {
         this.whenChanged = whenChanged;
     }
 
-    /** The rule for a key with its full name. */
+    /** Returns the rule for a fully qualified key. */
     public static KeyRule of(final String key) {
         for (final KeyRule rule : values()) {
             if (rule.keys.matcher(key).matches()) {
@@ -67,12 +67,12 @@ public enum KeyRule {
         return agreement;
     }
 
-    /** What comes of different values, {@code null} where they may differ. */
+    /** Returns the consequence of differing values, or {@code null} if nodes may differ. */
     public String whenNodesDiffer() {
         return whenNodesDiffer;
     }
 
-    /** What a ring feels of a change at run time, {@code null} for nothing. */
+    /** Returns the effect on the ring of a change at run time, or {@code null} if there is none. */
     public String whenChanged() {
         return whenChanged;
     }

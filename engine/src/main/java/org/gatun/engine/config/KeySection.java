@@ -9,28 +9,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A section of {@code corosync.conf} as people read of it: the list in {@code keys.txt}, which manuals are made from.
- * Words of the file stand in {@code `} in descriptions. Immutable.
+ * The documentation of one {@code corosync.conf} section, loaded from {@code keys.txt}, from which the manuals are
+ * generated. Descriptions put configuration words in backticks. Immutable.
  *
- * @param name with the names of the sections that it is in, {@code .} between
+ * @param name the dotted path of the section
  */
 public record KeySection(String name, String description, List<Key> keys) {
     /**
-     * A key.
+     * The documentation of one key.
      *
-     * @param values what it takes: words, or what kind of text
-     * @param standard what holds without it, empty for nothing
+     * @param values the allowed values, or a description of their format
+     * @param standard the default value, or empty if there is none
      */
     public record Key(String name, String values, String standard, String description) {
     }
 
-    /** With keys that are for others than the engine: corosync-qdevice, and the numbers of users and groups. */
+    /** Prefixes under which any key is accepted: the options of corosync-qdevice, and user and group ids. */
     private static final List<String> OPEN = List.of("quorum.device.", "uidgid.");
 
     /**
-     * Whether one of these sections has a key, or tells of it.
+     * Returns whether one of the sections lists the key or mentions it in a description.
      *
-     * @param key with its full name, as the engine keeps it: numbers of links and nodes stand in it
+     * @param key the full cmap key, including any link or node number
      */
     public static boolean isListed(final List<KeySection> sections, final String key) {
         final String name = key.substring(key.lastIndexOf('.') + 1).replaceFirst("^ring[1-7]_addr$", "ring0_addr");
@@ -40,7 +40,7 @@ public record KeySection(String name, String description, List<Key> keys) {
             .anyMatch(known -> known.name.equals(name) || known.description.contains('`' + name + '`'));
     }
 
-    /** All sections. */
+    /** Loads all sections. */
     public static List<KeySection> all() {
         final List<KeySection> sections = new ArrayList<>();
         try (BufferedReader reader = new BufferedReader(

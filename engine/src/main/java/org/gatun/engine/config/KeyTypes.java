@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Which keys of the configuration file are not text, and which accept certain words only. */
+/** The types of the numeric configuration keys, and the allowed values of the enumerated ones. */
 final class KeyTypes {
     private static final Map<String, ValueType> BY_PATH = new HashMap<>();
     private static final Map<String, List<String>> WORDS = Map.of(
@@ -43,17 +43,17 @@ final class KeyTypes {
     private KeyTypes() {
     }
 
-    /** The type of the key with this path, numbers of nodes and links left out. */
+    /** Returns the type of a key, given its path without node or link numbers. */
     static ValueType of(final String path) {
         return BY_PATH.getOrDefault(path, ValueType.STR);
     }
 
-    /** The paths that {@link #of} knows. */
+    /** Returns the paths of all numeric keys. */
     static Set<String> paths() {
         return BY_PATH.keySet();
     }
 
-    /** The words that the key accepts, {@code null} if it takes any. */
+    /** Returns the allowed values of a key, or {@code null} if they are not restricted. */
     static List<String> words(final String path) {
         return WORDS.get(path);
     }

@@ -5,17 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a reload may not change of a link that stays: it must be taken out of the file by one reload and come back by
- * another.
+ * Rejects link changes that a reload cannot apply. Such a link must be removed by one reload and added back by another.
  */
 final class LinkChanges {
     private LinkChanges() {
     }
 
     /**
-     * Compares what is in force with what shall be.
+     * Compares the current settings with the new ones.
      *
-     * @throws ConfigurationException that names a change which cannot be made, in corosync's words
+     * @throws ConfigurationException with corosync's message, if a change cannot be applied
      */
     static void check(final TotemSettings before, final TotemSettings after) throws ConfigurationException {
         final List<String> problems = new ArrayList<>();

@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the settings of links and writes those that it makes into the map. */
+/** Reads the link settings and writes derived values back to the map. */
 final class LinkReader {
     private static final String PREFIX = "totem.interface.";
     private static final int PORT = 5405;
@@ -26,7 +26,7 @@ final class LinkReader {
         this.warnings = warnings;
     }
 
-    /** The numbers of the links that an interface section or an address of a node makes exist, ascending. */
+    /** Returns the numbers of the links defined by an interface section or a node address, in ascending order. */
     List<Integer> configured(final List<NodeEntry> nodes) throws ConfigurationException {
         final boolean[] exists = new boolean[NodelistReader.LINKS_MAX];
         final KeyCursor cursor = file.keys().iterate(PREFIX);
@@ -54,7 +54,7 @@ final class LinkReader {
         return links;
     }
 
-    /** Notes settings that the nodelist replaces. */
+    /** Adds warnings for legacy settings that the nodelist overrides. */
     void warnOfOldKeys() {
         boolean members = false;
         boolean binds = false;
@@ -104,7 +104,7 @@ final class LinkReader {
             cut(pongCount));
     }
 
-    /** Refuses what does not fit the transport. */
+    /** Rejects link settings that the transport does not support. */
     void check(final LinkSettings link) throws ConfigurationException {
         final String prefix = PREFIX + link.link() + '.';
         if (transport == TransportKind.UDP && !link.broadcast() && link.multicastAddress() == null) {

@@ -3,20 +3,20 @@ package org.gatun.engine.config;
 import java.net.InetAddress;
 
 /**
- * A link of the local node. Immutable; times in milliseconds.
+ * The settings of one link of the local node. Times are in milliseconds. Immutable.
  *
- * @param link 0..7
- * @param bindAddress the local node's address, {@code null} if it has none on this link (which only knet allows)
- * @param multicastAddress udp: the group, {@code null} with broadcast and on the other transports
- * @param broadcast udp: sends to 255.255.255.255 instead
- * @param port UDP port of all nodes
- * @param ttl udp: time to live of multicast packets
- * @param knetPriority knet: higher is preferred in passive mode
- * @param knetSctp knet: SCTP, not UDP
- * @param knetPingInterval knet: time between pings
- * @param knetPingTimeout knet: time without a pong after which the link is down
- * @param knetPingPrecision knet: weight of the latency average
- * @param knetPongCount knet: pongs after which the link is up
+ * @param link the link number, 0..7
+ * @param bindAddress the local address, or {@code null} if the node has none on this link (knet only)
+ * @param multicastAddress udp: the multicast group; {@code null} with broadcast and for other transports
+ * @param broadcast udp: whether to send to 255.255.255.255 instead
+ * @param port the UDP port, which is the same on all nodes
+ * @param ttl udp: the time to live of multicast packets
+ * @param knetPriority knet: the priority; passive mode prefers higher values
+ * @param knetSctp knet: whether to use SCTP instead of UDP
+ * @param knetPingInterval knet: the time between pings
+ * @param knetPingTimeout knet: the time without a pong after which the link is down
+ * @param knetPingPrecision knet: the weight of the latency average
+ * @param knetPongCount knet: the number of pongs after which the link is up
  */
 public record LinkSettings(
     int link,
@@ -32,7 +32,7 @@ public record LinkSettings(
     int knetPingPrecision,
     int knetPongCount) {
 
-    /** This link with the sockets of another, but for the port. */
+    /** Returns a copy with the given port and the other link's multicast address, broadcast flag and TTL. */
     LinkSettings withSocketOf(final LinkSettings other, final int newPort) {
         return new LinkSettings(link, bindAddress, other.multicastAddress, other.broadcast, newPort,
             other.ttl, knetPriority, knetSctp, knetPingInterval, knetPingTimeout, knetPingPrecision, knetPongCount);

@@ -5,9 +5,11 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Finds the entry of the nodelist that is this host, by names first and addresses last, in corosync's order. */
+/**
+ * Finds the local host's entry in the nodelist, matching names first and addresses last, in the same order as corosync.
+ */
 final class LocalNode {
-    /** The names that a node may be found by; either may be {@code null}. */
+    /** A nodelist entry with the name and address to match; either may be {@code null}. */
     record Candidate(int position, String name, String ringAddress) {
     }
 
@@ -19,7 +21,7 @@ final class LocalNode {
         this.candidates = candidates;
     }
 
-    /** The position of the local node, -1 if it is not in the list. */
+    /** Returns the position of the local node, or -1 if it is not in the list. */
     static int find(final HostNames host, final List<Candidate> candidates) {
         final Candidate found = new LocalNode(host, candidates).find();
         return found == null ? -1 : found.position();

@@ -4,18 +4,18 @@ import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 
 /**
- * The syslog priorities that SLF4J has no level for, as markers of the nearest level: {@code
- * log.info(LogMarkers.NOTICE, "…")}, {@code log.error(LogMarkers.CRIT, "…")}. Without a marker a line has the priority
- * of its level: error, warning, info, debug, trace.
+ * SLF4J markers for the syslog priorities that have no SLF4J level. Use each with the nearest level:
+ * {@code log.info(LogMarkers.NOTICE, "…")}, {@code log.error(LogMarkers.CRIT, "…")}. A message without a marker has the
+ * priority of its level.
  */
 public final class LogMarkers {
-    /** Makes a line of level info a notice. */
+    /** Raises an info message to priority notice. */
     public static final Marker NOTICE = MarkerFactory.getMarker("notice");
-    /** Makes a line of level error critical. */
+    /** Raises an error message to priority crit. */
     public static final Marker CRIT = MarkerFactory.getMarker("crit");
-    /** Makes a line of level error an alert. */
+    /** Raises an error message to priority alert. */
     public static final Marker ALERT = MarkerFactory.getMarker("alert");
-    /** Makes a line of level error an emergency. */
+    /** Raises an error message to priority emerg. */
     public static final Marker EMERG = MarkerFactory.getMarker("emerg");
 
     private LogMarkers() {

@@ -1,6 +1,6 @@
 package org.gatun.engine.config;
 
-/** How grave a log line is, as in {@code syslog(3)} and one finer step. Immutable; any thread. */
+/** The severity of a log message: the {@code syslog(3)} priorities plus trace. */
 public enum LogPriority {
     /** The system is unusable. */
     EMERG("emerg"),
@@ -27,22 +27,25 @@ public enum LogPriority {
         this.label = label;
     }
 
-    /** The word in log lines. */
+    /** Returns the label used in log output. */
     public String label() {
         return label;
     }
 
-    /** True if a line of this priority passes a threshold. */
+    /** Returns whether this priority is at least as severe as the threshold. */
     public boolean passes(final LogPriority threshold) {
         return ordinal() <= threshold.ordinal();
     }
 
-    /** The number of {@code syslog(3)}, 0..7. */
+    /** Returns the {@code syslog(3)} priority number, 0..7. */
     public int syslogNumber() {
         return Math.min(ordinal(), DEBUG.ordinal());
     }
 
-    /** The priority of a word in the configuration, {@code null} if there is none; {@code trace} is none there. */
+    /**
+     * Returns the priority for a configuration value, or {@code null} if it is unknown. The value {@code trace} is not
+     * accepted.
+     */
     static LogPriority ofWord(final String word) {
         for (final LogPriority priority : values()) {
             if (priority != TRACE && word.equals(priority == ERR ? "err" : priority.label)) {

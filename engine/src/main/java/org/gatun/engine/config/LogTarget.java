@@ -1,14 +1,14 @@
 package org.gatun.engine.config;
 
 /**
- * Where the lines of a subsystem go. Immutable.
+ * The log destinations and thresholds of a subsystem. Immutable.
  *
- * @param toLogfile writes to {@code logfile}
- * @param logfile {@code null} = none
- * @param logfilePriority threshold of the file and of standard error
- * @param syslogFacility the facility's number, shifted as in {@code syslog.h} (daemon = 24)
- * @param debug {@code null} = off, else {@link LogPriority#DEBUG} or {@link LogPriority#TRACE}, which replaces both
- *     thresholds
+ * @param toLogfile whether to write to the log file
+ * @param logfile the path of the log file, or {@code null} for none
+ * @param logfilePriority the threshold for the log file and standard error
+ * @param syslogFacility the facility number, shifted as in {@code syslog.h} (daemon is 24)
+ * @param debug {@link LogPriority#DEBUG} or {@link LogPriority#TRACE} to override both thresholds, or {@code null} for
+ *     off
  */
 public record LogTarget(
     boolean toStderr,
@@ -20,12 +20,12 @@ public record LogTarget(
     int syslogFacility,
     LogPriority debug) {
 
-    /** True if a line of this priority goes to standard error and the file, where these are used. */
+    /** Returns whether the priority passes the threshold for standard error and the log file. */
     public boolean logs(final LogPriority priority) {
         return priority.passes(debug == null ? logfilePriority : debug);
     }
 
-    /** True if a line of this priority goes to syslog, where that is used. */
+    /** Returns whether the priority passes the threshold for syslog. */
     public boolean logsToSyslog(final LogPriority priority) {
         return priority.passes(debug == null ? syslogPriority : debug);
     }

@@ -5,18 +5,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes {@link LoggingSettings} of the {@code logging} keys and {@code gatun.json_log}. A word that is not known is
- * refused with exit status 7.
+ * Reads {@link LoggingSettings} from the {@code logging} keys and {@code gatun.json_log}. An unknown value is rejected
+ * with exit status 7.
  */
 public final class LoggingReader {
     static final int FACILITY_DAEMON = 3 << 3;
 
-    /** In the section of what corosync does not know; it can change at run time like those of this one. */
+    /**
+     * In the {@code gatun} section because C corosync does not know it, but changeable at run time like the
+     * {@code logging} keys.
+     */
     static final String JSON_LOG = "gatun.json_log";
 
     private static final String PREFIX = "logging.";
     private static final String SUBSYSTEMS = PREFIX + "logger_subsys.";
-    /** What C corosync has room for, its own subsystems among them. */
+    /** C corosync's limit on the number of subsystems, including its built-in ones. */
     private static final int SUBSYSTEMS_MAX = 32;
     private static final int NAME_LENGTH_MAX = 63;
     private static final List<String> FACILITIES =
@@ -29,7 +32,7 @@ public final class LoggingReader {
         this.file = file;
     }
 
-    /** Reads and checks all keys. */
+    /** Reads and validates all logging keys. */
     public static LoggingSettings read(final ConfigFile file) throws ConfigurationException {
         return new LoggingReader(file).read();
     }
@@ -50,8 +53,8 @@ public final class LoggingReader {
     }
 
     /**
-     * The targets by name. It reads a limited number of keys, however many clients have made: each change of theirs has
-     * it read again.
+     * Returns the log targets by subsystem name. The number of keys read is bounded, because clients can create any
+     * number and each change triggers another read.
      */
     private Map<String, LogTarget> subsystems(final LogTarget common) throws ConfigurationException {
         final Map<String, LogTarget> subsystems = new HashMap<>();

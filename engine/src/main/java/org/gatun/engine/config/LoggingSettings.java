@@ -3,14 +3,14 @@ package org.gatun.engine.config;
 import java.util.Map;
 
 /**
- * The checked {@code logging} section. Immutable.
+ * The validated {@code logging} section. Immutable.
  *
- * @param fileline lines name source file and line
- * @param functionName lines name the function
- * @param blackbox lines are kept in the flight recorder
- * @param common for subsystems that have no target of their own
- * @param subsystems by name
- * @param jsonLog a file that has the lines of log files as JSON, {@code null} = none: {@code gatun.json_log}
+ * @param fileline whether messages include the source file and line
+ * @param functionName whether messages include the function name
+ * @param blackbox whether messages are kept in the flight recorder
+ * @param common the target for subsystems that have none of their own
+ * @param subsystems the targets by subsystem name
+ * @param jsonLog {@code gatun.json_log}: a file that receives the log file messages as JSON, or {@code null} for none
  */
 public record LoggingSettings(
     Timestamp timestamp,
@@ -21,22 +21,25 @@ public record LoggingSettings(
     Map<String, LogTarget> subsystems,
     String jsonLog) {
 
-    /** What a line begins with. */
+    /** The timestamp format of log messages. */
     public enum Timestamp {
-        /** Nothing. */
+        /** No timestamp. */
         OFF,
-        /** {@code Nov 22 22:59:41}. */
+        /** Second precision: {@code Nov 22 22:59:41}. */
         ON,
-        /** {@code Nov 22 22:59:41.123}; the default. */
+        /** Millisecond precision, the default: {@code Nov 22 22:59:41.123}. */
         HIRES
     }
 
-    /** The target of a subsystem. */
+    /** Returns the log target of a subsystem. */
     public LogTarget target(final String subsystem) {
         return subsystems.getOrDefault(subsystem, common);
     }
 
-    /** What is in force before a configuration is read: everything of priority info to standard error and syslog. */
+    /**
+     * Returns the settings used before the configuration is read: priority info and above, to standard error and
+     * syslog.
+     */
     public static LoggingSettings ofDefaults() {
         return new LoggingSettings(Timestamp.HIRES, false, false, true,
             new LogTarget(true, true, false, null, LogPriority.INFO, LogPriority.INFO,

@@ -3,15 +3,18 @@ package org.gatun.engine.config;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 
-/** The multicast address that is made from the name of the cluster where none is configured. */
+/** Derives the default multicast address from the cluster name. */
 final class MulticastAddresses {
     private MulticastAddresses() {
     }
 
-    /** 239.192.x.y or ff15::x, by the family of the local address; the same on every node of the cluster. */
+    /**
+     * Returns 239.192.x.y or ff15::x, depending on the family of the local address. The result is the same on every
+     * node.
+     */
     static String make(final Value clusterName, final int link, final InetAddress bindAddress) {
         int hash = 0;
-        // Its own bytes, which need not be UTF-8, without the zero that ends them.
+        // Hash the raw bytes, which need not be UTF-8, without the terminating NUL.
         final byte[] bytes = clusterName.toBytes();
         for (int i = 0; i < bytes.length - 1; i++) {
             hash = 2 * hash + bytes[i];

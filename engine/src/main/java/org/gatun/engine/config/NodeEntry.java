@@ -4,14 +4,14 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * A node of the nodelist. Immutable.
+ * An entry of the nodelist. Immutable.
  *
- * @param position the N of {@code nodelist.node.N}
- * @param nodeId unsigned; made from the IPv4 address on udp and udpu where none is configured; 0 = none
- * @param name {@code null} = none
- * @param ringAddresses as configured, by link, 8 entries, {@code null} where the node is not on that link
- * @param addresses the same, resolved
- * @param quorumVotes votes in the quorum
+ * @param position the N in {@code nodelist.node.N}
+ * @param nodeId the unsigned node id, or 0 for none. With udp and udpu, it defaults to the IPv4 address
+ * @param name the node name, or {@code null}
+ * @param ringAddresses the configured addresses of all 8 links, with {@code null} where the node is not on a link
+ * @param addresses the same addresses, resolved
+ * @param quorumVotes the node's quorum votes
  */
 public record NodeEntry(
     int position,
@@ -21,7 +21,7 @@ public record NodeEntry(
     List<InetAddress> addresses,
     int quorumVotes) {
 
-    /** True if the node has an address on {@code link}. */
+    /** Returns whether the node has an address on the link. */
     public boolean isOnLink(final int link) {
         return ringAddresses.get(link) != null;
     }

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Reads the nodelist: resolves addresses, makes node ids, finds the local node, and writes what it made into the map.
+ * Reads the nodelist: resolves addresses, derives missing node ids, finds the local node and writes the derived values
+ * back to the map.
  */
 final class NodelistReader {
     static final int LINKS_MAX = 8;
@@ -32,14 +33,14 @@ final class NodelistReader {
         this.host = host;
     }
 
-    /** The nodes in the alphabetical order of their keys. */
+    /** Returns the nodes in the lexicographic order of their keys. */
     List<NodeEntry> read() throws ConfigurationException {
         final TreeMap<String, String[]> rings = new TreeMap<>();
         final KeyCursor cursor = file.keys().iterate(PREFIX);
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             final int dot = key.indexOf('.', PREFIX.length());
             if (dot < 0 || Numbers.parse(key.substring(PREFIX.length(), dot), 0, Integer.MAX_VALUE, -1) < 0) {
-                // Of a section "node.x", which corosync does not take for a node either.
+                // A key of a section such as "node.x", which corosync does not treat as a node either.
                 continue;
             }
             final String[] addresses =
@@ -59,7 +60,7 @@ final class NodelistReader {
         return nodes;
     }
 
-    /** Our own node, {@code null} if it is not in the list. */
+    /** Finds the local node by host name and address. Returns {@code null} if it is not in the list. */
     NodeEntry findLocal(final List<NodeEntry> nodes) {
         final List<LocalNode.Candidate> candidates = new ArrayList<>(nodes.size());
         for (final NodeEntry node : nodes) {
@@ -69,7 +70,7 @@ final class NodelistReader {
         return local(nodes, node -> node.position() == position);
     }
 
-    /** The node with the id that our own has, {@code null} if it is not in the list. */
+    /** Selects the local node by id. Returns {@code null} if it is not in the list. */
     NodeEntry takeLocal(final List<NodeEntry> nodes, final int nodeId) {
         return local(nodes, node -> node.nodeId() == nodeId);
     }
@@ -125,7 +126,7 @@ final class NodelistReader {
         return made;
     }
 
-    /** The N of {@code ringN_addr}, -1 for another name. */
+    /** Returns the N in {@code ringN_addr}, or -1 for any other name. */
     private static int ringNumber(final String name) {
         if (!name.startsWith("ring") || !name.endsWith("_addr") || name.length() < "ring0_addr".length()) {
             return -1;

@@ -3,17 +3,17 @@ package org.gatun.engine.config;
 import java.nio.file.Path;
 
 /**
- * The {@code nozzle} section as it was written: as the C engine does, a value that is wrong is told when the device is
- * made, and costs the node the device alone. Immutable.
+ * The unvalidated {@code nozzle} section, which configures a virtual network device. As in C corosync, an invalid value
+ * is reported when the device is created and affects only the device. Immutable.
  *
- * @param name of the device
- * @param ipAddress into whose last bits the node id goes; {@code null} = not given
- * @param ipPrefix number of the bits of the network; {@code null} = not given
- * @param macAddress into whose last two bytes the node id goes; {@code null} = not given
- * @param scripts absolute directory of the scripts that are run when the device comes and goes
+ * @param name the device name
+ * @param ipAddress the base IP address, whose low bits receive the node id; {@code null} if not set
+ * @param ipPrefix the network prefix length; {@code null} if not set
+ * @param macAddress the base MAC address, whose last two bytes receive the node id; {@code null} if not set
+ * @param scripts the absolute directory of the device's up and down scripts
  */
 public record NozzleSettings(String name, String ipAddress, String ipPrefix, String macAddress, Path scripts) {
-    /** What the map says, {@code null} if it asks for no device. */
+    /** Reads the section, or returns {@code null} if no device is configured. */
     static NozzleSettings of(final ConfigMap keys, final Path scripts) {
         final String name = keys.getString("nozzle.name");
         return name == null ? null : new NozzleSettings(name, keys.getString("nozzle.ipaddr"),

@@ -2,21 +2,21 @@ package org.gatun.engine.config;
 
 import java.math.BigInteger;
 
-/** Decimal integers as the C library reads them: an optional sign, digits, nothing else. */
+/** Parses decimal integers like the C library: an optional sign followed only by digits. */
 final class Numbers {
     private static final BigInteger TWO_64 = BigInteger.ONE.shiftLeft(64);
 
     private Numbers() {
     }
 
-    /** The number, or {@code null} if the text is none or is outside of the range of {@code type}. */
+    /** Returns the parsed value, or {@code null} if the text is not a number in the range of {@code type}. */
     static Value parse(final ValueType type, final String text) {
         final BigInteger number = number(text);
         if (number == null) {
             return null;
         }
         if (type == ValueType.U64) {
-            // As strtoull: a minus sign negates modulo 2^64.
+            // As in strtoull, a minus sign negates modulo 2^64.
             return number.abs().compareTo(TWO_64) < 0 ? Value.ofU64(number.longValue()) : null;
         }
         if (number.bitLength() > 63 || number.longValue() < type.min() || number.longValue() > type.max()) {
@@ -25,7 +25,7 @@ final class Numbers {
         return Value.ofInteger(type, number.longValue());
     }
 
-    /** The number in {@code min..max}, or {@code otherwise}. */
+    /** Returns the parsed number if it is in {@code min..max}, otherwise the default. */
     static long parse(final String text, final long min, final long max, final long otherwise) {
         final BigInteger number = number(text);
         final boolean fits = number != null && number.bitLength() <= 63 && number.longValue() >= min

@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The keys that clients may read but not change. One thread. */
+/** The cmap keys that clients may read but not change. Not thread-safe. */
 final class ReadOnlyKeys {
     private static final String[] PREFIXES = {
         "internal_configuration.", "runtime.services.", "runtime.config.", "runtime.totem.",

@@ -1,12 +1,11 @@
 package org.gatun.engine.config;
 
 /**
- * Keeps one kind of log line, which others may cause without end, to one or a few in an interval, and counts the rest.
- * One thread.
- *
+ * Limits one kind of log message, which peers or clients could trigger without bound, to a fixed number per interval,
+ * and counts the suppressed ones. Not thread-safe.
  * <pre>
  *   if (limit.permits(nowNs)) {
- *       LOGGER.warn("Packet of an unknown sender dropped ({} more since the last such line)", limit.takeSuppressed());
+ *       LOGGER.warn("Dropping packet ({} similar messages suppressed)", limit.takeSuppressed());
  *   }
  * </pre>
  */
@@ -18,18 +17,21 @@ public final class RepeatLimit {
     private boolean started;
     private long suppressed;
 
-    /** At most one line every {@code intervalNs} nanoseconds. */
+    /** Creates a limiter that allows one message every {@code intervalNs} nanoseconds. */
     public RepeatLimit(final long intervalNs) {
         this(1, intervalNs);
     }
 
-    /** At most so many lines from the first one on until {@code intervalNs} nanoseconds later. */
+    /**
+     * Creates a limiter that allows the given number of messages per interval. An interval starts with its first
+     * message.
+     */
     public RepeatLimit(final int lines, final long intervalNs) {
         this.lines = lines;
         this.intervalNs = intervalNs;
     }
 
-    /** True if a line may be written now; if not, it is counted. */
+    /** Returns whether a message may be logged now. If not, counts it as suppressed. */
     public boolean permits(final long nowNs) {
         if (isOver(nowNs)) {
             started = true;
@@ -44,12 +46,12 @@ public final class RepeatLimit {
         return true;
     }
 
-    /** Whether the next line begins a new interval. */
+    /** Returns whether the next message would start a new interval. */
     public boolean isOver(final long nowNs) {
         return !started || nextNs - nowNs <= 0;
     }
 
-    /** How many lines were not written since the last call. */
+    /** Returns and resets the number of suppressed messages. */
     public long takeSuppressed() {
         final long count = suppressed;
         suppressed = 0;

@@ -1,21 +1,26 @@
 package org.gatun.engine.config;
 
 /**
- * Takes what a {@link ConfigGrammar} finds. A problem is told by {@link ParseProblem}; the grammar adds file and line.
+ * Receives the sections and keys found by {@link ConfigGrammar}. It reports errors by throwing {@link ParseProblem},
+ * and the parser adds the file and line.
  *
- * @param <S> what the sink wants to know again about an open section
+ * @param <S> the handler's state for an open section
  */
 interface SectionSink<S> {
-    /** A section begins; {@code path} includes its name. Returns the state of the section. */
+    /**
+     * Called when a section opens. The path includes the section's name.
+     *
+     * @return the state for the new section
+     */
     S open(S parent, String path) throws ParseProblem;
 
-    /** A key of the section {@code path}, which is empty at the top of the file. */
+    /** Called for a key in the section {@code path}, which is empty at the top level. */
     void key(S section, String path, String name, byte[] value, SourceLine where) throws ParseProblem;
 
-    /** The section ends. */
+    /** Called when a section closes. */
     void close(S section, SourceLine where) throws ParseProblem;
 
-    /** What is wrong with a line. */
+    /** A syntax or value error in the current line. */
     final class ParseProblem extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -1,28 +1,28 @@
 package org.gatun.engine.config;
 
 /**
- * The settings that an engine runs with. Immutable: a change makes others.
+ * The configuration that an engine is currently running with. Immutable: each change creates a new instance.
  *
- * @param keys as they were read; nobody changes them, while the live map has what clients have set
- * @param logging {@code null} = as the log was at the start
+ * @param keys the keys as read from the file. They are never modified; changes by clients go to the live map
+ * @param logging the logging settings, or {@code null} if unchanged since startup
  */
 public record SettingsInForce(ConfigMap keys, TotemSettings totem, LoggingSettings logging) {
-    /** Of an engine that starts. */
+    /** Creates the configuration at startup. */
     public SettingsInForce(final ConfigMap keys, final TotemSettings totem) {
         this(keys, totem, null);
     }
 
-    /** These with other timers and limits of the ring. */
+    /** Returns a copy with different ring timers and limits. */
     public SettingsInForce with(final TotemTunables tunables) {
         return new SettingsInForce(keys, totem.with(tunables), logging);
     }
 
-    /** These with another log. */
+    /** Returns a copy with different logging settings. */
     public SettingsInForce with(final LoggingSettings newLogging) {
         return new SettingsInForce(keys, totem, newLogging);
     }
 
-    /** Whether no reload lies between the two, but changes of keys at most. */
+    /** Returns whether both come from the same load of the file, with no reload in between. */
     public boolean isOfSameFile(final SettingsInForce other) {
         return keys == other.keys;
     }

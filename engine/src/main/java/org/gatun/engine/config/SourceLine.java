@@ -1,10 +1,10 @@
 package org.gatun.engine.config;
 
 /**
- * Where a key was set.
+ * The location in a configuration file where a key was set.
  *
- * @param file as it was named to the reader
- * @param line from 1
+ * @param file the file name as given to the parser
+ * @param line the line number, starting at 1
  */
 public record SourceLine(String file, int line) {
     @Override

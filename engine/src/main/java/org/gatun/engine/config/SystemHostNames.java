@@ -11,7 +11,7 @@ import org.gatun.natives.linux.Resolver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The names and addresses of this host, by the C library, as they are at the call. Any thread. */
+/** Looks up host names and addresses through the C library, without caching. Thread-safe. */
 final class SystemHostNames implements HostNames {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 

@@ -5,13 +5,14 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * The checked {@code system} section. Immutable.
+ * The validated {@code system} section. Immutable.
  *
- * @param ipcType which of the local protocol's transports is offered
- * @param roundRobin asks for real-time scheduling at the highest priority
- * @param priority without round robin: {@code max}, {@code min} or a number, {@code null} = left alone
+ * @param ipcType the IPC transport offered to clients
+ * @param roundRobin whether to request real-time scheduling at the highest priority
+ * @param priority the priority without real-time scheduling: {@code max}, {@code min}, a number, or {@code null} to
+ *     leave it unchanged
  * @param moveToRootCgroup {@code yes}, {@code no} or {@code auto}
- * @param stateDirectory holds the ring id and the tracked expected votes; it exists
+ * @param stateDirectory the existing directory that stores the ring id and the tracked expected votes
  */
 public record SystemSettings(
     IpcType ipcType,
@@ -21,12 +22,12 @@ public record SystemSettings(
     boolean allowKnetHandleFallback,
     Path stateDirectory) {
 
-    /** The directory when none is configured. */
+    /** The default state directory. */
     public static final Path DEFAULT_STATE_DIRECTORY = Path.of("/var/lib/corosync");
 
-    /** {@code system.qb_ipc_type}. */
+    /** The IPC transport ({@code system.qb_ipc_type}). */
     public enum IpcType {
-        /** Shared memory, as libqb prefers. */
+        /** libqb's default, which is shared memory. */
         NATIVE,
         /** Shared memory. */
         SHM,
@@ -35,9 +36,10 @@ public record SystemSettings(
     }
 
     /**
-     * Reads the keys, whose words the parser has checked.
+     * Reads the section. The parser has already validated its enumerated values.
      *
-     * @throws ConfigurationException with exit status 16 if the state directory is missing, 8 for a wrong priority
+     * @throws ConfigurationException with exit status 16 if the state directory is missing, or 8 if the priority is
+     *     invalid
      */
     public static SystemSettings read(final ConfigFile file) throws ConfigurationException {
         final ConfigMap keys = file.keys();
@@ -60,7 +62,7 @@ public record SystemSettings(
     private static String priority(final ConfigFile file) throws ConfigurationException {
         final String key = "system.priority";
         final String text = file.keys().getString(key);
-        // As in corosync, the key counts only where round robin is off.
+        // As in corosync, the key applies only if sched_rr is off.
         if (text == null || !"no".equals(file.keys().getString("system.sched_rr"))) {
             return null;
         }

@@ -1,9 +1,9 @@
 package org.gatun.engine.config;
 
 /**
- * The numbers of the {@code totem} section that hold for the whole ring, in the order in which they are checked: name,
- * default, and the least value in milliseconds. Their type in the file, {@link TotemTunables} and what it publishes
- * follow from this table.
+ * The ring-wide numeric options of the {@code totem} section in validation order, each with its name, default and
+ * minimum in milliseconds. Their key types, {@link TotemTunables} and the published runtime keys are derived from this
+ * table.
  */
 enum TotemNumber {
     MAX_NETWORK_DELAY("max_network_delay", 50, 30),
@@ -37,7 +37,9 @@ enum TotemNumber {
         this.minimum = minimum;
     }
 
-    /** The configured value. 0 means the default, as no key does; but it switches the warning off. */
+    /**
+     * Returns the configured value. A missing key or 0 selects the default, except that 0 disables the token warning.
+     */
     long in(final ConfigMap keys) {
         final long value = keys.getU32("totem." + key, standard);
         return value == 0 && this != TOKEN_WARNING ? standard : value;

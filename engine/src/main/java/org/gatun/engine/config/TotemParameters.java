@@ -4,14 +4,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The effective values of the {@code totem} section that the ring needs, checked and with defaults derived. Immutable;
- * a reload makes a new one. Times in milliseconds.
+ * The validated {@code totem} values that the ring uses, with derived defaults. Times are in milliseconds. Immutable: a
+ * reload creates a new instance.
  *
- * @param token token loss timeout, the coefficient already added
- * @param tokenWarning per cent of {@code token} after which a warning is logged, 0 = off
- * @param netMtu the frame size after subtraction of two multicast headers (1410 for a netmtu of 1500)
- * @param sendJoin upper bound of the random pause before a join, 0 = none
- * @param heartbeatFailuresAllowed 0 = no heartbeat
+ * @param token the token loss timeout, including the token coefficient
+ * @param tokenWarning the percentage of the token timeout after which a warning is logged, or 0 for none
+ * @param netMtu the frame size minus two multicast headers (1410 for a netmtu of 1500)
+ * @param sendJoin the upper bound of the random delay before a join, or 0 for none
+ * @param heartbeatFailuresAllowed the tolerated heartbeat failures, or 0 to disable the heartbeat
  * @param votes the configured quorum votes by node id
  * @param tieBreaker which partition votequorum prefers when votes are equal
  */
@@ -38,10 +38,13 @@ public record TotemParameters(
     boolean cancelTokenHoldOnRetransmit,
     Map<Integer, Integer> votes,
     TieBreaker tieBreaker) {
-    /** The ring has numbers for 16,384 messages at a time: with more of them in a rotation it would stand still. */
+    /**
+     * The upper bound of messages per rotation. The ring tracks 16,384 sequence numbers at a time and would stall if a
+     * rotation exceeded that.
+     */
     private static final int MESSAGES_MAX = 4096;
 
-    /** What checked values come to for a node. */
+    /** Creates a node's parameters from validated values. */
     TotemParameters(final int nodeId, final int netMtu, final TotemTunables values, final Map<Integer, Integer> votes,
         final TieBreaker tieBreaker) {
         this(
@@ -80,19 +83,23 @@ public record TotemParameters(
         return Integer.toUnsignedLong(votes.getOrDefault(id, 0));
     }
 
-    /** Returns true if so many votes are more than half of all nodes' votes. A quorum device does not count. */
+    /** Returns true if the count is more than half of all nodes' votes. A quorum device does not count. */
     public boolean isMajority(final long count) {
         return 2 * count > votes.values().stream().mapToLong(Integer::toUnsignedLong).sum();
     }
 
-    /** Makes parameters without a file: defaults, but for the keys that are named. Not thread-safe. */
+    /** Builds parameters without a configuration file, using defaults for keys that are not set. Not thread-safe. */
     public static final class Builder {
         private final ConfigMap keys = new ConfigMap();
         private final Map<Integer, Integer> votes = new HashMap<>();
         private TieBreaker tieBreaker = TieBreaker.NONE;
         private int netMtu = TransportKind.UDPU.defaultMtu() - TotemReader.TWO_MCAST_HEADERS;
 
-        /** @param nodes of the list, with the ids 1 and up and one vote each; the token timeout depends on it */
+        /**
+         * Creates a builder.
+         *
+         * @param nodes the number of nodes, which determines the token timeout. They have ids from 1 and one vote each
+         */
         public Builder(final int nodes) {
             for (int id = 1; id <= nodes; id++) {
                 votes.put(id, 1);
@@ -111,25 +118,25 @@ public record TotemParameters(
             return this;
         }
 
-        /** @param key of the section {@code totem} */
+        /** Sets a numeric key of the {@code totem} section. */
         public Builder with(final String key, final long value) {
             keys.put("totem." + key, Value.ofU32(value));
             return this;
         }
 
-        /** @param key of the section {@code totem} */
+        /** Sets a string key of the {@code totem} section. */
         public Builder with(final String key, final String value) {
             keys.put("totem." + key, Value.ofString(value));
             return this;
         }
 
-        /** Frames of another size than the default of udp and udpu. */
+        /** Overrides the default frame size of udp and udpu. */
         public Builder withNetMtu(final int bytes) {
             netMtu = bytes;
             return this;
         }
 
-        /** What one of the nodes gets. */
+        /** Builds the parameters for the given node. */
         public TotemParameters build(final int nodeId) {
             return new TotemParameters(nodeId, netMtu, TotemTunables.of(keys, votes.size()), votes, tieBreaker);
         }

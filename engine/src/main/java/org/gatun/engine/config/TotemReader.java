@@ -11,17 +11,17 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * Makes {@link TotemSettings} of a file: reads them, writes the keys that are made up into the map, and checks them
- * against each other in corosync's order.
+ * Reads {@link TotemSettings} from a configuration file, writes derived keys back to its map, and validates the
+ * settings in the same order as corosync.
  */
 public final class TotemReader {
-    /** Bytes of the shortest frame size that leaves room for data; the C engine has no limit, and fails later. */
+    /** The smallest frame size in bytes that leaves space for data. C corosync has no such limit and fails later. */
     static final int NET_MTU_MIN = 200;
-    /** Bytes of the longest frame. */
+    /** The largest frame size in bytes. */
     static final int NET_MTU_MAX = 65536;
     /**
-     * Bytes of two multicast headers, one's own and one for encapsulation in recovery, which a frame must hold besides
-     * its packet.
+     * The per-frame overhead in bytes: the message's own multicast header, and a second one for encapsulation during
+     * recovery.
      */
     static final int TWO_MCAST_HEADERS = 90;
 
@@ -31,21 +31,25 @@ public final class TotemReader {
     private final ConfigFile file;
     private final HostNames host;
     private final TotemSettings before;
-    /** This node's id, 0 = to be found. */
+    /** The local node id, or 0 to detect it. */
     private final int self;
     private final List<String> warnings = new ArrayList<>();
 
-    /** Of an engine that starts: it looks for itself in the nodelist by the host's names and addresses. */
+    /** Creates a reader for startup that finds the local node by the host's names and addresses. */
     public TotemReader(final ConfigFile file, final HostNames host) {
         this(file, host, null, 0);
     }
 
-    /** Of an engine that starts and knows which node of the nodelist it is. */
+    /** Creates a reader for startup with a known local node id. */
     public TotemReader(final ConfigFile file, final HostNames host, final int nodeId) {
         this(file, host, null, nodeId);
     }
 
-    /** @param before of an engine that runs: it is the node that it was */
+    /**
+     * Creates a reader for a reload, which keeps the local node id.
+     *
+     * @param before the running engine's settings
+     */
     TotemReader(final ConfigFile file, final HostNames host, final TotemSettings before) {
         this(file, host, before, before.localNode().nodeId());
     }
@@ -57,15 +61,15 @@ public final class TotemReader {
         this.self = self;
     }
 
-    /** Warnings for the log, of settings that are ignored. */
+    /** Returns warnings about ignored settings, for the caller to log. */
     public List<String> warnings() {
         return List.copyOf(warnings);
     }
 
     /**
-     * Reads and checks.
+     * Reads and validates the settings.
      *
-     * @throws ConfigurationException with exit status 8, and a text with key, file and line
+     * @throws ConfigurationException with exit status 8 and a message that names the key, file and line
      */
     public TotemSettings read() throws ConfigurationException {
         final ConfigMap keys = file.keys();
@@ -115,13 +119,13 @@ public final class TotemReader {
             List.copyOf(links), transport == TransportKind.KNET ? tunables.knet(linkMode, crypto, nozzle()) : null);
     }
 
-    /** Votequorum reports an invalid value, and then breaks no ties. */
+    /** Treats an invalid value as no tie breaker, like votequorum, which reports the error. */
     private static TieBreaker tieBreaker(final ConfigMap keys) {
         return keys.getU8("quorum.auto_tie_breaker", 0) == 0 ? TieBreaker.NONE : Objects.requireNonNullElse(
             TieBreaker.parse(keys.getString("quorum.auto_tie_breaker_node")), TieBreaker.NONE);
     }
 
-    /** What only libknet has. */
+    /** Rejects features that only libknet supports. */
     private void checkJavaKnet(final List<LinkSettings> links) throws ConfigurationException {
         final String advice = " requires gatun.knet_implementation: libknet";
         for (final LinkSettings link : links) {
@@ -284,11 +288,11 @@ public final class TotemReader {
         }
         final int link = links.getFirst().link();
         if (link != 0) {
-            // The C engine takes it, and finds no other node.
+            // C corosync accepts this, but then finds no other node.
             throw file.refuse(nodeKey(local, "ring" + link + "_addr"),
                 transport.word() + " uses only link 0, which is configured with ring0_addr");
         }
-        // The C engine finds these two out by ending when the ring starts.
+        // C corosync detects these two errors only by exiting when the ring starts.
         if (links.getFirst().bindAddress() == null) {
             throw file.refuse(nodeKey(local, "ring0_addr"), "is required for the local node");
         }

@@ -3,18 +3,18 @@ package org.gatun.engine.config;
 import java.util.List;
 
 /**
- * The checked {@code totem} section and nodelist. Immutable.
+ * The validated {@code totem} section and nodelist. Immutable.
  *
- * @param transport which wire
- * @param ipVersion which addresses of a name are taken
- * @param clusterName {@code null} = none
- * @param configVersion u64, 0 = not compared with other nodes
- * @param tunables what can change while the engine runs, as the file or a client says it
- * @param parameters what follows from that for the ring
- * @param nodes by the alphabetical order of their keys (0, 1, 10, 2)
- * @param localNode our entry of {@code nodes}
- * @param links configured links in ascending order; exactly one on udp and udpu, with a bind address
- * @param knet settings of the knet transport, {@code null} on the others
+ * @param transport the network transport
+ * @param ipVersion the address family preference for resolving names
+ * @param clusterName the cluster name, or {@code null}
+ * @param configVersion the unsigned configuration version, or 0 not to compare it with other nodes
+ * @param tunables the values that can change at run time, as set by the file or a client
+ * @param parameters the ring parameters derived from the tunables
+ * @param nodes the nodes in the lexicographic order of their keys (0, 1, 10, 2)
+ * @param localNode the local node's entry
+ * @param links the configured links in ascending order; with udp and udpu, exactly one, which has a bind address
+ * @param knet the knet settings, or {@code null} for other transports
  */
 public record TotemSettings(
     TransportKind transport,
@@ -27,17 +27,17 @@ public record TotemSettings(
     NodeEntry localNode,
     List<LinkSettings> links,
     KnetSettings knet) {
-    /** Packets of unknown senders are dropped. */
+    /** Returns whether packets from unconfigured senders are dropped. */
     public boolean blockUnlistedIps() {
         return tunables.blocksUnlistedIps();
     }
 
-    /** How many nodes have an address on link 0, from which the token timeout derives. */
+    /** Returns the number of nodes with an address on link 0, which determines the token timeout. */
     public int nodesOnFirstLink() {
         return (int)nodes.stream().filter(node -> node.addresses().getFirst() != null).count();
     }
 
-    /** These settings with other links. */
+    /** Returns a copy with different links. */
     TotemSettings withLinks(final List<LinkSettings> newLinks) {
         return new TotemSettings(transport, ipVersion, clusterName, configVersion, tunables,
             parameters, nodes, localNode, newLinks, knet);
@@ -49,7 +49,7 @@ public record TotemSettings(
             .max().orElse(0), 0, Integer.MAX_VALUE);
     }
 
-    /** These settings with other timers and limits, whose {@link TotemTunables#refusal()} is {@code null}. */
+    /** Returns a copy with different timers and limits, whose {@link TotemTunables#refusal()} must be {@code null}. */
     public TotemSettings with(final TotemTunables others) {
         return new TotemSettings(transport, ipVersion, clusterName, configVersion, others,
             new TotemParameters(localNode.nodeId(), parameters.netMtu(), others, parameters.votes(),
@@ -58,7 +58,7 @@ public record TotemSettings(
             knet == null ? null : others.tune(knet));
     }
 
-    /** Writes the {@code runtime.config.totem} keys, which tell what is in force. */
+    /** Publishes the effective values as {@code runtime.config.totem} keys. */
     public void publish(final ConfigMap map) {
         tunables.publish(map);
         for (final LinkSettings link : links) {

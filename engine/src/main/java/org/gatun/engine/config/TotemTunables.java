@@ -5,28 +5,31 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What can change of the {@code totem} section while the engine runs, timers and limits above all: configured values,
- * defaults, and what is derived from the token timeout and the number of nodes. Immutable. Made at start, at reload,
- * and when a client changes a key.
+ * The {@code totem} values that can change at run time, mainly timers and limits. Combines configured values, defaults,
+ * and values derived from the token timeout and the node count. Immutable: a new instance is created at startup, on
+ * reload, and when a client changes a key.
  */
 public final class TotemTunables {
-    /** Of the keys that have the values in force. */
+    /** The prefix of the keys that publish the effective values. */
     public static final String IN_FORCE = "runtime.config.totem.";
 
     private static final String COMPRESSION_MODEL = "totem.knet_compression_model";
 
-    /** What is wrong, and with which key. */
+    /** A validation error and the key that caused it. */
     record Problem(String key, String text) {
     }
 
     private final Map<TotemNumber, Long> values = new EnumMap<>(TotemNumber.class);
     private final boolean retransmitDerived;
-    /** Of the keys that are there. */
+    /** The actual types of the keys that are set. */
     private final Map<TotemNumber, ValueType> types = new EnumMap<>(TotemNumber.class);
     private final boolean blocksUnlistedIps;
     private final boolean cancelsTokenHoldOnRetransmit;
     private final String compressionModel;
-    /** The bytes that a client gave: text that is not UTF-8 would be another one here, and too long for the map. */
+    /**
+     * The raw bytes that a client set. Decoding invalid UTF-8 would change them and could exceed the map's length
+     * limit.
+     */
     private final Value givenCompressionModel;
     private final int compressionLevel;
 
@@ -44,7 +47,7 @@ public final class TotemTunables {
         retransmitDerived = value(TotemNumber.TOKEN_RETRANSMIT) == 0;
         derive(TotemNumber.TOKEN_RETRANSMIT, token() / (value(TotemNumber.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST) + 0.2));
         derive(TotemNumber.HOLD, value(TotemNumber.TOKEN_RETRANSMIT) * 0.8 - 10);
-        // The C engine keeps this product in single precision.
+        // C corosync computes this product in single precision.
         derive(TotemNumber.CONSENSUS, (float)(1.2 * token()));
         blocksUnlistedIps = !"no".equals(keys.getString("totem.block_unlisted_ips"));
         cancelsTokenHoldOnRetransmit = "yes".equals(keys.getString("totem.cancel_token_hold_on_retransmit"));
@@ -56,7 +59,7 @@ public final class TotemTunables {
         compressionLevel = (int)keys.getInteger(ValueType.I32, "totem.knet_compression_level", 0);
     }
 
-    /** A default that follows from other values. */
+    /** Sets a derived default, unless the value is configured. */
     private void derive(final TotemNumber number, final double value) {
         values.replace(number, 0L, (long)value);
     }
@@ -66,23 +69,23 @@ public final class TotemTunables {
     }
 
     /**
-     * The values that the map holds now; for a client's change of a key, to be checked with {@link #refusal()}.
+     * Reads the current values from the map. After a client's change, validate the result with {@link #refusal()}.
      *
      * @param keys the map with the {@code totem} section
-     * @param nodes number of nodes with an address on link 0. (C corosync 3.1.7 counts a node twice whose only key is
-     *     ring0_addr, by an oversight that gives it a longer token timeout; this is not followed.)
+     * @param nodes the number of nodes with an address on link 0. (C corosync 3.1.7 counts a node twice if its only key
+     *     is ring0_addr, which lengthens the token timeout. That bug is not reproduced.)
      */
     public static TotemTunables of(final ConfigMap keys, final int nodes) {
         return new TotemTunables(keys, nodes);
     }
 
-    /** What is wrong with the values, key first; {@code null} if they can be put in force. */
+    /** Returns a validation error that starts with the key, or {@code null} if the values are valid. */
     public String refusal() {
         final Problem problem = problem();
         return problem == null ? null : problem.key() + ": " + problem.text();
     }
 
-    /** The first value that is out of its range, {@code null} if all are good. */
+    /** Returns the first invalid value, or {@code null} if all are valid. */
     Problem problem() {
         return values.keySet().stream().map(this::problem).filter(Objects::nonNull).findFirst().orElse(null);
     }
@@ -111,12 +114,12 @@ public final class TotemTunables {
         return null;
     }
 
-    /** A value as the ring takes it: what exceeds an {@code int} is the largest one. */
+    /** Returns the value clamped to {@code Integer.MAX_VALUE}. */
     int limited(final TotemNumber number) {
         return (int)Math.min(value(number), Integer.MAX_VALUE);
     }
 
-    /** The token timeout in milliseconds, the coefficient added. */
+    /** Returns the token timeout in milliseconds, including the token coefficient. */
     long token() {
         return value(TotemNumber.TOKEN);
     }
@@ -134,14 +137,17 @@ public final class TotemTunables {
             compressionLevel, value(TotemNumber.KNET_PMTUD_INTERVAL), value(TotemNumber.KNET_MTU), nozzle);
     }
 
-    /** Compression stays: it changes with the file alone, which is checked. */
+    /**
+     * Returns the knet settings with the current MTU values. Compression is kept, since it changes only through a
+     * validated reload.
+     */
     KnetSettings tune(final KnetSettings knet) {
         return new KnetSettings(knet.linkMode(), knet.crypto(), knet.compressionModel(), knet.compressionThreshold(),
             knet.compressionLevel(), value(TotemNumber.KNET_PMTUD_INTERVAL), value(TotemNumber.KNET_MTU),
             knet.nozzle());
     }
 
-    /** Writes the {@code runtime.config.totem} keys of the values in force, those of links apart. */
+    /** Publishes the effective values as {@code runtime.config.totem} keys, except those of links. */
     public void publish(final ConfigMap map) {
         values.forEach((number, value) -> put(map, number.key, value));
         put(map, "block_unlisted_ips", blocksUnlistedIps ? 1 : 0);

@@ -1,6 +1,6 @@
 package org.gatun.engine.config;
 
-/** One tracking request on a {@link ConfigMap}. Ends with {@link #close()}. The map's thread. */
+/** A subscription to changes in a {@link ConfigMap}, active until {@link #close()}. Confined to the map's thread. */
 public final class Track implements AutoCloseable {
     private final ConfigMap map;
     private final String key;
@@ -19,7 +19,7 @@ public final class Track implements AutoCloseable {
         return key;
     }
 
-    /** Stops tracking; nothing more is reported, not even of the change in progress. Idempotent. */
+    /** Cancels the subscription, including for a change that is currently being reported. Idempotent. */
     @Override
     public void close() {
         if (open) {
@@ -32,7 +32,7 @@ public final class Track implements AutoCloseable {
         return open && concerns(changed, event);
     }
 
-    /** Whether it is about such a change, open or not. */
+    /** Returns whether the key and event match this subscription, even if it is closed. */
     boolean concerns(final String changed, final int event) {
         return (flags & event) != 0
             && ((flags & ConfigMap.TRACK_PREFIX) != 0 ? changed.startsWith(key) : changed.equals(key));

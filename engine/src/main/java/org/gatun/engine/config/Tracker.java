@@ -1,14 +1,14 @@
 package org.gatun.engine.config;
 
-/** Told of changes of a {@link ConfigMap} that it tracks, on the map's thread, synchronously with the change. */
+/** A listener for changes in a {@link ConfigMap}. Called synchronously on the map's thread. */
 @FunctionalInterface
 public interface Tracker {
     /**
-     * A key was added, modified or deleted. The map already has the new state; it may be changed from here.
+     * Called after a key has been added, modified or deleted. The listener may modify the map.
      *
      * @param event {@link ConfigMap#TRACK_DELETE}, {@link ConfigMap#TRACK_MODIFY} or {@link ConfigMap#TRACK_ADD}
-     * @param newValue {@code null} if deleted
-     * @param oldValue {@code null} if added, and for counters that the engine bumps in place
+     * @param newValue the new value, or {@code null} if the key was deleted
+     * @param oldValue the previous value, or {@code null} if the key was added or is a counter
      */
     void onChange(String key, int event, Value newValue, Value oldValue);
 }

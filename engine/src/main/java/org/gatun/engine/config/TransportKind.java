@@ -1,8 +1,8 @@
 package org.gatun.engine.config;
 
-/** {@code totem.transport}. Immutable; any thread. */
+/** The network transport ({@code totem.transport}). */
 public enum TransportKind {
-    /** libknet's wire, the default. */
+    /** The knet protocol, the default. */
     KNET("knet", 65536),
     /** UDP unicast to each member. */
     UDPU("udpu", 1500),
@@ -17,17 +17,17 @@ public enum TransportKind {
         this.defaultMtu = defaultMtu;
     }
 
-    /** The word in the configuration file. */
+    /** Returns the value as written in the configuration file. */
     public String word() {
         return word;
     }
 
-    /** The {@code netmtu} in bytes when none is configured. */
+    /** Returns the default {@code netmtu} in bytes. */
     public int defaultMtu() {
         return defaultMtu;
     }
 
-    /** {@code null} for an unknown word. */
+    /** Returns the transport for a configuration value, or {@code null} if it is unknown. */
     static TransportKind of(final String word) {
         for (final TransportKind kind : values()) {
             if (kind.word.equals(word)) {

@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * A typed value of the configuration map: a type and its bytes in the machine's byte order, as the library sees them.
- * Text carries its terminating zero byte. Immutable; any thread.
+ * A cmap value: a type and its bytes in native byte order, as libcmap sees them. Strings include the terminating NUL.
+ * Immutable.
  */
 public final class Value {
     private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.nativeOrder());
@@ -26,7 +26,7 @@ public final class Value {
         this.bytes = bytes;
     }
 
-    /** The low bits of {@code number} as an integer type. */
+    /** Returns an integer value, truncated to the width of the type. */
     public static Value ofInteger(final ValueType type, final long number) {
         if (!type.isInteger()) {
             throw new IllegalArgumentException("not an integer type: type=" + type);
@@ -61,7 +61,7 @@ public final class Value {
         return ofInteger(ValueType.I32, number);
     }
 
-    /** Takes the low 32 bits, so that a node id held in an {@code int} may be given as it is. */
+    /** Returns a {@code u32} value from the low 32 bits, so a node id held in an {@code int} can be passed directly. */
     public static Value ofU32(final long number) {
         return ofInteger(ValueType.U32, number);
     }
@@ -86,7 +86,7 @@ public final class Value {
         return new Value(ValueType.DBL, bytes);
     }
 
-    /** Text in UTF-8, up to its first zero character. */
+    /** Returns a UTF-8 string value, truncated at the first NUL. */
     public static Value ofString(final String text) {
         return text(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -95,7 +95,7 @@ public final class Value {
         return new Value(ValueType.BIN, bytes.clone());
     }
 
-    /** The text in {@code bytes}, up to the first zero byte or the end. */
+    /** Returns a string value from raw bytes, truncated at the first NUL. */
     static Value text(final byte[] bytes) {
         int length = 0;
         while (length < bytes.length && bytes[length] != 0) {
@@ -105,10 +105,10 @@ public final class Value {
     }
 
     /**
-     * A value from bytes that a client gave. Numbers must have the length of their type; text may lack the zero byte,
-     * but nothing may follow it.
+     * Creates a value from bytes supplied by a client. A number must have exactly the length of its type. A string may
+     * omit the NUL, but nothing may follow one.
      *
-     * @return {@code null} if the length does not fit the type (the answer is then {@code CS_ERR_INVALID_PARAM})
+     * @return the value, or {@code null} if the length is invalid, which clients see as {@code CS_ERR_INVALID_PARAM}
      */
     public static Value fromBytes(final ValueType type, final byte[] bytes) {
         return switch (type) {
@@ -125,22 +125,26 @@ public final class Value {
         return type;
     }
 
-    /** The length in bytes, the zero byte of text counted. */
+    /** Returns the length in bytes, including a string's terminating NUL. */
     public int length() {
         return bytes.length;
     }
 
-    /** A copy of the bytes. */
+    /** Returns a copy of the bytes. */
     public byte[] toBytes() {
         return bytes.clone();
     }
 
-    /** Writes all {@link #length()} bytes. */
+    /** Copies all {@link #length()} bytes to the segment. */
     public void copyTo(final MemorySegment segment, final long offset) {
         MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset, bytes.length);
     }
 
-    /** Writes at most {@code length} bytes; returns how many. */
+    /**
+     * Copies at most {@code length} bytes to the segment.
+     *
+     * @return the number of bytes copied
+     */
     public int copyTo(final MemorySegment segment, final long offset, final int length) {
         final int n = Math.min(length, bytes.length);
         MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset, n);
@@ -148,9 +152,10 @@ public final class Value {
     }
 
     /**
-     * An integer, extended as its type says; {@link ValueType#U64} as its 64 bits.
+     * Returns the integer, sign- or zero-extended according to its type. A {@link ValueType#U64} is returned as its raw
+     * bits.
      *
-     * @throws IllegalStateException if the type is not an integer
+     * @throws IllegalStateException if the value is not an integer
      */
     public long asLong() {
         return switch (type) {
@@ -165,7 +170,7 @@ public final class Value {
         };
     }
 
-    /** The low 32 bits of {@link #asLong()}. */
+    /** Returns the low 32 bits of {@link #asLong()}. */
     public int asInt() {
         return (int)asLong();
     }
@@ -184,7 +189,7 @@ public final class Value {
         return Double.longBitsToDouble((long)LONG.get(bytes, 0));
     }
 
-    /** The text without its zero byte. */
+    /** Returns the string without its terminating NUL. */
     public String asString() {
         if (type != ValueType.STR) {
             throw mismatch("str");
@@ -206,7 +211,7 @@ public final class Value {
         return type.code() * 31 + Arrays.hashCode(bytes);
     }
 
-    /** The value as text: {@code 3000}. */
+    /** Formats the value without its type, such as {@code 3000}. */
     public String plain() {
         return switch (type) {
             case FLT -> Float.toString(asFloat());
@@ -218,7 +223,7 @@ public final class Value {
         };
     }
 
-    /** The value as text with its type: {@code 3000 (u32)}. */
+    /** Formats the value with its type, such as {@code 3000 (u32)}. */
     @Override
     public String toString() {
         return plain() + " (" + type.label() + ')';

@@ -2,10 +2,7 @@ package org.gatun.engine.config;
 
 import java.util.Locale;
 
-/**
- * The types of the configuration map, with the numbers and names of corosync's {@code icmap_value_types_t}. Immutable;
- * any thread.
- */
+/** The type of a cmap value, with the codes and names of corosync's {@code icmap_value_types_t}. */
 public enum ValueType {
     /** Signed, 8 bits. */
     I8(1, 1, true),
@@ -27,9 +24,9 @@ public enum ValueType {
     FLT(9, 4, true),
     /** IEEE 754, 64 bits. */
     DBL(10, 8, true),
-    /** Text and a terminating zero byte, which the length counts. */
+    /** A NUL-terminated string, whose length includes the NUL. */
     STR(11, 0, false),
-    /** Any bytes. */
+    /** Arbitrary bytes. */
     BIN(12, 0, false);
 
     private static final ValueType[] BY_CODE = new ValueType[13];
@@ -52,42 +49,42 @@ public enum ValueType {
         this.label = name().toLowerCase(Locale.ROOT);
     }
 
-    /** The number on the wire, 1..12. */
+    /** Returns the type code used in IPC messages, 1..12. */
     public int code() {
         return code;
     }
 
-    /** The length of every value of this type in bytes, 0 where it varies. */
+    /** Returns the size of a value in bytes, or 0 if it is variable. */
     public int length() {
         return length;
     }
 
-    /** The name that the tools print: {@code u32}, {@code str}. */
+    /** Returns the name that the tools print, such as {@code u32} or {@code str}. */
     public String label() {
         return label;
     }
 
-    /** True for the eight integer types, which can be adjusted. */
+    /** Returns whether this is one of the eight integer types. */
     public boolean isInteger() {
         return code <= U64.code;
     }
 
-    /** True if the top bit is a sign; of no meaning for text and binary. */
+    /** Returns whether this numeric type is signed. Meaningless for strings and binary values. */
     public boolean isSigned() {
         return signed;
     }
 
-    /** The lowest value of an integer type. */
+    /** Returns the minimum value of an integer type. */
     public long min() {
         return signed ? -1L << (length * 8 - 1) : 0;
     }
 
-    /** The highest value of an integer type; for {@link #U64} the bits of 2^64-1, which is -1. */
+    /** Returns the maximum value of an integer type. For {@link #U64} this is -1, the bit pattern of 2^64-1. */
     public long max() {
         return signed ? ~min() : length == 8 ? -1L : (1L << length * 8) - 1;
     }
 
-    /** The type of a number from the wire, {@code null} for a number that is none. */
+    /** Returns the type with the given code, or {@code null} if there is none. */
     public static ValueType of(final int code) {
         return code > 0 && code < BY_CODE.length ? BY_CODE[code] : null;
     }

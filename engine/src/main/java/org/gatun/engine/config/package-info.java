@@ -1,4 +1,2 @@
-/**
- * The {@code corosync.conf} grammar, its typed model and checks, and the configuration map that all read.
- */
+/** The {@code corosync.conf} parser, the typed and validated settings, and the shared configuration map (cmap). */
 package org.gatun.engine.config;

@@ -1,13 +1,20 @@
 package org.gatun.engine.runtime;
 
-/** A duty that an {@link AgentLoop} runs. It does not know which thread that is, nor what else runs there. */
+/**
+ * A unit of work that an {@link AgentLoop} polls in its duty cycle. It makes no assumptions about its thread or the
+ * other agents on it.
+ */
 interface Agent {
-    /** Does what is due, a bounded amount of it; what was done, 0 = nothing. */
+    /**
+     * Performs a bounded amount of pending work.
+     *
+     * @return the amount of work done, or 0 if idle
+     */
     int doWork(long nowNs);
 
     /**
-     * When {@link #doWork} has to be called at the latest, on the clock of {@code nowNs}; {@code nowNs} itself = at
-     * once.
+     * Returns the latest time at which {@link #doWork} must be called, on the same clock as {@code nowNs}. Returning
+     * {@code nowNs} means immediately.
      */
     long nextDeadlineNs(long nowNs);
 }

@@ -4,12 +4,12 @@ import org.gatun.engine.config.GatunSettings.Idle;
 import org.gatun.engine.runtime.seam.Doorbell;
 
 /**
- * The duty cycle of one thread: descriptors first, so that what has arrived is seen before a timer that ran out
- * meanwhile is believed, then the agents, then sleep until the next descriptor, deadline or ring of the {@link
- * #doorbell}.
+ * The event loop of one thread. Each duty cycle polls the file descriptors, runs the agents, and then sleeps until the
+ * next I/O event, deadline or {@link #doorbell} signal. Descriptors come first, so that input that has already arrived
+ * is processed before a timer expires.
  */
 final class AgentLoop {
-    /** No sleep is longer, in nanoseconds. */
+    /** The maximum sleep time in nanoseconds. */
     static final long LONGEST_SLEEP_NS = 1_000_000_000L;
     /** How long {@link Idle#BACKOFF} polls after the last work before it sleeps, in nanoseconds. */
     private static final long BACKOFF_NS = 50_000;
@@ -22,8 +22,10 @@ final class AgentLoop {
     private volatile boolean running = true;
 
     /**
-     * @param doorbell whose ringing ends a sleep, rung by whoever leaves work for the agents on another thread
-     * @param turns gets the length of each cycle without its sleep
+     * Creates a loop.
+     *
+     * @param doorbell wakes the loop when another thread submits work for its agents
+     * @param turns records the duration of each duty cycle, excluding sleep
      */
     AgentLoop(final Waiter waiter, final Idle idle, final Doorbell doorbell, final TurnLengths turns,
         final Agent... agents) {
@@ -66,7 +68,7 @@ final class AgentLoop {
     }
 
     private int sleep(final long nowNs) {
-        // Armed before the agents are asked: what is left for them from now on ends the sleep.
+        // Arm before querying the agents, so that work submitted from now on ends the sleep.
         doorbell.arm();
         long deadlineNs = nowNs + LONGEST_SLEEP_NS;
         for (final Agent agent : agents) {
@@ -88,13 +90,13 @@ final class AgentLoop {
         }
     }
 
-    /** Ends {@link #run} after the current cycle. Any thread. */
+    /** Makes {@link #run} return after the current cycle. Thread-safe. */
     void stop() {
         running = false;
         waiter.wake();
     }
 
-    /** Ends a sleep. Any thread. */
+    /** Wakes the loop if it is sleeping. Thread-safe. */
     void wake() {
         waiter.wake();
     }

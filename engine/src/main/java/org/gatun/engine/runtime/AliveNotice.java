@@ -1,15 +1,16 @@
 package org.gatun.engine.runtime;
 
-/**
- * Tells systemd that this thread works, where its watchdog asks for that: it ends an engine of which it has not heard
- * in time.
- */
+/** Sends keep-alive notifications to the systemd watchdog, if it is enabled. systemd kills the engine if they stop. */
 final class AliveNotice implements Agent {
     private final Runnable systemd;
     private final long periodNs;
     private long nextNs;
 
-    /** @param watchdogNs how long systemd waits, 0 = it does not */
+    /**
+     * Creates a notifier that runs twice per watchdog timeout.
+     *
+     * @param watchdogNs the watchdog timeout, or 0 if it is disabled
+     */
     AliveNotice(final Runnable systemd, final long watchdogNs, final long nowNs) {
         this.systemd = systemd;
         periodNs = watchdogNs / 2;

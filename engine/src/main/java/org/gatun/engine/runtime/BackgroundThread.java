@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One thread for work that may wait, started by {@link #start} or the first work. It does one thing after the other, so
- * what must not wait for each other needs a thread each. As an agent, it runs on the services' thread what the work has
- * returned.
+ * A single thread for blocking tasks, started by {@link #start} or the first task. Tasks run sequentially, so tasks
+ * that must not delay each other need separate instances. As an agent, it runs each task's completion callback on the
+ * service thread.
  */
 final class BackgroundThread implements Background, Agent {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -24,11 +24,13 @@ final class BackgroundThread implements Background, Agent {
     private final Runnable wake;
 
     /**
-     * @param name the thread's
-     * @param wake ends a sleep of the services' thread; any thread
+     * Creates the executor without starting its thread.
+     *
+     * @param name the thread name
+     * @param wake wakes the service thread; must be thread-safe
      */
     BackgroundThread(final String name, final Runnable wake) {
-        // A daemon: the process does not wait for a disk that never answers.
+        // A daemon thread, so that a hung disk cannot block process exit.
         thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
             work -> Thread.ofPlatform().name(name).daemon().unstarted(() -> {
                 Scheduling.stepBehindEngine();
@@ -38,8 +40,8 @@ final class BackgroundThread implements Background, Agent {
     }
 
     /**
-     * Starts the thread before there is work: later the host may have none to give. It goes behind the caller's, which
-     * is the engine's.
+     * Starts the thread eagerly, since thread creation may fail later. It runs at a lower priority than the calling
+     * engine thread.
      */
     void start() {
         thread.prestartCoreThread();
@@ -59,24 +61,24 @@ final class BackgroundThread implements Background, Agent {
         });
     }
 
-    /** Has something done after which nothing follows, not even a wake-up. */
+    /** Runs a task without a completion callback or wake-up. */
     void executeAlone(final Runnable work) {
         thread.execute(() -> {
             try {
                 work.run();
             } catch (final RuntimeException | Error e) {
-                // With it the thread would end.
+                // An uncaught exception would terminate the thread.
                 LOG.error("Background task failed", e);
             }
         });
     }
 
-    /** Takes no more; the thread ends after what is under way. */
+    /** Stops accepting tasks. The thread exits once the submitted ones have finished. */
     void end() {
         thread.shutdown();
     }
 
-    /** As {@link #end}, and waits for it, but not for ever. */
+    /** Calls {@link #end} and waits a bounded time for the thread to exit. */
     void finish() {
         end();
         try {

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leaves the last log lines in the state directory, as {@code fdata-TIME-PID} with the link {@code fdata} to the
- * newest, where C corosync's tool looks for them, and beside it what the Java VM has recorded, if it does, as {@code
- * fdata-TIME-PID.jfr}.
+ * Dumps the most recent log messages to {@code fdata-TIME-PID} in the state directory, and points the symlink
+ * {@code fdata} at the newest dump, where C corosync's tool expects it. If a JFR recording is running, it is written to
+ * {@code fdata-TIME-PID.jfr}.
  */
 final class BlackBox {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -40,8 +40,10 @@ final class BlackBox {
     private Dump last = state;
 
     /**
-     * @param recording {@code null} if the Java VM does not record
-     * @param background for what the services' thread asks for
+     * Creates the black box.
+     *
+     * @param recording the JFR recording, or {@code null} if there is none
+     * @param background runs the dumps that the service thread requests
      */
     BlackBox(final LoggingSystem logging, final Path directory, final VmRecording recording,
         final Background background) {
@@ -53,17 +55,14 @@ final class BlackBox {
         state.end();
     }
 
-    /** Writes the files and returns; any thread. What goes wrong is logged. */
+    /** Writes the dump files synchronously and logs any error. Thread-safe. */
     void dump() {
         final Path file = file();
         dumpLog(file);
         dumpRecording(file);
     }
 
-    /**
-     * Writes the log's file; that of the recording, which takes long, follows by itself, but for dumps that come while
-     * one is written.
-     */
+    /** Writes the log dump, and starts the slow JFR dump on a separate thread unless one is already running. */
     private boolean dumpQuickly() {
         final Path file = file();
         dumpLog(file);
@@ -81,14 +80,17 @@ final class BlackBox {
         return true;
     }
 
-    /** Has the files written. On the services' thread, where {@link #afterDump} tells the end of the log's. */
+    /**
+     * Requests an asynchronous dump; {@link #afterDump} reports when the log file is written. Call on the service
+     * thread.
+     */
     void dumpLater() {
         final Dump dump = new Dump();
         last = dump;
         files.request(done -> dump.end());
     }
 
-    /** Runs {@code next} when the last dump that was asked for on the services' thread is done. */
+    /** Runs {@code next} when the last dump requested on the service thread has completed. */
     void afterDump(final Runnable next) {
         last.then(next);
     }
@@ -115,7 +117,7 @@ final class BlackBox {
             Files.deleteIfExists(link);
             Files.createSymbolicLink(link, file);
         } catch (final FileAlreadyExistsException e) {
-            // Another thread has just dumped, too.
+            // Another thread dumped concurrently.
             LOG.debug("{} was already updated", link);
         } catch (final IOException e) {
             LOG.error("Can't create symlink to '{}' for corosync blackbox file '{}': {}", file, link, e.toString());
@@ -123,8 +125,8 @@ final class BlackBox {
     }
 
     /**
-     * Logs all keys with their values, for the black box, some in each turn; once where it is asked for again
-     * meanwhile. On the maps' thread, where {@link #afterDump} tells the end.
+     * Logs all keys and values for the black box, one batch at a time. A request made while this is in progress is
+     * coalesced. Call on the maps' thread; {@link #afterDump} reports completion.
      */
     void logState(final ConfigMap config, final StatisticsMap statistics) {
         last = state;
@@ -145,14 +147,14 @@ final class BlackBox {
             }
             LOG.debug("{} = {}", key, values.apply(key));
         }
-        // A large cluster has more keys than lines can wait.
+        // Flush between batches: a large cluster has more keys than the log queue can hold.
         background.execute(() -> {
             logging.flushBlackBox();
             return () -> logKeys(keys, values, next);
         });
     }
 
-    /** What was asked for on the services' thread, and who waits for its end there. */
+    /** A dump requested on the service thread, with the callbacks that wait for it. */
     private static final class Dump {
         private final List<Runnable> waiting = new ArrayList<>();
         private boolean isDone;

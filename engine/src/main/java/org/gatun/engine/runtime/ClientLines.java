@@ -5,23 +5,23 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.gatun.engine.config.RepeatLimit;
 
-/**
- * Keeps log lines of one kind, which clients can cause as often as they like, to a few for each user, and counts the
- * others. One thread.
- */
+/** Rate-limits one kind of client-triggered log message per user, and counts the suppressed ones. Not thread-safe. */
 final class ClientLines {
     private static final int LINES = 10;
     private static final long INTERVAL_NS = 10_000_000_000L;
-    /** A user may have thousands of ids at his disposal: beyond so many at a time, all others share one limit. */
+    /**
+     * The maximum number of uids with their own limiter. One user may control thousands of uids, so any further ones
+     * share a limiter.
+     */
     private static final int USERS = 32;
 
     private final Map<Integer, RepeatLimit> users = new HashMap<>();
     private final RepeatLimit others = new RepeatLimit(LINES, INTERVAL_NS);
 
     /**
-     * Writes a line unless the user has had his.
+     * Logs a message unless the user has exceeded the limit.
      *
-     * @param line gets what is to be put at its end: empty, or how many lines were left out before
+     * @param line logs the message, given a suffix that is empty or states how many messages were suppressed
      */
     void write(final int uid, final Consumer<String> line) {
         final long nowNs = System.nanoTime();

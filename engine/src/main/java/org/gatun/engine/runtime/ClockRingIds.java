@@ -5,9 +5,9 @@ import java.time.temporal.ChronoUnit;
 import org.gatun.engine.totem.RingIdStore;
 
 /**
- * Numbers of rings without a file: each life of the node begins at the microseconds of the host's clock. It takes four
- * numbers for a ring, which takes far longer to form, so the next life begins above them, unless the clock was set back
- * by more than what has passed. One thread.
+ * A ring id store without a file. Each incarnation starts its ring sequence at the wall-clock time in microseconds. A
+ * ring consumes four numbers but takes far longer than four microseconds to form, so the next incarnation starts above
+ * all used numbers unless the clock was set back by more than the elapsed time. Not thread-safe.
  */
 final class ClockRingIds implements RingIdStore {
     @Override
@@ -17,7 +17,7 @@ final class ClockRingIds implements RingIdStore {
 
     @Override
     public boolean reserve(final long sequence) {
-        // Others may have had higher numbers: from a clock that is ahead, say.
+        // Other nodes may have used higher numbers, for example because their clock is ahead.
         return sequence <= load();
     }
 }

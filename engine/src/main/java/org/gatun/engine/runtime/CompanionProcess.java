@@ -102,7 +102,11 @@ final class CompanionProcess implements AutoCloseable {
         write("to:" + String.join(" ", destinations) + "\n");
     }
 
-    /** @throws IOException if the companion has exited */
+    /**
+     * Checks that the companion is still running.
+     *
+     * @throws IOException if the companion has exited
+     */
     void checkAlive() throws IOException {
         write("\n");
     }

@@ -9,7 +9,7 @@ import org.gatun.engine.config.NodeEntry;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.service.NodeDirectory;
 
-/** What the nodelist says of nodes. One thread. */
+/** A node directory backed by the configured nodelist. Not thread-safe. */
 abstract class ConfiguredNodes implements NodeDirectory {
     private final Supplier<TotemSettings> inForce;
 

@@ -12,19 +12,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A daemon's configuration, and the log that it set up. One thread.
+ * The daemon's configuration and the logging system set up from it. Not thread-safe.
  *
- * @param logging running; the caller closes it
+ * @param logging the running logging system, which the caller must close
  */
 record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
     /**
-     * Reads the file, sets up the log, and checks everything.
+     * Reads the file, starts logging and validates the configuration.
      *
-     * @param options {@code -f} or {@code -t} lets the log use standard error
-     * @param errors takes errors from before the log is set up
-     * @throws ConfigurationException with the exit status; what is wrong has been told, in the log or to {@code errors}
+     * @param options the command line; {@code -f} or {@code -t} allows logging to standard error
+     * @param errors receives errors that occur before logging has started
+     * @throws ConfigurationException with the exit status, after the error has been logged or reported to
+     *     {@code errors}
      */
     static DaemonConfiguration load(final DaemonOptions options, final HostNames host, final StartErrors errors)
         throws ConfigurationException {
@@ -40,7 +41,7 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
             throw e;
         }
         if (!options.test()) {
-            // Tools find by this line when an engine has started.
+            // Tools detect an engine start by this message.
             LOGGER.info(LogMarkers.NOTICE, "Corosync Cluster Engine (Gatun {}) starting up", DaemonOptions.version());
         }
         try {
@@ -54,10 +55,14 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
         }
     }
 
-    /** {@code gatund -t}: reads and checks, and says in the log what is wrong. Returns the exit status. */
+    /**
+     * Implements {@code gatund -t}: validates the configuration and logs any error.
+     *
+     * @return the exit status
+     */
     static int check(final DaemonOptions options, final HostNames host, final StartErrors errors) {
         try {
-            // Nothing is told of the end: that no engine has run here is what tools should see.
+            // Log no exit message, so that tools do not conclude that an engine has run.
             load(options, host, errors).logging().close();
             return 0;
         } catch (final ConfigurationException e) {

@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.Properties;
 import org.gatun.natives.knet.KnetModels;
 
-/** The command line of the daemon: {@code gatund [-c file] [-f] [-t] [-v]}, as that of corosync(8). */
+/** The daemon's command line, {@code gatund [-c file] [-f] [-t] [-v]}, compatible with corosync(8). */
 public final class DaemonOptions {
-    /** Exit status for a command line that is wrong. */
+    /** Exit status for an invalid command line. */
     public static final int EXIT_USAGE = 1;
 
-    /** The configuration file when none is named. */
+    /** The default configuration file. */
     public static final Path DEFAULT_FILE = Path.of("/etc/corosync/corosync.conf");
     private static final String USAGE = """
         usage:
@@ -34,10 +34,10 @@ public final class DaemonOptions {
     }
 
     /**
-     * Parses the command line as getopt(3) does; shows the version, or what is wrong. What is not an option is ignored,
-     * as corosync does.
+     * Parses the command line like getopt(3), printing the version or a usage error if applicable. Like corosync,
+     * ignores arguments that are not options.
      *
-     * @return the options, and whether the process should end now
+     * @return the options, and whether the process should exit now
      */
     public static Parsed parse(final String[] arguments, final PrintStream out, final StartErrors errors) {
         final DaemonOptions options = new DaemonOptions();
@@ -74,31 +74,31 @@ public final class DaemonOptions {
     }
 
     /**
-     * What came of a command line.
+     * The result of parsing a command line.
      *
-     * @param exitStatus the status to exit with at once, or {@link #RUN}
+     * @param exitStatus the status to exit with immediately, or {@link #RUN}
      */
     public record Parsed(DaemonOptions options, int exitStatus) {
         /** The daemon should start, or check its configuration. */
         public static final int RUN = -1;
     }
 
-    /** {@code -c}. */
+    /** Returns the configuration file ({@code -c}). */
     public Path configurationFile() {
         return configurationFile;
     }
 
-    /** {@code -f}: stay in the foreground. */
+    /** Returns whether to stay in the foreground ({@code -f}). */
     public boolean foreground() {
         return foreground;
     }
 
-    /** {@code -t}: check the configuration only. */
+    /** Returns whether only to check the configuration ({@code -t}). */
     public boolean test() {
         return test;
     }
 
-    /** The version that the build stamped into the resources. */
+    /** Returns the version that the build wrote into the resources. */
     public static String version() {
         final Properties properties = new Properties();
         try (InputStream in = DaemonOptions.class.getResourceAsStream("version.properties")) {
@@ -110,7 +110,7 @@ public final class DaemonOptions {
     }
 
     private static void showVersion(final PrintStream out) {
-        // pcs and crmsh look for corosync's version, and take the first that they find.
+        // pcs and crmsh parse the first version number that they find as corosync's.
         out.println("Corosync Cluster Engine, version '3.1.7' (Gatun '" + version() + "')");
         out.println("Copyright (c) 2026, the Gatun developers");
         out.println();

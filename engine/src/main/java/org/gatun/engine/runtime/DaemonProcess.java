@@ -22,7 +22,10 @@ import org.gatun.natives.linux.SystemdNotify;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The daemon's own process: log, black box, scheduling, memory, and systemd, which looks after it. */
+/**
+ * The host environment of the standalone daemon: logging, black box, scheduling, memory locking and systemd
+ * integration.
+ */
 final class DaemonProcess implements EngineProcess {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
@@ -35,7 +38,10 @@ final class DaemonProcess implements EngineProcess {
     private final HangWatch hangs = new HangWatch(systemd::hangs);
     private BlackBox blackBox;
     private SharedWork<CsError> reopening;
-    /** The last lines before a watched resource ends the machine, which wait for no dump. */
+    /**
+     * Flushes the log before a failed monitored resource resets the machine. A separate thread, so that it never waits
+     * behind a dump.
+     */
     private Background lastLines;
 
     DaemonProcess(final DaemonConfiguration configuration) {
@@ -106,7 +112,7 @@ final class DaemonProcess implements EngineProcess {
         ready.give();
     }
 
-    /** The engine has ended in order. */
+    /** Notifies systemd of an orderly shutdown. */
     void stopping() {
         systemd.stopping();
     }
@@ -135,7 +141,7 @@ final class DaemonProcess implements EngineProcess {
         reopening.request(result);
     }
 
-    /** Writes all that is known before the process ends. Any thread. */
+    /** Writes the black box synchronously before the process exits. Thread-safe. */
     void dumpAtEnd() {
         blackBox.dump();
     }

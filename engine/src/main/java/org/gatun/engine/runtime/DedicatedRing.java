@@ -19,13 +19,13 @@ import org.gatun.engine.totem.pg.PacketListener;
 import org.gatun.engine.totem.pg.Unpacker;
 
 /**
- * The ring on a thread of its own ({@code threading: dedicated}), and the seams between it and the services. Of the
- * services' thread, where nothing else is said.
+ * Runs the ring on its own thread ({@code threading: dedicated}), connected to the services by a queue in each
+ * direction. Methods are called on the service thread unless noted otherwise.
  */
 final class DedicatedRing implements Executor {
-    /** Messages and commands taken from the services in one turn. */
+    /** The maximum number of messages and commands taken from the services per duty cycle. */
     private static final int MULTICASTS_AT_ONCE = 256;
-    /** Reports given to the services in one turn. */
+    /** The maximum number of ring events delivered to the services per duty cycle. */
     private static final int REPORTS_AT_ONCE = 256;
     private static final long ALIVE_CHECK_MS = 100;
     private static final long SERVICES_BEHIND_PAUSE_NS = 50_000;
@@ -43,9 +43,11 @@ final class DedicatedRing implements Executor {
     private volatile RuntimeException failure;
 
     /**
-     * @param arena owns the seams' bytes; shared
-     * @param servicesBell wakes the services' thread
-     * @param services where the ring's packets go, on the services' thread
+     * Creates the ring's side without starting its thread.
+     *
+     * @param arena a shared arena that owns the queue buffers
+     * @param servicesBell wakes the service thread
+     * @param services receives the ring's packets on the service thread
      */
     DedicatedRing(final Arena arena, final Doorbell servicesBell, final Unpacker services) {
         this.arena = arena;
@@ -53,22 +55,25 @@ final class DedicatedRing implements Executor {
         this.deliveries = new DeliverySeam(arena, servicesBell);
     }
 
-    /** Where the ring's descriptors are registered. */
+    /** Returns the poller for the ring's file descriptors. */
     Poller poller() {
         return poller;
     }
 
-    /** Of the ring's thread. */
+    /** Returns the duty cycle statistics of the ring thread. */
     TurnLengths turns() {
         return turns;
     }
 
-    /** What the group layer reports to. */
+    /** Returns the listener through which the group layer delivers to the services. */
     PacketListener deliveries() {
         return deliveries;
     }
 
-    /** The group layer as the services see it from their thread. Once, after the layer has its ring. */
+    /**
+     * Returns a proxy of the group layer for use on the service thread. Call once, after the layer is bound to its
+     * ring.
+     */
     Groups seenFromServices(final GroupLayer groups) {
         multicasts =
             new MulticastSeam(arena, doorbell, groups.localNodeId(), groups.bytesPerUnit(), groups.maximumBytes(),
@@ -76,24 +81,24 @@ final class DedicatedRing implements Executor {
         return multicasts;
     }
 
-    /** The agent that hands reports to the services, on their thread. */
+    /** Returns the agent that delivers ring events to the services on their thread. */
     Agent reports() {
         return new Reports();
     }
 
     /**
-     * Starts the thread, and waits until it has begun.
+     * Starts the ring thread and waits until it is initialized.
      *
-     * @param owner the ring agent's number at {@link #poller()}
-     * @param onStart run first on the new thread; what it throws, this does
-     * @param onFailure run last on it if the ring failed; {@link #end} then throws
+     * @param owner the ring agent's owner number in {@link #poller()}
+     * @param onStart runs first on the new thread; this method rethrows its exceptions
+     * @param onFailure runs last on that thread if the ring fails, after which {@link #end} throws
      */
     void start(final RingAgent ring, final GroupLayer groups, final int owner, final Idle idle, final Runnable onStart,
         final Runnable onFailure) {
         final SeamedRing agent = new SeamedRing(ring, groups);
         poller.owner(owner, agent);
         loop = new AgentLoop(poller, idle, doorbell, turns, agent);
-        // A daemon: without the services the ring is of no use, however their thread has ended.
+        // A daemon thread: the ring is useless once the service thread has exited, for whatever reason.
         final FutureTask<Void> start = new FutureTask<>(onStart, null);
         thread = Thread.ofPlatform().name("gatun-ring").daemon().start(() -> {
             start.run();
@@ -125,8 +130,8 @@ final class DedicatedRing implements Executor {
     }
 
     /**
-     * Runs the task on the ring's thread, before what it does next, and returns when it has run; at once if the ring
-     * has failed. What the task throws, this does, as where both share a thread. The services' thread.
+     * Runs a task on the ring thread before its next work, and waits for completion. Returns without running it if the
+     * ring thread has failed. Exceptions from the task are rethrown, as in shared threading mode.
      */
     @Override
     public void execute(final Runnable task) {
@@ -148,9 +153,9 @@ final class DedicatedRing implements Executor {
     }
 
     /**
-     * Waits until the thread, which was {@linkplain #stop stopped} or has failed, is gone.
+     * Waits for the ring thread to exit after it was {@linkplain #stop stopped} or has failed.
      *
-     * @throws RuntimeException what it failed with
+     * @throws RuntimeException the exception that the thread failed with
      */
     void end() {
         awaitEnd();
@@ -167,7 +172,7 @@ final class DedicatedRing implements Executor {
         }
     }
 
-    /** Ends the thread however the services have ended, and releases what it has waited with. */
+    /** Stops the ring thread, regardless of how the services ended, and closes its poller. */
     void close() {
         if (thread != null) {
             stop();
@@ -176,12 +181,12 @@ final class DedicatedRing implements Executor {
         poller.close();
     }
 
-    /** Ends the thread's loop after the current cycle. Any thread. */
+    /** Stops the ring thread's loop after the current cycle. Thread-safe. */
     void stop() {
         loop.stop();
     }
 
-    /** The ring's agent with the seams around it. On the ring's thread. */
+    /** Wraps the ring agent and services its queues. Confined to the ring thread. */
     private final class SeamedRing implements Agent, Poller.Source {
         private final RingAgent ring;
         private final GroupLayer groups;
@@ -195,11 +200,11 @@ final class DedicatedRing implements Executor {
         @Override
         public void onReady(final long data, final int events, final long nowNs) {
             if (isBehind()) {
-                // The network's bytes stay where they are, and keep the descriptor ready.
+                // Apply backpressure: unread datagrams stay in the socket and keep the descriptor ready.
                 LockSupport.parkNanos(SERVICES_BEHIND_PAUSE_NS);
                 return;
             }
-            // What clients asked for while the token was on its way goes with it.
+            // Take pending multicasts first, so that they are sent during this token visit.
             takeMulticasts();
             ring.onReady(data, events, nowNs);
         }
@@ -236,13 +241,13 @@ final class DedicatedRing implements Executor {
             final long published = multicasts.published();
             final int count =
                 multicasts.poll(groups, deliveries.configurations(), MULTICASTS_AT_ONCE, groups::isSynchronising);
-            // What found the send queue full waits for the token, not for another look.
+            // Messages blocked by a full send queue wait for the token, so do not poll for them again.
             lookedAt = count < MULTICASTS_AT_ONCE ? published : -1;
             return count;
         }
     }
 
-    /** Takes the ring's reports to the services. On the services' thread. */
+    /** Delivers ring events to the services. Confined to the service thread. */
     private final class Reports implements Agent {
         @Override
         public int doWork(final long nowNs) {

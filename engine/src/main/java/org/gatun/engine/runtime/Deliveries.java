@@ -5,11 +5,11 @@ import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.ipc.message.RingId;
 
-/** Joins the group layer to its listener, which is made after it. One thread. */
+/** Forwards group layer events to a listener that is created after the layer. Not thread-safe. */
 final class Deliveries implements GroupListener {
     private GroupListener target;
 
-    /** Names the listener, once, before the ring starts. */
+    /** Sets the listener. Call once, before the ring starts. */
     void to(final GroupListener listener) {
         target = listener;
     }

@@ -15,7 +15,7 @@ import org.gatun.ipc.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An engine on threads of its own in the process of a program. Any thread. */
+/** An engine that runs on its own threads inside an application's process. Thread-safe. */
 public final class EmbeddedEngine implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
@@ -35,15 +35,15 @@ public final class EmbeddedEngine implements AutoCloseable {
     }
 
     /**
-     * Starts one; its ring is still to form.
+     * Starts an engine, without waiting for its ring to form.
      *
-     * @param nodeId which node of the configuration it is, 0 = the one that has a name or an address of this host
-     * @param keepsState whether the configuration's state directory is used, as by a daemon
-     * @param servesPrograms whether other programs of this host may connect, too
-     * @throws ConfigurationException if the configuration cannot be used
-     * @throws ServiceStartException if a service cannot start, as another engine has its socket
-     * @throws TransportFailedException if the network cannot be used
-     * @throws IpcException if there is no descriptor left
+     * @param nodeId the local node's id, or 0 to find it by this host's names and addresses
+     * @param keepsState whether to use the configured state directory, like a daemon
+     * @param servesPrograms whether other local processes may connect
+     * @throws ConfigurationException if the configuration is invalid
+     * @throws ServiceStartException if a service cannot start because another engine owns its socket
+     * @throws TransportFailedException if the network cannot be set up
+     * @throws IpcException if no file descriptor is available
      */
     public static EmbeddedEngine start(final ConfigSource source, final int nodeId, final boolean keepsState,
         final boolean servesPrograms)
@@ -66,7 +66,7 @@ public final class EmbeddedEngine implements AutoCloseable {
     private record Started(Engine engine, InProcessEndpoint endpoint) {
     }
 
-    /** What the engine's thread does, from the making of the engine to its end. */
+    /** The body of the engine thread: creates, runs and closes the engine. */
     private static final class Life implements Runnable {
         private final EngineConfiguration configuration;
         private final EngineProcess process;
@@ -102,7 +102,7 @@ public final class EmbeddedEngine implements AutoCloseable {
             }
         }
 
-        /** Not to be interrupted: the engine would run, and nobody have it. */
+        /** Waits uninterruptibly for startup; returning early would leak a running engine. */
         Started awaitStart() throws IpcException {
             try {
                 return started.join();
@@ -116,25 +116,25 @@ public final class EmbeddedEngine implements AutoCloseable {
         }
     }
 
-    /** Of this node, unsigned. */
+    /** Returns the local node id, unsigned. */
     public int nodeId() {
         return nodeId;
     }
 
-    /** The way to the services for clients in this process. */
+    /** Returns the endpoint for in-process clients. */
     public InProcessEndpoint endpoint() {
         return endpoint;
     }
 
     /**
-     * Done when the engine has ended and released everything; with an exception if it failed, or was ended without
-     * leaving the ring.
+     * Returns a future that completes when the engine has stopped and released its resources. It completes
+     * exceptionally if the engine failed or was terminated without leaving the ring.
      */
     public CompletableFuture<Void> ended() {
         return life.ended.copy();
     }
 
-    /** Leaves the ring and waits until everything is released. A second call only waits. */
+    /** Leaves the ring and waits until all resources are released. Further calls only wait. */
     @Override
     public void close() {
         engine.requestStop("the host application");

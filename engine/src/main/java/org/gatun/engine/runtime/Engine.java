@@ -41,15 +41,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All parts of one running engine, wired together. {@link #start} and {@link #run} take the calling thread, which is
- * the services' and, unless {@code threading: dedicated} gives it one of its own, the ring's; {@link #requestStop} is
- * for any thread.
+ * Wires together all components of one running engine. The thread that calls {@link #start} and {@link #run} becomes
+ * the service thread, and also runs the ring unless {@code threading: dedicated} is set. {@link #requestStop} may be
+ * called from any thread.
  */
 final class Engine implements EngineControl {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final int RING = 1;
     private static final int CLIENTS = 2;
-    /** Of the ring's descriptors, where the clients' have no number. */
+    /** The owner number of SIGQUIT in the ring's poller, where the clients' number is unused. */
     private static final int QUIT = 2;
 
     private final EngineConfiguration configuration;
@@ -71,7 +71,7 @@ final class Engine implements EngineControl {
     private final List<BackgroundThread> backgrounds = new ArrayList<>();
     private final GatunSettings.Idle idle;
     private final AgentLoop loop;
-    /** What the log is to say of it. */
+    /** The reason for a requested stop, for the log; {@code null} until one is requested. */
     private volatile String stopReason;
     /** Written by the ring thread before the services of a new ring can synchronise. */
     private volatile boolean safeDelivery;
@@ -79,7 +79,12 @@ final class Engine implements EngineControl {
     private int exitStatus;
     private String exitReason = "it was shut down";
 
-    /** @param releases to be closed after {@link #run}, or when this throws something */
+    /**
+     * Creates the engine.
+     *
+     * @param releases collects the engine's resources; the caller closes it after {@link #run}, or if this constructor
+     *     throws
+     */
     Engine(final EngineConfiguration configuration, final EngineProcess process, final Releases releases) {
         this.configuration = configuration;
         this.process = process;
@@ -87,7 +92,7 @@ final class Engine implements EngineControl {
         final GatunSettings gatun = configuration.gatun();
         final Arena arena = releases.add(Arena.ofShared(), Arena::close);
         waiter = releases.add(new TokenPacedWaiter(), TokenPacedWaiter::close);
-        // After the services, which have some of them.
+        // Registered early so that it is closed after the services, which use some of these threads.
         releases.add(backgrounds, all -> all.forEach(BackgroundThread::end));
         final BackgroundThread logWork = backgroundThread("log-work");
         process.begin(logWork, this::background);
@@ -124,7 +129,7 @@ final class Engine implements EngineControl {
         final IpcSessions sessions = new IpcSessions(server);
         ringThread = dedicated == null ? Runnable::run : dedicated;
         live = new LiveConfiguration(configuration, process, ring, transport, ringThread, configurationReader);
-        // On a thread of its own the ring knows nothing of the clients.
+        // Token linger needs shared threading: a dedicated ring thread has no access to the clients.
         tokenStay = new TokenStay(dedicated == null && gatun.tokenStay() == GatunSettings.Switch.ON, ring,
             this::serveClients, () -> groupCounters.messagesQueued, server::events,
             live::tokenTimeoutMs, System::nanoTime);
@@ -141,7 +146,7 @@ final class Engine implements EngineControl {
             dedicated == null ? turns : dedicated.turns(), tokenStay, ringThread);
         statistics.add("stats.engine.key_fingerprint", live::keyFingerprint);
         final Agent transportStatistics = Transports.statistics(statistics, transport, ringThread);
-        // Services that start timers need the time.
+        // Initialize the services' clock before any of them starts a timer.
         services.doWork(System.nanoTime());
         services.load(new CmapService(statistics));
         services.load(new CfgService());
@@ -193,9 +198,9 @@ final class Engine implements EngineControl {
     }
 
     /**
-     * Starts the ring; {@link #run} is to follow on this thread.
+     * Starts the ring. {@link #run} must follow on the same thread.
      *
-     * @throws TransportFailedException if the network cannot be used
+     * @throws TransportFailedException if the network cannot be set up
      */
     void start() {
         process.enterThread();
@@ -213,7 +218,11 @@ final class Engine implements EngineControl {
         }
     }
 
-    /** Runs the engine on the calling thread until it has ended in order; the exit status. */
+    /**
+     * Runs the engine on the calling thread until it shuts down.
+     *
+     * @return the exit status
+     */
     int run() {
         loop.run();
         if (dedicated != null) {
@@ -222,7 +231,7 @@ final class Engine implements EngineControl {
         return exitStatus;
     }
 
-    /** Why {@link #run} has returned, in words. */
+    /** Returns a description of why {@link #run} returned. */
     String exitReason() {
         return exitReason;
     }
@@ -243,21 +252,21 @@ final class Engine implements EngineControl {
     }
 
     /**
-     * Asks the engine to leave the ring and end. Any thread.
+     * Requests that the engine leave the ring and stop. Thread-safe.
      *
-     * @param reason for the log, which says that the node was shut down by it
+     * @param reason the requester, which completes the log message "Node was shut down by"
      */
     void requestStop(final String reason) {
         stopReason = reason;
         loop.wake();
     }
 
-    /** Has SIGQUIT do something. */
+    /** Sets the action to run on SIGQUIT. */
     void onQuit(final Runnable action) {
         QuitSignal.watch(waiter.ring(), QUIT, action);
     }
 
-    /** The way to the services for clients in this process. Before {@link #run}. */
+    /** Returns the endpoint for in-process clients. Call before {@link #run}. */
     InProcessEndpoint inProcess() throws IpcException {
         return server.inProcess();
     }
@@ -316,7 +325,7 @@ final class Engine implements EngineControl {
     @Override
     public void exitNow(final int status, final String reason) {
         process.exitNow(status);
-        // The process goes on, without this engine.
+        // Reached only in an embedded engine, whose process keeps running.
         stopping = true;
         exitStatus = status;
         exitReason = reason;
@@ -370,7 +379,7 @@ final class Engine implements EngineControl {
         process.reopenLogs(result);
     }
 
-    /** Turns the wish of another thread into an orderly end. */
+    /** Starts an orderly shutdown when another thread has requested one. */
     private final class StopAgent implements Agent {
         @Override
         public int doWork(final long nowNs) {

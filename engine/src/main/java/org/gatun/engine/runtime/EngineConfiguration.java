@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A configuration that was read, checked and found good. One thread.
+ * A parsed and validated engine configuration. Not thread-safe.
  *
- * @param source where it comes from, for reloads
- * @param file where each key stands; its map is {@link #keys()}
+ * @param source the source to read on reload
+ * @param file the keys with their source locations; its map is {@link #keys()}
  */
 record EngineConfiguration(
     ConfigSource source,
@@ -27,11 +27,11 @@ record EngineConfiguration(
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
     /**
-     * Checks everything, in corosync's order. The map gets the keys that configuration makes, those of {@code
-     * runtime.config.totem} among them.
+     * Validates the configuration in the same order as corosync, and adds the derived keys, including
+     * {@code runtime.config.totem}, to the map.
      *
-     * @param file what the source has now
-     * @param reader of this file
+     * @param file the source's current contents
+     * @param reader a reader for that file
      */
     static EngineConfiguration check(final ConfigSource source, final ConfigFile file, final TotemReader reader)
         throws ConfigurationException {
@@ -47,7 +47,7 @@ record EngineConfiguration(
         return new EngineConfiguration(source, file, system, gatun, totem);
     }
 
-    /** The typed keys, the node's map from now on. */
+    /** Returns the typed keys, which become the node's live cmap. */
     ConfigMap keys() {
         return file.keys();
     }

@@ -16,57 +16,58 @@ import org.gatun.ipc.Transport;
 import org.gatun.ipc.message.CsError;
 
 /**
- * The process around an engine, and what an engine may do to it: its own ({@link DaemonProcess}), or one that belongs
- * to a program ({@link ProgramProcess}). On the services' thread, where nothing else is said.
+ * The process that hosts an engine, and the process-wide operations available to it. It is either the daemon
+ * ({@link DaemonProcess}) or an application ({@link ProgramProcess}). Methods are called on the service thread unless
+ * noted otherwise.
  */
 interface EngineProcess {
     /**
-     * The engine is being made. Before all else here.
+     * Initializes the host while the engine is being created. Called before any other method.
      *
-     * @param logWork a thread for what waits for the log
-     * @param threads makes more threads for work that may wait, by name
+     * @param logWork a thread for tasks that block on logging
+     * @param threads creates further named threads for blocking tasks
      */
     void begin(BackgroundThread logWork, Function<String, Background> threads);
 
-    /** What takes its time and is worth it. Once, on a thread that may wait. */
+    /** Performs slow initialization, such as locking code in memory. Called once, on a background thread. */
     void settle();
 
-    /** On each thread that must not be late, first of all there. */
+    /** Sets the scheduling policy of the calling thread. Called first on each latency-critical thread. */
     void enterThread();
 
     /** See {@link org.gatun.engine.service.EngineControl#stateDirectory}. */
     Path stateDirectory();
 
-    /** Where the numbers of rings are kept; what it needs is released with the engine. */
+    /** Creates the store for ring sequence numbers and registers it to be closed with the engine. */
     RingIdStore ringIds(int nodeId, Releases releases);
 
-    /** How programs of this host may connect. */
+    /** Returns the IPC transport offered to local clients. */
     Transport clients();
 
-    /** As {@link #clients}, where they may at all. */
+    /** Returns the configured IPC transport, for hosts that accept external clients. */
     static Transport transport(final SystemSettings settings) {
         return settings.ipcType() == SystemSettings.IpcType.SOCKET ? Transport.SOCKET : Transport.SHM;
     }
 
-    /** Services beside those that each engine has. */
+    /** Returns the services to load in addition to the standard ones. */
     List<Service> services();
 
-    /** What else is to be done on this thread. */
+    /** Returns additional agents to run on the service thread. */
     List<Agent> agents();
 
-    /** Whether the log could be so. Any thread; may wait for a disk. */
+    /** Validates logging settings. May be called from any thread and may block on disk access. */
     void checkLog(LoggingSettings settings) throws ConfigurationException;
 
-    /** Makes the log so, at once. */
+    /** Applies logging settings immediately. */
     void useLog(LoggingSettings settings);
 
-    /** The engine serves clients; after each synchronisation. */
+    /** Called after each synchronisation, when the engine is ready to serve clients. */
     void synchronised();
 
     /** Returns true if the process exits when its engine stops, so that an exit notice can report the engine. */
     boolean exitsWithEngine();
 
-    /** Ends the process at once, if it is the engine's own, and does not return then. */
+    /** Terminates the process immediately if it is the daemon's. Returns only in an embedded engine. */
     void exitNow(int exitStatus);
 
     /** See {@link org.gatun.engine.service.EngineControl#flushLogs}. */

@@ -11,8 +11,8 @@ import org.gatun.engine.totem.srp.RingCounters;
 import org.gatun.engine.transport.RingTransport;
 
 /**
- * Shows the counters of ring, groups and the ring's thread under {@code stats.}. The figures are read when a client
- * asks.
+ * Publishes the counters of the ring, the group layer and the ring thread under {@code stats.}. Values are read on
+ * demand.
  */
 final class EngineStatistics {
     private final StatisticsMap map;
@@ -22,8 +22,10 @@ final class EngineStatistics {
     }
 
     /**
-     * @param deliveries counted by the services' thread
-     * @param ringThread counts the rest, and so clears it
+     * Registers all statistics.
+     *
+     * @param deliveries the delivery times, recorded by the service thread
+     * @param ringThread the thread that updates the other counters and must therefore clear them
      */
     static void register(final StatisticsMap map, final RingCounters ring, final GroupCounters groups,
         final DurationCounts deliveries, final RingTransport transport, final FormationWatch formation,

@@ -20,22 +20,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ring sequence number in the state directory: file {@code ringid_NODEID}, 8 bytes, unsigned, in host byte order,
- * as corosync keeps it ({@code exec/main.c}). While the engine runs, it holds a number that the ring has not reached
- * yet. A thread of its own writes a higher one when half of the way is gone, or when the ring meets one that is
- * further, so the ring never waits for the disk.
+ * Persists the ring sequence number in the state directory, in corosync's format ({@code exec/main.c}): the file
+ * {@code ringid_NODEID} holds an unsigned 64-bit number in host byte order.
  *
- * <p>What is guaranteed: however the process ends, its next life begins above every number that {@link #reserve} has
- * called reserved. Where the host fails, too, it begins above those that had reached the disk: all, unless the host
- * fails while a write is under way at the start of a life, after a jump to far higher numbers, or for longer than the
- * ring needs for half of the way.
+ * <p>While the engine runs, the file holds a reservation ahead of the ring. A background thread extends it when half is
+ * used up or the ring sees a higher number, so the ring never waits for the disk.
  *
- * <p>The 8 bytes are overwritten in place: a full disk allows that, and a crash leaves the old number or the new one.
+ * <p>However the process exits, the next incarnation starts above every number that {@link #reserve} reported as
+ * reserved. After a host crash, it starts above those that reached the disk. That is all of them, unless the crash
+ * occurs during a write at startup, a write after a large jump, or a write that outlasts half the reservation.
+ *
+ * <p>The 8 bytes are overwritten in place, which works on a full disk and leaves either the old or the new number after
+ * a crash.
  */
 final class FileRingIdStore implements RingIdStore {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
-    /** How far the file is ahead of the ring: 64 changes of the membership. */
+    /** How many numbers are reserved ahead of the ring: enough for 64 membership changes. */
     private static final int AHEAD = 256;
     private static final int RETRY_S = 10;
     private static final long RETRY_NS = RETRY_S * 1_000_000_000L;
@@ -45,23 +46,23 @@ final class FileRingIdStore implements RingIdStore {
     private final Path file;
     private final long found;
     private final Thread thread;
-    /** The ring's thread only, as {@link #close}. */
+    /** The highest sequence number seen. Confined to the ring thread, like {@link #close}. */
     private long highest;
-    /** By the ring's thread. */
+    /** The number to persist. Written by the ring thread. */
     private volatile long wanted;
-    /** By the thread that writes, but for the first. */
+    /** The number in the file. Written by the writer thread, except for the initial write. */
     private volatile long written;
     private volatile boolean isClosed;
     private boolean failing;
 
-    /** Reads the file, and reserves the first numbers of this life. */
+    /** Reads the file and reserves the first numbers of this incarnation. */
     FileRingIdStore(final Path stateDirectory, final int nodeId) {
         file = stateDirectory.resolve("ringid_" + Integer.toUnsignedString(nodeId));
         found = read();
         highest = found;
         wanted = found + AHEAD;
         written = found;
-        // The first ring may come at once, so this write is not left to the thread; forcing it to the disk is.
+        // The first ring may form immediately, so write synchronously and leave only the fsync to the writer thread.
         write(wanted, false);
         thread = Thread.ofPlatform().name("ring-id").daemon().start(this::keep);
     }
@@ -82,8 +83,8 @@ final class FileRingIdStore implements RingIdStore {
     }
 
     /**
-     * Ends the thread, once the ring's last number is written or cannot be: waits for that, but not for ever. The
-     * others' disks have taken the next ones, too, so nobody draws lots when the node is back.
+     * Writes the ring's last number and stops the writer thread, waiting a bounded time. The other nodes have already
+     * reserved the following numbers, so none needs a random skip when this node rejoins.
      */
     void close() {
         wanted = highest;
@@ -130,7 +131,11 @@ final class FileRingIdStore implements RingIdStore {
         }
     }
 
-    /** Whether it succeeded; the log has the first failure and the end of all. */
+    /**
+     * Writes the number, logging only the first of a series of failures and the recovery.
+     *
+     * @return whether the write succeeded
+     */
     private boolean write(final long sequence, final boolean force) {
         final ByteBuffer bytes =
             ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder()).putLong(sequence).flip();

@@ -5,16 +5,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks whether the network or the host keeps the ring from forming, and says so as long as that is so. On the
- * services' thread.
+ * Periodically checks whether a network or host fault prevents the ring from forming, and logs a warning while it does.
+ * Confined to the service thread.
  */
 final class FormationWatch implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
-    /** As often as C corosync looks. */
+    /** The check interval, the same as in C corosync. */
     private static final long LOOK_NS = 1_500_000_000L;
-    /** Rings in a row that did not form. */
+    /** The number of consecutive gather rounds above which a fault is reported. */
     private static final int GATHERS_LIMIT = 3;
-    /** Failed sends in a row after which a firewall is suspected. */
+    /** The number of consecutive send failures above which a firewall is suspected. */
     private static final int SENDS_LIMIT = 30;
 
     private final IntSupplier gathers;
@@ -23,15 +23,17 @@ final class FormationWatch implements Agent {
     private boolean looking;
 
     /**
-     * @param gathers how often in a row the ring has gathered without forming
-     * @param failedSends how many multicasts in a row the host has refused
+     * Creates the monitor.
+     *
+     * @param gathers returns the number of consecutive gather rounds that formed no ring
+     * @param failedSends returns the number of consecutive multicasts that the kernel rejected
      */
     FormationWatch(final IntSupplier gathers, final IntSupplier failedSends) {
         this.gathers = gathers;
         this.failedSends = failedSends;
     }
 
-    /** What keeps the ring from forming, {@code null} if nothing does. */
+    /** Returns what prevents the ring from forming, or {@code null} if there is no fault. */
     String fault() {
         return gathers.getAsInt() > GATHERS_LIMIT ? "totem is continuously in gather state"
             : failedSends.getAsInt() > SENDS_LIMIT ? "number of multicast sendmsg failures is above threshold" : null;

@@ -15,21 +15,21 @@ import org.gatun.natives.linux.Signals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The daemon: {@code gatund [-c file] [-f] [-t] [-v]}. Exit statuses are those of corosync(8). */
+/** The daemon's entry point: {@code gatund [-c file] [-f] [-t] [-v]}. Exit statuses are those of corosync(8). */
 public final class Gatund {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final int EXIT_FATAL = 15;
     private static final int EXIT_LOCK_FILE = 17;
     private static final int EXIT_ALREADY_RUNNING = 18;
     private static final int EXIT_SERVICE = 20;
-    /** Of the files that the engine makes, none can be written by others. */
+    /** The umask bits that keep the engine's files from being writable by group and others. */
     private static final int WRITE_BY_OTHERS = 022;
     private static final int OWNER = 0700;
 
     private Gatund() {
     }
 
-    /** Runs the daemon in this process until it ends. */
+    /** Runs the daemon and exits with its status. */
     public static void main(final String[] arguments) {
         final StartErrors errors = new StartErrors(System.err, LoggingSystem::tellSystemLog);
         int status;
@@ -53,7 +53,7 @@ public final class Gatund {
             errors.tell("gatund: refusing to run setuid or setgid");
             return EXIT_FATAL;
         }
-        // Whatever mask the engine was started with, it can use its own files.
+        // Clear the owner bits, so that the engine can access its own files whatever umask it inherited.
         Processes.umask((Processes.umask(WRITE_BY_OTHERS) | WRITE_BY_OTHERS) & ~OWNER);
         return parsed.options().test() ? DaemonConfiguration.check(parsed.options(), HostNames.ofSystem(), errors)
             : run(parsed.options(), errors);
@@ -75,7 +75,7 @@ public final class Gatund {
         }
     }
 
-    /** The last line of the log, by which tools know that an engine has ended. */
+    /** Logs the final message, by which tools detect that an engine has exited. */
     static void tellEnd(final int status) {
         if (status == 0) {
             LOG.info(LogMarkers.NOTICE, "Corosync Cluster Engine exiting normally");
@@ -120,7 +120,7 @@ public final class Gatund {
         Signals.handleAlways("INT", signal -> stop.run());
         Signals.handleAlways("ABRT", signal -> abort(process));
         engine.onQuit(stop);
-        // Not where nohup said so.
+        // Leave SIGHUP ignored if the daemon was started by nohup.
         Signals.handle("HUP", signal -> stop.run());
         try {
             engine.start();
@@ -138,7 +138,7 @@ public final class Gatund {
         }
     }
 
-    /** Leaves the black box, and ends as if the signal had not been taken. */
+    /** Dumps the black box and re-raises SIGABRT with its default action. */
     private static void abort(final DaemonProcess process) {
         process.dumpAtEnd();
         Signals.restoreDefault("ABRT");

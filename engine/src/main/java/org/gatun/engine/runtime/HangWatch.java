@@ -1,11 +1,11 @@
 package org.gatun.engine.runtime;
 
 /**
- * Has an engine ended whose thread hangs. It counts its own looks, not the time: while the whole host stands still,
- * nobody looks, and the engine goes on with the host. The clock of systemd's watchdog ({@link AliveNotice}) runs on.
+ * A watchdog that has the engine terminated when its thread hangs. It counts missed checks rather than elapsed time, so
+ * a pause of the whole host does not trigger it, unlike the systemd watchdog ({@link AliveNotice}).
  */
 final class HangWatch implements Agent {
-    /** In vain, one after the other: a minute. */
+    /** The number of consecutive checks without progress that count as a hang: one minute. */
     static final int LOOKS = 6;
     private static final int PERIOD_MS = 10_000;
 
@@ -18,7 +18,9 @@ final class HangWatch implements Agent {
         this.end = end;
     }
 
-    /** Looks from the first turn on: what a start waits for may take long. */
+    /**
+     * Starts the watchdog thread. It is armed only by the first duty cycle, because startup may block for a long time.
+     */
     void start() {
         Thread.ofPlatform().name("hang-watch").daemon().start(() -> {
             try {

@@ -29,6 +29,8 @@ final class HistoryQuery implements Agent, HistoryExchange.Listener {
     private long expiryNs;
 
     /**
+     * Creates the query handler and publishes the local history.
+     *
      * @param local returns this node's history in ASCII, on any thread
      * @param wake wakes the services thread
      */

@@ -5,7 +5,7 @@ import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.stats.ConnectionCounters;
 import org.gatun.ipc.IpcConnection;
 
-/** A connection of the local server as the services see it. On the services' thread. */
+/** Adapts an IPC connection to the services' client session interface. Confined to the service thread. */
 final class IpcSession implements ClientSession, ConnectionCounters {
     private final IpcConnection connection;
     private Object attachment;

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The local server in the services' terms: brings clients and requests to the {@link LibraryGateway}. On the services'
- * thread.
+ * Adapts the IPC server to the services, passing connections and requests to the {@link LibraryGateway}. Confined to
+ * the service thread.
  */
 final class IpcSessions implements ClientSessions {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
@@ -36,7 +36,7 @@ final class IpcSessions implements ClientSessions {
         this.server = server;
     }
 
-    /** Where clients and requests go; set once, before the first service opens. */
+    /** Sets the recipient of connections and requests. Call once, before the first service opens. */
     void gateway(final LibraryGateway libraryGateway) {
         gateway = libraryGateway;
     }
@@ -73,7 +73,7 @@ final class IpcSessions implements ClientSessions {
         }
     }
 
-    /** Writes what the server reports to the log. */
+    /** Logs the IPC server's events, rate-limited per user. */
     static final class Reports implements IpcReports {
         private final ClientLines dropped = new ClientLines();
         private final ClientLines failed = new ClientLines();
@@ -106,7 +106,7 @@ final class IpcSessions implements ClientSessions {
 
         @Override
         public int accept(final int pid, final int uid, final int gid) {
-            // A client in the engine's own process can do all that the engine can: it needs no permission.
+            // An in-process client already has all of the engine's privileges, so treat it as root.
             final int accepted = gateway.accept(serviceId, pid == PID ? ROOT : uid, gid);
             if (accepted == LibraryGateway.DENIED) {
                 denied.write(uid, more -> MAIN_LOG.error("Denied connection attempt from {}:{}{}",

@@ -10,7 +10,7 @@ import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.LinkState;
 
-/** What knet knows of nodes and links. The services' thread. */
+/** A node directory that reports knet's node and link status. Confined to the service thread. */
 final class KnetNodes extends ConfiguredNodes {
     private static final int ENABLED = 1;
     private static final int CONNECTED = 2;
@@ -50,7 +50,7 @@ final class KnetNodes extends ConfiguredNodes {
         return known ? new Status(links.isReachable(nodeId), false, false, 0, 0, 0, found) : null;
     }
 
-    /** A character a node, in the order of node ids. */
+    /** Returns the state of a link as one character per node, in node id order. */
     private String states(final int number) {
         final StringBuilder text = new StringBuilder();
         final List<KnetLink> all = links.all();

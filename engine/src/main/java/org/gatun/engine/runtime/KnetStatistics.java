@@ -12,8 +12,8 @@ import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinks;
 
 /**
- * Shows knet's figures under {@code stats.knet.}: those of all traffic, and those of each link while it is there. The
- * services' thread.
+ * Publishes knet's statistics under {@code stats.knet.}: the totals, and those of each link while it exists. Confined
+ * to the service thread.
  */
 final class KnetStatistics implements Agent {
     private static final String PREFIX = "stats.knet.";
@@ -34,7 +34,7 @@ final class KnetStatistics implements Agent {
         "tx_ping_packets", "rx_ping_bytes", "tx_ping_bytes", "rx_pong_packets", "tx_pong_packets", "rx_pong_bytes",
         "tx_pong_bytes", "rx_pmtu_packets", "tx_pmtu_packets", "rx_pmtu_bytes", "tx_pmtu_bytes",
         "tx_total_packets", "rx_total_packets", "tx_total_bytes", "rx_total_bytes", "tx_total_errors");
-    /** The C engine shows the retries of sending under the name of those of receiving. */
+    /** C corosync publishes the transmit retries under this receive name. */
     private static final String RETRIES = "rx_total_retries";
 
     private final StatisticsMap map;
@@ -42,7 +42,11 @@ final class KnetStatistics implements Agent {
     private final Map<KnetLink, List<String>> keysOfLink = new TreeMap<>();
     private List<KnetLink> shown = List.of();
 
-    /** @param ringThread counts, and so clears */
+    /**
+     * Registers the handle statistics.
+     *
+     * @param ringThread the thread that updates the counters and must therefore clear them
+     */
     KnetStatistics(final StatisticsMap map, final KnetLinks links, final Executor ringThread) {
         this.map = map;
         this.links = links;

@@ -27,10 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the settings in force, and changes them while the engine runs: the file is read again, or a client sets a key of
- * the sections {@code totem} or {@code logging}. All is checked before {@link #apply} puts any of it in force; what
- * cannot change at run time keeps its value, with a line in the log. On the services' thread, but for what may wait for
- * a disk or a name server.
+ * Holds the effective configuration and changes it at run time, on a reload or when a client sets a {@code totem} or
+ * {@code logging} key. A change is fully validated before {@link #apply} makes any of it effective. Settings that
+ * cannot change at run time keep their values, which is logged.
+ *
+ * <p>Confined to the service thread. Disk and DNS access runs on a background thread.
  */
 final class LiveConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
@@ -49,18 +50,20 @@ final class LiveConfiguration {
     private final RingTransport transport;
     private final Executor ringThread;
     private final Background reader;
-    /** Who waits for a reload, the one under way first. */
+    /** The callbacks of pending reloads, starting with the one in progress. */
     private final ArrayDeque<Consumer<EngineControl.Reload>> waiting = new ArrayDeque<>();
     private final RepeatLimit refusals = new RepeatLimit(REFUSALS, REFUSALS_NS);
     private SettingsInForce inForce;
     private Value keyFingerprint = Value.ofString("");
     private boolean changing;
-    /** What a client's last change of a key asks for, until somebody looks whether the log could be so. */
+    /** The configuration requested by the latest logging key change, until the background thread validates it. */
     private final AtomicReference<SettingsInForce> wantedLog = new AtomicReference<>();
 
     /**
-     * @param ringThread runs what concerns ring and transport, and has done so when {@code execute} returns
-     * @param reader     reads files and resolves names
+     * Creates the live configuration and starts tracking key changes.
+     *
+     * @param ringThread runs ring and transport updates synchronously
+     * @param reader reads files and resolves names
      */
     LiveConfiguration(final EngineConfiguration configuration, final EngineProcess process,
         final SingleRing ring, final RingTransport transport, final Executor ringThread, final Background reader) {
@@ -79,17 +82,17 @@ final class LiveConfiguration {
         keys.track("logging.", changes, (key, event, now, before) -> loggingKeyChanged());
     }
 
-    /** The nodes, links and timers in force. */
+    /** Returns the effective nodes, links and timers. */
     TotemSettings totem() {
         return inForce.totem();
     }
 
-    /** The token timeout in force. */
+    /** Returns the effective token timeout. */
     int tokenTimeoutMs() {
         return totem().parameters().token();
     }
 
-    /** Tells which key the engine has, see {@link CryptoSettings#fingerprint}. */
+    /** Returns the fingerprint of the engine's key; see {@link CryptoSettings#fingerprint}. */
     Value keyFingerprint() {
         return keyFingerprint;
     }
@@ -104,7 +107,7 @@ final class LiveConfiguration {
         }
     }
 
-    /** Reads the file again, behind the reloads that were asked for before. */
+    /** Reloads the file after any pending reloads. */
     void reload(final Consumer<EngineControl.Reload> whenDone) {
         waiting.add(whenDone);
         if (waiting.size() == 1) {
@@ -122,15 +125,15 @@ final class LiveConfiguration {
                 if (sealing != null) {
                     sealing.prepare(fresh.inForce().totem().knet().crypto());
                 }
-                // A log file that cannot be opened costs this node its lines, which the log tells, and no node the rest
-                // of the reload.
+                // Do not validate the log files: one that cannot be opened is logged as an error and must not fail the
+                // reload.
                 return () -> end(() -> use(fresh));
             } catch (final ConfigurationException e) {
                 return () -> end(() -> {
                     throw e;
                 });
             } catch (final RuntimeException | Error e) {
-                // Whoever waits must hear of it, and those behind have their turn.
+                // Always complete the reload, so that its caller is notified and queued reloads proceed.
                 LOG.error("Internal error while reading the configuration", e);
                 return () -> end(() -> {
                     throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION, e.toString());
@@ -139,7 +142,7 @@ final class LiveConfiguration {
         });
     }
 
-    /** What a reload comes to; whether the ring's crypto settings are new. */
+    /** Applies the result of a reload, returning whether the ring's crypto settings changed. */
     private interface Change {
         boolean make() throws ConfigurationException;
     }
@@ -176,7 +179,7 @@ final class LiveConfiguration {
             throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION,
                 "the crypto settings cannot be used on this node");
         }
-        // From here on nothing can fail.
+        // Nothing can fail beyond this point.
         for (final String key : fresh.ignoredKeys()) {
             LOG.info(LogMarkers.NOTICE, "Modified entry '{}' in corosync.conf cannot be changed at run-time", key);
         }
@@ -206,7 +209,8 @@ final class LiveConfiguration {
             return;
         }
         try {
-            // One check waits at most, for the newest values: clients may change them faster than a disk answers.
+            // Queue at most one validation, of the latest values: clients may change keys faster than the disk
+            // responds.
             if (wantedLog.getAndSet(inForce.with(LoggingReader.read(configuration.file()))) == null) {
                 reader.execute(this::checkLog);
             }
@@ -220,7 +224,7 @@ final class LiveConfiguration {
         try {
             process.checkLog(wanted.logging());
             return () -> {
-                // Unless a reload has come meanwhile. Of several changes the last comes last.
+                // Skip if a reload has happened since. Changes are applied in order, so the latest wins.
                 if (wanted.isOfSameFile(inForce)) {
                     apply(inForce.with(wanted.logging()));
                 }
@@ -238,8 +242,8 @@ final class LiveConfiguration {
     }
 
     /**
-     * Puts checked settings in force. All that is to be done then stands here, in order. Ring and transport, whose
-     * thread may be another, keep what they are given, as the log does; everybody else asks for what is in force.
+     * Makes validated settings effective. The ring, the transport and the logging system keep their own copies and are
+     * updated here, in order. All other components query the effective configuration.
      */
     private void apply(final SettingsInForce now) {
         final SettingsInForce old = inForce;

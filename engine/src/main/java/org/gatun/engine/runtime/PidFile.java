@@ -13,11 +13,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * The lock file that keeps a second engine away: the process id and a newline, under a POSIX write lock. Removed at the
- * end.
+ * The lock file that prevents a second engine from starting. It holds the process id and a newline under a POSIX write
+ * lock, and is deleted on close.
  */
 final class PidFile implements AutoCloseable {
-    /** As corosync: whoever could write here could lock it, and keep the next engine away. */
+    /** The same mode as corosync. Anyone with write access could lock the file and block the next start. */
     private static final FileAttribute<?> READ_BY_GROUP =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
 
@@ -30,10 +30,10 @@ final class PidFile implements AutoCloseable {
     }
 
     /**
-     * Takes the lock and writes the process id.
+     * Acquires the lock and writes the process id.
      *
-     * @return {@code null} if another process holds the lock
-     * @throws IOException the file cannot be made or written
+     * @return the lock file, or {@code null} if another process holds the lock
+     * @throws IOException if the file cannot be created or written
      */
     static PidFile acquire(final Path path) throws IOException {
         final FileChannel channel =

@@ -13,25 +13,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for descriptors and tells their owners: level-triggered epoll. A registered value's upper 16 bits name the
- * owner, the rest is the owner's. One thread, except for {@link #wake}, which any may call, also after {@link #close}.
+ * A level-triggered epoll wrapper that dispatches events to the owners of file descriptors. The upper 16 bits of a
+ * registered value identify the owner, which defines the rest. Not thread-safe, but any thread may call {@link #wake},
+ * even after {@link #close}.
  *
- * <p>A wait that fails is told once a minute, and the timers go on meanwhile: it costs the thread a pause, not the
- * processor.
+ * <p>A failed wait is logged at most once a minute and followed by a short sleep, so timers keep running and the thread
+ * does not spin.
  */
 final class Poller implements Waiter {
-    /** Somebody whose descriptors are watched. */
+    /** An owner of polled file descriptors. */
     interface Source {
         /**
-         * A descriptor has events.
+         * Called when a descriptor is ready.
          *
-         * @param data what it was registered with
-         * @param events bits of {@link Epoll}
+         * @param data the value that it was registered with
+         * @param events the {@link Epoll} event bits
          */
         void onReady(long data, int events, long nowNs);
     }
 
-    /** Where the owner's number stands in a registered value. */
+    /** The bit position of the owner number in a registered value. */
     static final int OWNER_SHIFT = 48;
     private static final int OWNERS = 4;
     private static final int EVENTS_AT_ONCE = 64;
@@ -65,12 +66,12 @@ final class Poller implements Waiter {
         Errno.check("epoll_ctl", watched);
     }
 
-    /** The epoll instance, for owners that register by themselves. */
+    /** Returns the epoll descriptor, for owners that register their descriptors themselves. */
     int descriptor() {
         return epollFd;
     }
 
-    /** Names the owner of values with this number, 1 to 3. */
+    /** Sets the source that receives events for an owner number, 1 to 3. */
     void owner(final int number, final Source source) {
         owners[number] = source;
     }
@@ -83,8 +84,9 @@ final class Poller implements Waiter {
     }
 
     /**
-     * Waits up to {@code timeoutNs} (0 = not at all) for descriptors to be ready; their number, to be {@link
-     * #dispatch}ed.
+     * Waits up to {@code timeoutNs} for ready descriptors; 0 does not wait.
+     *
+     * @return the number of ready descriptors, to pass to {@link #dispatch}
      */
     int await(final long timeoutNs) {
         final int ready = timeoutNs <= 0 ? Epoll.epollWait(epollFd, events, 0) : sleep(timeoutNs);
@@ -107,12 +109,12 @@ final class Poller implements Waiter {
             LOG.info("epoll_pwait2 is not available (requires Linux 5.11): each poll uses two system calls");
             waitsInTwoCalls = true;
         }
-        // The older call counts in milliseconds, and timers are finer than that.
+        // Wait in ppoll, because epoll_wait has only millisecond resolution and timers need more.
         final int ready = Files.ppoll(itself, timeout);
         return ready > 0 ? Epoll.epollWait(epollFd, events, 0) : ready;
     }
 
-    /** Tells the owners of the descriptors that the last {@link #await} found. */
+    /** Notifies the owners of the descriptors found by the last {@link #await}. */
     void dispatch(final int ready) {
         if (ready == 0) {
             return;

@@ -14,26 +14,26 @@ import org.gatun.ipc.Transport;
 import org.gatun.ipc.message.CsError;
 
 /**
- * The process of a program, of which the engine changes nothing: the log is the program's, and there is neither a black
- * box nor a watchdog. Immutable.
+ * The host of an embedded engine. It changes nothing in the application's process: logging belongs to the application,
+ * and there is no black box or watchdog. Immutable.
  *
- * @param stateDirectory {@code null} = nothing is kept for the engine's next life
- * @param clients how other programs of this host may connect
+ * @param stateDirectory the state directory, or {@code null} to persist nothing across restarts
+ * @param clients the IPC transport offered to local clients
  */
 record ProgramProcess(Path stateDirectory, Transport clients) implements EngineProcess {
     @Override
     public void begin(final BackgroundThread logWork, final Function<String, Background> threads) {
-        // Nothing has to be made.
+        // Nothing to initialize.
     }
 
     @Override
     public void settle() {
-        // How much memory is locked is for the program to say.
+        // Memory locking is up to the application.
     }
 
     @Override
     public void enterThread() {
-        // So are priorities.
+        // Thread priorities are up to the application.
     }
 
     @Override
@@ -54,17 +54,17 @@ record ProgramProcess(Path stateDirectory, Transport clients) implements EngineP
 
     @Override
     public void checkLog(final LoggingSettings settings) {
-        // It is not made by them.
+        // The application configures logging.
     }
 
     @Override
     public void useLog(final LoggingSettings settings) {
-        // It is not made by them.
+        // The application configures logging.
     }
 
     @Override
     public void synchronised() {
-        // Who connects learns of it.
+        // Clients find out by connecting.
     }
 
     @Override
@@ -74,7 +74,7 @@ record ProgramProcess(Path stateDirectory, Transport clients) implements EngineP
 
     @Override
     public void exitNow(final int exitStatus) {
-        // The engine ends alone.
+        // Only the engine stops; the process keeps running.
     }
 
     @Override

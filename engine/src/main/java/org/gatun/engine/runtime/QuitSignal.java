@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has SIGQUIT end the engine, as Debian's init script asks for it. Not in a Java VM that was started without the
- * descriptor for it: there it prints the threads. Tools of the JDK send it, too, to have the Java VM listen to them,
- * which it does from the start. Stateless.
+ * Stops the engine on SIGQUIT, which Debian's init script sends. This works only if the JVM was started with the
+ * signal's descriptor; otherwise SIGQUIT prints a thread dump. JDK tools also send SIGQUIT to start the attach
+ * listener, which in this JVM runs from startup. Stateless.
  */
 final class QuitSignal {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -23,10 +23,10 @@ final class QuitSignal {
     }
 
     /**
-     * Watches for it with the descriptors of a thread.
+     * Registers the signal's descriptor with a thread's poller.
      *
-     * @param owner the number among them that it gets
-     * @param stop  called on that thread
+     * @param owner the owner number to use in that poller
+     * @param stop called on that thread
      */
     static void watch(final Poller poller, final int owner, final Runnable stop) {
         final int quits = Signals.quitEvents();
@@ -44,15 +44,15 @@ final class QuitSignal {
         }
     }
 
-    /** Who sends it for that makes a file first. */
+    /** Returns whether a JDK tool is attaching. Such tools create a marker file before sending SIGQUIT. */
     private static boolean isToolAttaching() {
         final String file = ".attach_pid" + ProcessHandle.current().pid();
         return isOfTool(Path.of("/proc/self/cwd", file)) || isOfTool(Path.of("/tmp", file));
     }
 
     /**
-     * Whether the file is there and its owner may attach: anybody can make one in {@code /tmp}, also as a link to
-     * another's.
+     * Returns whether the file exists and its owner may attach. Anyone can create a file in {@code /tmp}, including a
+     * symlink to another user's file.
      */
     static boolean isOfTool(final Path file) {
         try {

@@ -2,12 +2,12 @@ package org.gatun.engine.runtime;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The random numbers that the ring asks for. */
+/** The ring's source of random numbers. */
 final class Randoms {
     private Randoms() {
     }
 
-    /** A number from 0 to {@code limit}. */
+    /** Returns a random number from 0 to {@code limit}, inclusive. */
     static int upTo(final int limit) {
         return ThreadLocalRandom.current().nextInt(limit + 1);
     }

@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd that the engine serves clients, again until it takes that: it ends a service of which it has not heard.
- * On the services' thread.
+ * Notifies systemd that the engine is ready, retrying until the send succeeds, because systemd kills a service that
+ * never reports readiness. Confined to the service thread.
  */
 final class ReadyNotice implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -18,12 +18,16 @@ final class ReadyNotice implements Agent {
     private boolean repeated;
     private long againNs;
 
-    /** @param systemd is told without waiting; answers 0 or -errno */
+    /**
+     * Creates the notifier.
+     *
+     * @param systemd sends the notification without blocking, and returns 0 or -errno
+     */
     ReadyNotice(final IntSupplier systemd) {
         this.systemd = systemd;
     }
 
-    /** There is something to tell. */
+    /** Schedules a readiness notification. */
     void give() {
         due = true;
         repeated = false;

@@ -4,10 +4,11 @@ import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.transport.RingTransport;
 
 /**
- * The agent that owns the ring: it polls the network itself, so that nothing stands between a socket and the protocol.
+ * The agent that runs the ring. It reads the network itself, so there is no queue or thread between the socket and the
+ * protocol.
  */
 final class RingAgent implements Agent, Poller.Source {
-    /** Batches of datagrams in one turn: timers and clients must have theirs, too. */
+    /** The maximum number of datagram batches per duty cycle, so that timers and clients are not starved. */
     private static final int BATCHES_AT_ONCE = 8;
 
     private final RingTransport transport;
@@ -20,7 +21,7 @@ final class RingAgent implements Agent, Poller.Source {
 
     @Override
     public void onReady(final long data, final int events, final long nowNs) {
-        // A batch that is not full took all there was; asking again would be a system call for nothing.
+        // A partial batch has drained the socket, so another read would waste a system call.
         for (int i = 0; i < BATCHES_AT_ONCE && transport.receive(data, nowNs) >= RingTransport.BATCH; i++) {
             continue;
         }

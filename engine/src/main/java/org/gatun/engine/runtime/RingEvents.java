@@ -11,8 +11,8 @@ import jdk.jfr.Timespan;
 import org.gatun.ipc.message.RingId;
 
 /**
- * Events of the ring for flight recordings of the Java VM, beside its own pauses and samples. Until the process records
- * for the first time none of the events' classes is loaded. Any thread.
+ * Emits ring events to Java Flight Recorder. The event classes are not loaded until JFR has been initialized.
+ * Thread-safe.
  */
 final class RingEvents {
     private static final String CATEGORY = "Gatun";

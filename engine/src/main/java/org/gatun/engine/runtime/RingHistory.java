@@ -18,7 +18,8 @@ import org.gatun.engine.totem.srp.HistoryExchange;
 import org.gatun.ipc.message.RingId;
 
 /**
- * Keeps the last changes of the membership with what led to them here. On the ring's thread; {@link #text} is for any.
+ * Records the most recent membership changes and their locally observed causes. Confined to the ring thread, except for
+ * {@link #text}.
  */
 final class RingHistory {
     private static final int CHANGES_MAX = 32;
@@ -37,12 +38,16 @@ final class RingHistory {
     private String gaps = "";
     private volatile String text = "";
 
-    /** What is kept, the oldest first. */
+    /** Returns the recorded history, oldest first. Thread-safe. */
     String text() {
         return text;
     }
 
-    /** @param tokenTimeoutMs in force */
+    /**
+     * Records that the ring entered the gather state.
+     *
+     * @param tokenTimeoutMs the effective token timeout
+     */
     void gathers(final GatherReason reason, final int tokenTimeoutMs) {
         if (!isGathering) {
             isGathering = true;
@@ -69,12 +74,16 @@ final class RingHistory {
         pauseMs = Math.max(pauseMs, ms);
     }
 
-    /** Pairs of running nodes that do not reach each other, until others are told. */
+    /** Records the pairs of running nodes that cannot reach each other, replacing the previous ones. */
     void linksMissing(final String pairs) {
         gaps = pairs;
     }
 
-    /** @param failedToAnnounce those who left without a word */
+    /**
+     * Records a new ring.
+     *
+     * @param failedToAnnounce the nodes that left without a leave message
+     */
     void formed(final RingId ring, final int[] members, final int[] joined, final int[] left,
         final int[] failedToAnnounce) {
         final List<Integer> unannounced = list(failedToAnnounce);

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes what happens on the ring to the log, in the words that administrators know from the C engine, and gives it to
- * the {@link RingHistory} and to flight recordings. On the ring's thread.
+ * Logs ring events with the same messages as C corosync, and forwards them to the {@link RingHistory} and to JFR.
+ * Confined to the ring thread.
  */
 final class RingLog implements RingTrace {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
@@ -26,7 +26,9 @@ final class RingLog implements RingTrace {
     private long badFrames;
 
     /**
-     * @param parameters those of the ring
+     * Creates the ring's logger.
+     *
+     * @param parameters supplies the current ring parameters
      * @param onRingInstalled called for each new membership, before it is logged
      */
     RingLog(final Supplier<TotemParameters> parameters, final RingHistory history, final Runnable onRingInstalled) {
@@ -68,7 +70,7 @@ final class RingLog implements RingTrace {
         }
     }
 
-    /** Their ids, with blanks between. */
+    /** Formats node ids as a space-separated list. */
     static String text(final int[] nodes) {
         return Arrays.stream(nodes).mapToObj(Integer::toUnsignedString).collect(Collectors.joining(" "));
     }
@@ -152,7 +154,7 @@ final class RingLog implements RingTrace {
     @Override
     public void badFrame(final int length) {
         badFrames++;
-        // One line for each doubling: a flood of garbage must not become a flood of lines.
+        // Log only when the count doubles, so that a flood of invalid frames does not flood the log.
         if (Long.bitCount(badFrames) == 1) {
             LOG.warn("Message received has bad magic number, version or type... ignoring. length={}, total={}", length,
                 badFrames);

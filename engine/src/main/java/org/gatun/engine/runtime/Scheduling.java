@@ -18,11 +18,11 @@ import org.gatun.natives.linux.Processes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the engine's thread ahead of others and its memory in RAM, as far as the process may. */
+/** Sets the engine's thread priorities and locks its memory, as far as the process's privileges allow. */
 final class Scheduling {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
-    /** Addresses and name of a file in {@code /proc/self/maps} that the process has to itself and can read. */
+    /** Matches a private, readable file mapping in {@code /proc/self/maps}, capturing its address range and path. */
     private static final Pattern MAPPED_FILE =
         Pattern.compile("(\\p{XDigit}+)-(\\p{XDigit}+) r..p \\S+ \\S+ \\S+ +(/.*)");
     private static final int LOWEST_REAL_TIME = 1;
@@ -33,8 +33,8 @@ final class Scheduling {
     }
 
     /**
-     * Locks the process's memory, present and future, where it may lock all: once a limit is reached nothing more could
-     * be mapped.
+     * Locks all current and future memory, but only if RLIMIT_MEMLOCK can be made unlimited. Otherwise mappings would
+     * fail once the limit is reached.
      */
     static void lockMemory() {
         final int limit = Processes.setrlimit(Processes.RLIMIT_MEMLOCK, Processes.RLIM_INFINITY);
@@ -42,7 +42,7 @@ final class Scheduling {
             LOG.warn("Could not increase RLIMIT_MEMLOCK, not locking memory: {}", Errno.describe("setrlimit", limit));
             return;
         }
-        // Pages are locked as they are first used: a Java VM reserves far more than it uses.
+        // Lock pages on first use, because a JVM reserves far more than it touches.
         final int result = Memory.mlockall(Memory.MCL_CURRENT | Memory.MCL_FUTURE | Memory.MCL_ONFAULT);
         if (result < 0) {
             LOG.warn("Could not lock memory of process from being swapped: {}", Errno.describe("mlockall", result));
@@ -50,9 +50,8 @@ final class Scheduling {
     }
 
     /**
-     * Locks the code of the process and the classes that are ready, those that it has not used yet, too: the disk that
-     * they come from may hang when they are needed. Waits for that disk. The archive of all classes of the runtime is
-     * left out, of which an engine uses little.
+     * Faults in and locks the mapped code and precompiled classes, even unused ones, because the disk may hang when
+     * they are needed. Blocks on disk I/O. Skips the JDK's module image, of which the engine uses little.
      */
     static void lockCode() {
         try (Stream<String> mappings = Files.lines(Path.of("/proc/self/maps"))) {
@@ -70,8 +69,8 @@ final class Scheduling {
     }
 
     /**
-     * Gives the calling thread the scheduling that the configuration asks for. Where real-time scheduling is refused,
-     * it gets what comes next to it.
+     * Applies the configured scheduling policy to the calling thread. If real-time scheduling is denied, falls back to
+     * the highest nice priority.
      */
     static void apply(final SystemSettings settings) {
         if (settings.moveToRootCgroup().equals("yes")) {
@@ -80,7 +79,7 @@ final class Scheduling {
         if (settings.roundRobin()) {
             final int priority = Processes.schedGetPriorityMax(Processes.SCHED_RR);
             int result = Processes.schedSetscheduler(0, Processes.SCHED_RR, priority);
-            // Kernels with CONFIG_RT_GROUP_SCHED refuse it in the groups that systemd makes.
+            // Kernels with CONFIG_RT_GROUP_SCHED deny real-time scheduling in systemd's cgroups.
             if (result < 0 && settings.moveToRootCgroup().equals("auto") && moveToRootCgroup(CGROUPS)) {
                 result = Processes.schedSetscheduler(0, Processes.SCHED_RR, priority);
             }
@@ -101,9 +100,9 @@ final class Scheduling {
     }
 
     /**
-     * Puts the calling thread behind the engine's, whose real-time priority it has from the thread that made it: both
-     * would take turns of 100 ms. It stays ahead of ordinary processes, since the engine waits at a safepoint for every
-     * thread that runs Java code.
+     * Lowers the calling thread to the lowest real-time priority. With the priority inherited from the engine thread,
+     * the two would alternate in 100 ms time slices. It stays above ordinary processes, because a safepoint makes the
+     * engine wait for every thread that runs Java code.
      */
     static void stepBehindEngine() {
         if (Processes.schedGetscheduler(0) == Processes.SCHED_RR) {
@@ -119,15 +118,16 @@ final class Scheduling {
     }
 
     /**
-     * Moves the process to the root of the processors' control groups, of version 1 or 2; whether it was moved.
+     * Moves the process to the root CPU cgroup, in cgroup v1 or v2.
      *
-     * @param cgroups where systemd mounts them
+     * @param cgroups the cgroup mount point
+     * @return whether the process was moved
      */
     static boolean moveToRootCgroup(final Path cgroups) {
         final Path version1 = cgroups.resolve("cpu");
         final Path root = Files.exists(version1.resolve("cpu.rt_runtime_us")) ? version1 : cgroups;
         try {
-            // 0 is who writes.
+            // Pid 0 means the writing process.
             Files.writeString(root.resolve("cgroup.procs"), "0", StandardOpenOption.WRITE);
             return true;
         } catch (final NoSuchFileException e) {
@@ -139,9 +139,9 @@ final class Scheduling {
     }
 
     /**
-     * Gives the threads of the Java VM that the engine waits for its own priority: on a busy host they would wait
-     * behind every ordinary process, and the engine for them at a safepoint. The compilers are not among them: they
-     * would keep clients off the processor.
+     * Raises the JVM's VM and GC threads to the engine's priority. On a busy host they would otherwise queue behind
+     * ordinary processes while the engine waits at a safepoint. Compiler threads are not raised, because they would
+     * starve clients of CPU time.
      */
     private static void raiseMachineThreads(final int enginePriority) {
         final Path tasks = Path.of("/proc/self/task");
@@ -162,7 +162,7 @@ final class Scheduling {
         try {
             return Files.readString(thread.resolve("comm"));
         } catch (final IOException e) {
-            // It has ended.
+            // The thread has exited.
             return "";
         }
     }

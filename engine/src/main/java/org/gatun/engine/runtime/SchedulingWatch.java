@@ -8,15 +8,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the administrator, in the log and by {@link SchedulingMisses}, that the services' thread did not come to its
- * timers for most of a token timeout, and why. It looks three times in one, and has no influence on the ring.
+ * Detects that the service thread was not scheduled for most of a token timeout, and reports it in the log, with the
+ * likely cause, and in {@link SchedulingMisses}. Checks three times per token timeout and does not affect the ring.
  */
 final class SchedulingWatch implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final long NANOS_PER_MS = 1_000_000;
     private static final double THRESHOLD = 0.8;
     private static final int LOOKS = 3;
-    /** Looks from one at the causes to the next. */
+    /** The number of checks between baseline samples of the stall causes. */
     private static final int RARELY = 30;
 
     private final IntSupplier tokenMs;
@@ -29,8 +29,10 @@ final class SchedulingWatch implements Agent {
     private long deadlineNs;
 
     /**
-     * @param tokenMs the token timeout in force
-     * @param background one thread that may wait for files, and does one thing after the other
+     * Creates the monitor.
+     *
+     * @param tokenMs supplies the effective token timeout
+     * @param background a single-threaded executor that may block on file I/O
      */
     SchedulingWatch(final IntSupplier tokenMs, final SchedulingMisses misses, final Executor background) {
         this.tokenMs = tokenMs;

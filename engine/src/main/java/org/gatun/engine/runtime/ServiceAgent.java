@@ -3,7 +3,7 @@ package org.gatun.engine.runtime;
 import org.gatun.engine.service.ServiceManager;
 import org.gatun.ipc.IpcServer;
 
-/** The agent that owns the services and the local server: requests in, responses and events out. */
+/** The agent that runs the services and the IPC server, receiving requests and sending responses and events. */
 final class ServiceAgent implements Agent, Poller.Source {
     private final IpcServer server;
     private final ServiceManager services;

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.gatun.engine.service.Background;
 
 /**
- * Work in the background that is the same whoever asks for it. Who asks before it has begun shares it, so that there is
- * never more to do than what runs and what runs next, however often clients ask. On the services' thread.
+ * A background task whose requests are coalesced. All requests made before a run starts share that run, so at most one
+ * run is active and one is queued, however often clients request it. Confined to the service thread.
  */
 final class SharedWork<R> {
     private final Background background;
@@ -17,8 +17,10 @@ final class SharedWork<R> {
     private Run last;
 
     /**
-     * @param work may wait; not on the services' thread
-     * @param whenFailed the result when an exception has left the work
+     * Creates the task.
+     *
+     * @param work the task body, which runs in the background and may block
+     * @param whenFailed the result to report if it throws
      */
     SharedWork(final Background background, final Supplier<R> work, final R whenFailed) {
         this.background = background;
@@ -26,7 +28,7 @@ final class SharedWork<R> {
         this.whenFailed = whenFailed;
     }
 
-    /** Has the work done, from its beginning, and gives {@code result} what comes of it. */
+    /** Requests a run that starts after this call, and passes its outcome to {@code result}. */
     void request(final Consumer<R> result) {
         if (last == null || last.hasBegun) {
             final Run run = new Run();

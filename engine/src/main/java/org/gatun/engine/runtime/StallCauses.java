@@ -8,13 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Why a thread did not run for some time, by what the kernel and the Java VM count. A look remembers the counts, and
- * the next explanation has what was added since then. One thread, which is another than the one that is looked at:
- * reading may take long.
+ * Determines why a thread stalled, from kernel and JVM counters. Each explanation uses the increase since the previous
+ * sample. Not thread-safe. Reading may block, so use it on a thread other than the monitored one.
  */
 final class StallCauses {
     private static final long NANOS_PER_MS = 1_000_000;
-    /** Of the kernel's counts in {@code /proc/stat}, on every architecture (USER_HZ). */
+    /** The length of a {@code /proc/stat} tick (USER_HZ), which is the same on every architecture. */
     private static final long MS_PER_TICK = 10;
     private static final int STEAL = 8;
     private static final int MAJOR_FAULTS = 9;
@@ -23,20 +22,25 @@ final class StallCauses {
     private final Path thread;
     private Counts before = new Counts(0, 0, 0, 0);
 
-    /** Of the thread since its start, but for what is stolen: from all processors since the start of the machine. */
+    /**
+     * Cumulative counters: the thread's run queue wait, steal time of all CPUs since boot, the JVM's GC time, and the
+     * thread's major page faults.
+     */
     private record Counts(long waitedMs, long stolenMs, long collectedMs, long faults) {
     }
 
     /**
-     * @param proc {@code /proc}, or a test's
-     * @param thread the directory of the thread in it
+     * Creates an analyzer.
+     *
+     * @param proc {@code /proc}, or a test directory
+     * @param thread the monitored thread's directory in it
      */
     StallCauses(final Path proc, final Path thread) {
         this.proc = proc;
         this.thread = thread;
     }
 
-    /** Those of the calling thread. */
+    /** Returns an analyzer for the calling thread. */
     static StallCauses ofThisThread() {
         final Path proc = Path.of("/proc");
         try {
@@ -50,7 +54,7 @@ final class StallCauses {
         before = count();
     }
 
-    /** What took most of a pause that has just ended, as a sentence; looks, too. */
+    /** Takes a new sample and returns a sentence that names the main cause of the pause that just ended. */
     String explain(final long pauseMs) {
         final Counts last = before;
         look();
@@ -76,14 +80,14 @@ final class StallCauses {
         for (final GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             collectedMs += collector.getCollectionTime();
         }
-        // The name of the program, in parentheses, may have spaces.
+        // The command name, in parentheses, may contain spaces.
         final String stat = line(thread.resolve("stat"));
         return new Counts(number(line(thread.resolve("schedstat")), 1) / NANOS_PER_MS,
             number(line(proc.resolve("stat")), STEAL) * MS_PER_TICK, collectedMs,
             number(stat.substring(stat.lastIndexOf(')') + 1).strip(), MAJOR_FAULTS));
     }
 
-    /** The first line; empty where this kernel does not tell. */
+    /** Returns the first line of a file, or an empty string if the kernel does not provide it. */
     private static String line(final Path file) {
         try {
             final List<String> lines = Files.readAllLines(file);

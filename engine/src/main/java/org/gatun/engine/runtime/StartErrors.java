@@ -4,13 +4,13 @@ import java.io.PrintStream;
 import java.util.function.Consumer;
 
 /**
- * Where it is told why the engine does not start, as long as it has no log. One thread.
+ * Reports startup errors that occur before logging is set up. Not thread-safe.
  *
- * @param err standard error, which may lead nowhere
- * @param systemLog takes a line for the system's log
+ * @param err standard error, which may be discarded
+ * @param systemLog writes a line to the system log
  */
 public record StartErrors(PrintStream err, Consumer<String> systemLog) {
-    /** One line. */
+    /** Writes one line to both destinations. */
     public void tell(final String line) {
         err.println(line);
         systemLog.accept(line);

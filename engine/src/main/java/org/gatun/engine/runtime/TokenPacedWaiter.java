@@ -5,11 +5,12 @@ import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 
 /**
- * Waits for ring and clients on one thread. Requests of clients need not wake it while the token travels ({@link
- * TokenStay} says when): they are taken when it comes, all at once and before it is looked at.
+ * Polls the ring and the clients on one thread. While the token is circulating, client requests need not wake the
+ * thread ({@link TokenStay} decides when). They are then read in one batch when the token arrives, before it is
+ * processed.
  */
 final class TokenPacedWaiter implements Waiter {
-    /** The owner of the clients' epoll instance among the ring's descriptors. */
+    /** The owner number of the clients' epoll instance, which is nested in the ring's. */
     private static final int NESTED = 3;
 
     private final Poller ring = new Poller();
@@ -37,19 +38,19 @@ final class TokenPacedWaiter implements Waiter {
     }
 
     /**
-     * Names, before the first {@link #poll}, who says for how many nanoseconds requests wake nobody, told the time; 0 =
-     * they do.
+     * Sets the function that returns, for the current time, how many nanoseconds client requests may be deferred; 0
+     * means that they wake the thread. Call before the first {@link #poll}.
      */
     void pace(final LongUnaryOperator pace) {
         requestsRestNs = pace;
     }
 
-    /** Where the ring's descriptors are registered; 3 is taken of its owners' numbers. */
+    /** Returns the poller for the ring's descriptors. Owner number 3 is reserved. */
     Poller ring() {
         return ring;
     }
 
-    /** Where the clients' descriptors are registered. */
+    /** Returns the poller for the clients' descriptors. */
     Poller clients() {
         return clients;
     }
@@ -61,7 +62,7 @@ final class TokenPacedWaiter implements Waiter {
             letClientsWake(restNs == 0);
         }
         final int ready = ring.await(restNs > 0 ? Math.min(timeoutNs, restNs) : timeoutNs);
-        // Also when none is reported: a request that came meanwhile goes with the token that is being taken.
+        // Always poll the clients, so that a request that arrived meanwhile is sent during this token visit.
         final int asked = clients.poll(0);
         ring.dispatch(ready);
         toldNs = asked > 0 ? clients.toldNs() : ring.toldNs();
@@ -69,8 +70,8 @@ final class TokenPacedWaiter implements Waiter {
     }
 
     private void letClientsWake(final boolean wake) {
-        // Changed and never removed: the kernel may refuse to watch anything more. What fails is tried again at the
-        // next poll.
+        // Modify rather than remove the registration, since adding it back could fail. A failure is retried on the next
+        // poll.
         if (watchClients(Epoll.EPOLL_CTL_MOD, wake) >= 0) {
             clientsWake = wake;
         }

@@ -11,43 +11,41 @@ import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.totem.srp.SingleRing;
 
 /**
- * How long the token stays at this node for its clients, and when these wake the thread. All times follow from what a
- * rotation takes.
- *
+ * Decides how long the token lingers at this node to wait for clients, and when client requests wake the thread. All
+ * times are derived from the measured rotation time.
  * <ul>
- * <li><b>Answers.</b> The token often comes with the very message that is asked about, and an answer that misses it
- * waits for another. So it stays when a client that tends to answer has just been told something.
- * <li><b>Going on.</b> The same when a client hears that its own message was delivered, and has the next.
- * <li><b>Streams.</b> While the token travels, clients that ask much wake nobody: a message cannot leave before it
- * comes, and a client is not pushed off its processor by each of its own requests. All are taken when it does. Then it
- * stays for a moment to take more: with few messages a visit, all nodes would spend their time on passing it.
+ * <li><b>Replies.</b> The token often arrives together with a message that a client replies to, and a reply that misses
+ * the token waits for the next one. So the token lingers after an event was delivered to clients that usually reply.
+ * <li><b>Follow-ups.</b> Likewise for a client that sends its next message when its previous one is delivered.
+ * <li><b>Streams.</b> While the token circulates, busy clients do not wake the thread: their messages cannot be sent
+ * yet, and each wake-up would preempt the client. Requests are read when the token arrives. It then lingers briefly to
+ * batch more, since with few messages per visit the nodes would spend their time passing the token.
  * </ul>
  *
- * <p>What clients do shows in the messages that they send from one visit to the next, and by trying. Stands between a
- * transport and the ring, on the thread that serves the clients, too. That thread counts; others may read slightly old
- * values.
+ * <p>Client behaviour is inferred from the messages queued between visits, and by probing. This class sits between the
+ * transport and the ring, on the thread that also serves the clients. Other threads may read slightly stale counters.
  */
 final class TokenStay implements TotemInput {
-    /** A rotation may have become longer by this share since the last. */
+    /** The rotation time estimate grows by at most 1/GROWTH per rotation. */
     private static final int GROWTH = 8;
     /**
-     * Rotations that token or clients may wait: without that, what it just misses goes with the next, and others wait
-     * no longer for theirs.
+     * The maximum wait of the token or the clients, in rotations. Without a wait, a message that just misses the token
+     * is sent on the next visit; the bound limits the delay for other nodes.
      */
     private static final int ROTATIONS = 4;
-    /** More events since the last token than this are a stream: nobody waits for the answers to it. */
+    /** More events than this since the last token visit count as a stream, and the token does not wait for replies. */
     private static final int FEW = 2;
-    /** Messages from visit to visit that are much: requests come at the token's pace then. */
+    /** The number of messages between visits from which requests are read only when the token arrives. */
     private static final int MANY = 3;
-    /** Visits for which that is kept. */
+    /** The number of visits for which that pacing stays enabled. */
     private static final int KEPT = 256;
     /**
-     * Visits with messages after which the token's pace is tried for some: a client that is pushed off its processor
-     * cannot ask much. Seldom enough not to show in the 99th percentile.
+     * The number of unpaced visits with messages after which pacing is probed for a few visits, because a client that
+     * keeps being preempted cannot send much. Rare enough not to affect the 99th percentile.
      */
     private static final int TRIED_AFTER = 2048;
     private static final int TRIED = 8;
-    /** Messages from visit to visit that make a stream, and those that are worth a visit. */
+    /** The number of messages between visits that counts as a stream, followed by the number that is a full batch. */
     private static final int STREAM = 8;
     private static final int STREAM_ENOUGH = 48;
     private static final int NANOS_PER_US = 1000;
@@ -62,9 +60,12 @@ final class TokenStay implements TotemInput {
     private long queuedSeen;
     private long eventsSeen;
     private long lastTokenNs;
-    /** 0 = not known yet. */
+    /** The estimated rotation time, or 0 if not known yet. */
     private long rotationNs;
-    /** That clients answer to what others say, and that they go on when their own message is delivered. */
+    /**
+     * Predicts whether clients reply to others' messages. The next one predicts whether they send again when their own
+     * message is delivered.
+     */
     private final Habit answering = new Habit();
     private final Habit goingOn = new Habit();
     private int paced;
@@ -74,14 +75,18 @@ final class TokenStay implements TotemInput {
     private long staysInVain;
     private long stayedNs;
 
-    /** What clients tend to do, as far as it shows. */
+    /**
+     * Predicts whether clients send while the token lingers, using a saturating counter and exponential backoff between
+     * probes.
+     */
     private static final class Habit {
-        /** How often it was so, less how often it was not: while there is any, the token waits. */
+        /**
+         * The cap of the confidence, which rises on a hit and falls on a miss. The token lingers while it is positive.
+         */
         private static final int TRUST_MAX = 8;
         private static final int TRUST_FOR_ANSWER = 2;
         /**
-         * Tokens that could have waited after which one does, without any trust: twice as many after each that waited
-         * in vain.
+         * The initial number of opportunities skipped between probes at zero confidence. It doubles after each miss.
          */
         private static final int TRIED_AFTER_MIN = 4;
         private static final int TRIED_AFTER_MAX = 256;
@@ -90,7 +95,7 @@ final class TokenStay implements TotemInput {
         private int untried;
         private int triedAfter = TRIED_AFTER_MIN;
 
-        /** Whether it is worth a try. To be asked once for each occasion. */
+        /** Returns whether the token should linger. Call once per opportunity. */
         boolean isLikely() {
             if (trust > 0 || untried == 0) {
                 return true;
@@ -112,13 +117,15 @@ final class TokenStay implements TotemInput {
     }
 
     /**
-     * @param allowed whether the token ever stays
-     * @param ring gets all frames and reports
-     * @param serveClients waits up to so many nanoseconds for clients that ask, and serves them
-     * @param queued messages that were queued for the ring so far: nothing else that clients ask needs the token
-     * @param events to all clients so far
-     * @param tokenTimeoutMs after which the ring is lost
-     * @param clock in nanoseconds, that of the frames
+     * Creates the policy.
+     *
+     * @param allowed whether the token may linger at all
+     * @param ring receives all frames and transport events
+     * @param serveClients waits up to the given nanoseconds for client requests, and serves them
+     * @param queued the total number of messages queued for the ring; no other request needs the token
+     * @param events the total number of events sent to clients
+     * @param tokenTimeoutMs the token loss timeout
+     * @param clock the nanosecond clock that is also used for frames
      */
     TokenStay(final boolean allowed, final TokenHolder ring, final LongToIntFunction serveClients,
         final LongSupplier queued, final LongSupplier events, final IntSupplier tokenTimeoutMs,
@@ -134,7 +141,7 @@ final class TokenStay implements TotemInput {
 
     @Override
     public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
-        // A visit takes in what has come before the token, and a token is nothing that may.
+        // A visit reads the frames that arrived before the token, so this is re-entered; do not start a nested visit.
         if (!allowed || visiting || !SingleRing.isToken(segment, offset, length)) {
             ring.onFrame(segment, offset, length, nowNs);
             return;
@@ -168,7 +175,7 @@ final class TokenStay implements TotemInput {
     }
 
     private void visit(final MemorySegment segment, final long offset, final int length) {
-        // Not the time of the frames, which all that were ready at once share.
+        // Read the clock: the frame time is shared by all frames of one poll.
         final long arrivedNs = clock.getAsLong();
         final long asked = queued.getAsLong() - queuedSeen;
         pace(asked);
@@ -182,7 +189,7 @@ final class TokenStay implements TotemInput {
         eventsSeen = events.getAsLong();
         ring.keepToken(goingOn.isLikely());
         ring.onFrame(segment, offset, length, visitNs);
-        // It may have been one that the ring had already.
+        // Reset the flag, in case the ring discarded the token as a duplicate.
         ring.keepToken(false);
         if (ring.lastTokenNs() == visitNs) {
             measure(arrivedNs - lastTokenNs);
@@ -191,7 +198,10 @@ final class TokenStay implements TotemInput {
         goOnWithClients();
     }
 
-    /** The shortest of late, without an own wait. Longer ones than the token may ever wait are rests of the ring. */
+    /**
+     * Updates the rotation time estimate, a recent minimum that excludes local lingering. Intervals above the maximum
+     * linger time are token holds and are ignored.
+     */
     private void measure(final long sinceNs) {
         if (sinceNs < longestNs()) {
             rotationNs = rotationNs == 0 ? sinceNs : Math.min(sinceNs, rotationNs + rotationNs / GROWTH + 1);
@@ -209,7 +219,10 @@ final class TokenStay implements TotemInput {
         }
     }
 
-    /** For how long requests need to wake nobody, as they go with the token that is on its way; 0 = they shall. */
+    /**
+     * Returns how long client requests can be deferred because the token is about to arrive, or 0 if they should wake
+     * the thread.
+     */
     long requestsRestNs(final long nowNs) {
         return paced > 0 && ring.expectsToken(nowNs, patienceNs()) ? patienceNs() : 0;
     }
@@ -219,8 +232,8 @@ final class TokenStay implements TotemInput {
     }
 
     /**
-     * Sleeps, so that the requests of a stream wake nobody. Half of what a rotation takes for each node: when all do
-     * so, it becomes twice as long as without, and no longer from time to time.
+     * Sleeps so that a stream's requests accumulate without waking the thread. The sleep is half of one node's share of
+     * a rotation: if all nodes do this, the rotation time doubles and then stays stable.
      */
     private void takeMore() {
         final long askedBefore = queued.getAsLong();
@@ -236,7 +249,7 @@ final class TokenStay implements TotemInput {
         stayedNs += clock.getAsLong() - sinceNs;
     }
 
-    /** A thousandth of the time after which the ring is lost: each node may wait so long. */
+    /** Returns the upper bound of each node's linger time: a thousandth of the token timeout. */
     private long longestNs() {
         return tokenTimeoutMs.getAsInt() * 1000L;
     }
@@ -262,7 +275,7 @@ final class TokenStay implements TotemInput {
         }
     }
 
-    /** As long as the ring keeps the token for them. */
+    /** Serves follow-up messages for as long as the ring lets the token linger. */
     private void goOnWithClients() {
         final long deadlineNs = lastTokenNs + patienceNs();
         while (ring.hasToken()) {
@@ -282,17 +295,17 @@ final class TokenStay implements TotemInput {
         return queued.getAsLong() != queuedSeen;
     }
 
-    /** How often the token stayed for clients. */
+    /** Returns how often the token lingered. */
     long stays() {
         return stays;
     }
 
-    /** How often these then had nothing to send. */
+    /** Returns how often the token lingered without a client sending anything. */
     long staysInVain() {
         return staysInVain;
     }
 
-    /** For how long it stayed in all. */
+    /** Returns the total linger time in microseconds. */
     long stayedUs() {
         return stayedNs / NANOS_PER_US;
     }

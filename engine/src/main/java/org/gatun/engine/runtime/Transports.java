@@ -17,7 +17,7 @@ import org.gatun.engine.transport.udp.SocketTransport;
 import org.gatun.engine.transport.udp.UdpMember;
 import org.gatun.engine.transport.udp.UdpTransportParameters;
 
-/** Makes the transport that the configuration asks for. */
+/** Creates the configured transport and its status and statistics views. */
 final class Transports {
     private Transports() {
     }
@@ -44,22 +44,19 @@ final class Transports {
                 settings.blockUnlistedIps(), downcheck, link.multicastAddress(), link.ttl()));
     }
 
-    /** What is known of nodes and links with a transport of {@link #create}. */
+    /** Returns the node directory for a transport created by {@link #create}. */
     static ConfiguredNodes nodes(final Supplier<TotemSettings> inForce, final RingTransport transport) {
         final KnetLinks links = transport.knetLinks();
         return links == null ? new UdpNodes(inForce) : new KnetNodes(inForce, links);
     }
 
-    /**
-     * Who shows the figures of the transport itself; somebody who does nothing where it has none. For the services'
-     * thread.
-     */
+    /** Returns the service thread agent that publishes the transport's statistics, or a no-op agent if it has none. */
     static Agent statistics(final StatisticsMap map, final RingTransport transport, final Executor ringThread) {
         final KnetLinks links = transport.knetLinks();
         return links == null ? new Idle() : new KnetStatistics(map, links, ringThread);
     }
 
-    /** An agent without work. */
+    /** An agent that does nothing. */
     private static final class Idle implements Agent {
         @Override
         public int doWork(final long nowNs) {

@@ -3,8 +3,8 @@ package org.gatun.engine.runtime;
 import org.gatun.engine.totem.srp.DurationCounts;
 
 /**
- * How long the turns of one thread were, without its sleep between them: its own work, and the time for which the
- * machine did not let it run. Written by that thread; others may read slightly old values.
+ * Tracks the duration of a thread's duty cycles. A cycle includes any time that the thread was descheduled, but not its
+ * idle sleep. Written by that thread; other threads may read slightly stale values.
  */
 final class TurnLengths {
     private static final long LONG_NS = 10_000_000;
@@ -26,7 +26,7 @@ final class TurnLengths {
         return longestNs / NANOS_PER_US;
     }
 
-    /** Those above 10 ms. */
+    /** Returns the number of cycles longer than 10 ms. */
     long longOnes() {
         return longOnes;
     }

@@ -6,8 +6,8 @@ import org.gatun.engine.config.AddressText;
 import org.gatun.engine.config.TotemSettings;
 
 /**
- * What is known of nodes and links with the transports {@code udpu} and {@code udp}: one link, no state of it. One
- * thread.
+ * The node directory for the {@code udpu} and {@code udp} transports, which have one link and no link status. Not
+ * thread-safe.
  */
 final class UdpNodes extends ConfiguredNodes {
     UdpNodes(final Supplier<TotemSettings> inForce) {

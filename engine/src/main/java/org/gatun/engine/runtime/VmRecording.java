@@ -8,7 +8,9 @@ import jdk.jfr.Recording;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running recording of the Java VM's own events (pauses, samples of stacks, allocations), in memory. Any thread. */
+/**
+ * An in-memory Java Flight Recorder recording of JVM events such as pauses, stack samples and allocations. Thread-safe.
+ */
 final class VmRecording {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final String SETTINGS = "default";
@@ -19,7 +21,7 @@ final class VmRecording {
         this.recording = recording;
     }
 
-    /** Starts one; {@code null}, with a line in the log, if the VM cannot. */
+    /** Starts a recording. On failure, logs an error and returns {@code null}. */
     static VmRecording start() {
         try {
             final Recording recording = new Recording(Configuration.getConfiguration(SETTINGS));
@@ -33,7 +35,7 @@ final class VmRecording {
         }
     }
 
-    /** Writes what was recorded so far; takes some tenths of a second. What goes wrong is logged. */
+    /** Writes the recording so far to a file, which takes a few tenths of a second. Errors are logged. */
     void dump(final Path file) {
         try {
             recording.dump(file);

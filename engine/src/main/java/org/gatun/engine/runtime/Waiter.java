@@ -1,20 +1,18 @@
 package org.gatun.engine.runtime;
 
-/** How an {@link AgentLoop} waits. Its thread only, except for {@link #wake}. */
+/** The I/O wait of an {@link AgentLoop}. Confined to the loop's thread, except for {@link #wake}. */
 interface Waiter extends AutoCloseable {
     /**
-     * Waits up to {@code timeoutNs} (0 = not at all) and tells the owners of what is ready; the number of ready
-     * descriptors.
+     * Waits up to {@code timeoutNs} and dispatches ready descriptors to their owners; 0 does not wait.
+     *
+     * @return the number of ready descriptors
      */
     int poll(long timeoutNs);
 
-    /**
-     * When the last {@link #poll} that found something ready began to tell the owners, on the clock of {@link
-     * System#nanoTime}.
-     */
+    /** Returns the {@link System#nanoTime} at which the last non-empty {@link #poll} started dispatching. */
     long toldNs();
 
-    /** Makes a waiting {@link #poll} return. Any thread. */
+    /** Makes a blocked {@link #poll} return. Thread-safe. */
     void wake();
 
     @Override

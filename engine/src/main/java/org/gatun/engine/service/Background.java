@@ -3,20 +3,20 @@ package org.gatun.engine.service;
 import java.util.function.Supplier;
 
 /**
- * Takes what may wait for a disk, a name server or a log off the services' thread, which carries the token, too, and
- * brings back what comes of it. Called on the services' thread.
+ * Runs tasks that may block on disk, DNS or logging away from the service thread, which may also handle the token, and
+ * passes their results back to it. Call on the service thread.
  */
 public interface Background {
     /**
-     * Returns at once. The work runs on another thread, behind all that was given before, and may take any time. What
-     * it returns runs on the services' thread afterwards.
+     * Submits a task without blocking. It runs on another thread after all earlier tasks, and the callback that it
+     * returns then runs on the service thread.
      *
-     * @param work uses nothing that belongs to the services' thread
-     * @param whenFailed runs on the services' thread when an exception has left the work, which is logged
+     * @param work the task, which must not access state confined to the service thread
+     * @param whenFailed runs on the service thread if the task throws; the exception is logged
      */
     void execute(Supplier<Runnable> work, Runnable whenFailed);
 
-    /** As the other, for work on which nobody waits. */
+    /** Submits a task without a failure callback. */
     default void execute(final Supplier<Runnable> work) {
         execute(work, () -> { });
     }

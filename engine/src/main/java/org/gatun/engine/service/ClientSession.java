@@ -4,38 +4,38 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.service.stats.ConnectionCounters;
 import org.gatun.engine.service.stats.NoCounters;
 
-/** One connected client as a service sees it. Used on the services' thread only. */
+/** A connected client, as seen by a service. Confined to the service thread. */
 public interface ClientSession {
-    /** Process id by the kernel's word. */
+    /** Returns the process id from the peer credentials. */
     int pid();
 
-    /** User id by the kernel's word. */
+    /** Returns the user id from the peer credentials. */
     int uid();
 
-    /** Group id by the kernel's word. */
+    /** Returns the group id from the peer credentials. */
     int gid();
 
-    /** What the service keeps for this client; set by {@link #attach}. */
+    /** Returns the service's per-client state, as set by {@link #attach}. */
     Object attachment();
 
-    /** Keeps a service's state with the session. */
+    /** Attaches the service's per-client state to this session. */
     void attach(Object state);
 
-    /** Answers the request being handled, or a former one that was left open. Copies the bytes. */
+    /** Sends the response to the current request, or to an earlier one that is still pending. The bytes are copied. */
     void respond(MemorySegment message, long offset, int length);
 
     /**
-     * Sends an event of two parts (the second may be of length 0). Order is kept; a slow reader's events wait in its
-     * own queue. Copies the bytes.
+     * Sends an event made of a head and a possibly empty body. Events stay in order and are queued per client for a
+     * slow reader. The bytes are copied.
      */
     void event(MemorySegment head, long headOffset, int headLength, MemorySegment body,
         long bodyOffset, int bodyLength);
 
-    /** What the local server counts of this connection. */
+    /** Returns the IPC counters of this connection. */
     default ConnectionCounters counters() {
         return NoCounters.INSTANCE;
     }
 
-    /** Ends the connection. */
+    /** Closes the connection. */
     void close();
 }

@@ -1,16 +1,16 @@
 package org.gatun.engine.service;
 
-/** The local server as the services see it. */
+/** The IPC server, as seen by the services. */
 public interface ClientSessions {
-    /** The rates of libqb's flow control; see the protocol page of the local protocol. */
+    /** The request rates of libqb's flow control; see the IPC protocol documentation. */
     enum Rate { FAST, NORMAL, SLOW, OFF, OFF_2 }
 
-    /** Sets the rate of all connections of a service. */
+    /** Sets the request rate of all connections to a service. */
     void setRate(int serviceId, Rate rate);
 
     /** Opens the listening socket of a service. */
     void open(int serviceId, String socketName);
 
-    /** Withdraws a service: its listening socket and all its connections close. */
+    /** Closes a service's listening socket and all its connections. */
     void close(int serviceId);
 }

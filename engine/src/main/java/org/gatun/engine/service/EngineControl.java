@@ -4,73 +4,78 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.gatun.ipc.message.CsError;
 
-/** What services ask of the engine around them. Called on the services' thread. */
+/** The engine operations available to services. Call on the service thread. */
 public interface EngineControl {
     /**
      * The result of a reload.
      *
-     * @param cryptoChanged the ring's crypto settings are new: every node must switch in two phases
+     * @param cryptoChanged whether the ring's crypto settings changed, which all nodes must activate in two phases
      */
     record Reload(CsError error, boolean cryptoChanged) {
     }
 
     /**
-     * The steps of a change of the ring's crypto settings: the old ones stay in use, the new ones are used, the old
-     * ones are forgotten.
+     * The phases of a crypto change: keep using the old settings, switch to the new ones, then discard the old ones.
      */
     enum CryptoPhase { HOLD, ACTIVATE, CLEAN_UP }
 
     /**
-     * For work that may wait, on a thread of its own: nobody is to wait for what others wait for. While a service
-     * starts.
+     * Creates an executor with its own thread, so that unrelated blocking tasks do not delay each other. Call while the
+     * service starts.
      *
-     * @param name the thread's
+     * @param name the thread name
      */
     Background background(String name);
 
-    /** Where to keep what the engine's next life has to know; {@code null} = nowhere. */
+    /** Returns the directory for state that must survive a restart, or {@code null} if nothing is persisted. */
     Path stateDirectory();
 
     /** Returns true if every member of the last installed ring supports safe delivery. */
     boolean supportsSafeDelivery();
 
-    /** All services are in step: clients are served from now on. Called after each synchronisation. */
+    /** Reports that all services are synchronised and clients can be served. Called after each synchronisation. */
     void synchronised();
 
-    /** Ends the engine in order (services, then the ring by a leave) with this exit status. Returns at once. */
+    /**
+     * Starts an orderly shutdown with the given exit status, stopping the services and then leaving the ring. Does not
+     * block.
+     */
     void shutDown(int exitStatus);
 
     /**
-     * Ends the engine without leaving the ring. A daemon ends at once, and this does not return; the last log lines
-     * have some seconds to be written. In the process of a program the engine ends with this turn.
+     * Terminates the engine without leaving the ring. A daemon flushes its log for up to a few seconds and exits, so
+     * this does not return. An embedded engine stops after the current duty cycle.
      *
-     * @param reason for that program
+     * @param reason the explanation reported to the embedding application
      */
     void exitNow(int exitStatus, String reason);
 
     /**
-     * Reads this node's configuration file anew, brings the map and the ring up to date. Returns at once: disks and
-     * name servers may take their time. Reloads are done in the order in which they were asked for.
+     * Reloads the local configuration file and updates cmap and the ring. Asynchronous, because disk and DNS access may
+     * block. Reloads run in request order.
      *
-     * @param whenDone gets the result, on the services' thread
+     * @param whenDone receives the result on the service thread
      */
     void reload(Consumer<Reload> whenDone);
 
-    /** Goes on with a change of crypto settings. */
+    /** Performs the given phase of a crypto change. */
     void switchCrypto(CryptoPhase phase);
 
-    /** Runs {@code next} when all lines logged so far are written, or after some seconds if an output is stuck. */
+    /** Runs {@code next} once all messages logged so far are written, or after a few seconds if an output is stuck. */
     void flushLogs(Runnable next);
 
-    /** Has the last log lines written into the state directory. */
+    /** Asynchronously writes the black box to the state directory. */
     void dumpFlightData();
 
-    /** Has the state of everything logged, for the black box. */
+    /** Logs all keys and statistics, for the black box. */
     void dumpState();
 
-    /** Runs {@code next} when the last of these two that was asked for is done, at once if it is. */
+    /**
+     * Runs {@code next} when the last requested {@link #dumpFlightData} or {@link #dumpState} has completed, or
+     * immediately if none is pending.
+     */
     void afterDump(Runnable next);
 
-    /** Has the log files opened anew, and tells how that went. */
+    /** Asynchronously reopens the log files and reports the result. */
     void reopenLogs(Consumer<CsError> result);
 }

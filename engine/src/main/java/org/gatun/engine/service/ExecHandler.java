@@ -2,14 +2,14 @@ package org.gatun.engine.service;
 
 import java.lang.foreign.MemorySegment;
 
-/** Handles one kind of executive message. On the services' thread. */
+/** Handles one type of executive (node-to-node) message. Called on the service thread. */
 @FunctionalInterface
 public interface ExecHandler {
     /**
-     * A message in agreed order, this node's own included. The bytes are valid during the call only, may be unaligned,
-     * and come from the network: nothing but the presence of the 16-byte header at {@code offset} has been checked.
+     * Called for each message in agreed order, including this node's own. The bytes are valid only during the call, may
+     * be unaligned, and are untrusted: only the presence of the 16-byte header at {@code offset} has been checked.
      *
-     * @param nodeId the sender, by the ring's word
+     * @param nodeId the sender, as reported by the ring
      */
     void onMessage(int nodeId, MemorySegment message, long offset, int length);
 }

@@ -4,11 +4,11 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.message.RequestHeader;
 
 /**
- * The header of an executive message in group {@code a}: a {@link RequestHeader} with {@code (service << 16) |
- * function} as its id. Stateless; any thread.
+ * The header of an executive (node-to-node) message in group {@code a}: a {@link RequestHeader} whose id is
+ * {@code (service << 16) | function}. Stateless.
  */
 public final class ExecHeader {
-    /** Bytes of the header. */
+    /** The header length in bytes. */
     public static final int LENGTH = RequestHeader.LENGTH;
 
     private ExecHeader() {
@@ -26,7 +26,7 @@ public final class ExecHeader {
         return id & 0xffff;
     }
 
-    /** Writes all 16 bytes. */
+    /** Writes the complete 16-byte header. */
     public static void put(final MemorySegment segment, final long offset, final int service, final int function,
         final int size) {
         RequestHeader.put(segment, offset, id(service, function), size);

@@ -6,11 +6,10 @@ import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.QueueLevel;
 
 /**
- * Sets the rate of each service's connections from the level of the send queue and the state of the synchronisation.
- * One thread.
+ * Sets each service's request rate from the send queue level and the synchronisation state. Not thread-safe.
  *
- * <p>While any service is off, the level is looked at again every millisecond; the rate is then set again too, since a
- * connection made meanwhile starts unhindered.
+ * <p>While any service is switched off, the level is rechecked every millisecond. New connections start unthrottled
+ * until the rate is next set.
  */
 final class FlowControl {
     private static final long RECHECK_NS = 1_000_000L;
@@ -34,8 +33,8 @@ final class FlowControl {
     }
 
     /**
-     * Sets the rates if something has changed; clients that came since the last change are free, so that a tool is
-     * answered.
+     * Updates the rates if the level or the synchronisation state has changed. Clients that connected since the last
+     * change stay unthrottled, so that tools still get a response.
      */
     void evaluate() {
         final QueueLevel nowLevel = groups.queueLevel();

@@ -17,15 +17,15 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 
 /**
- * The way of clients to the services: who may connect, which requests reach a handler, and the refusals. Called by the
- * local server, on the services' thread.
+ * The entry point from clients to the services. It authorizes connections, validates and dispatches requests, and sends
+ * rejections. Called by the IPC server on the service thread.
  */
 public final class LibraryGateway {
     /** The client may connect. */
     public static final int ACCEPTED = 0;
     /** {@code -EAGAIN}: not ready before the first synchronisation. */
     public static final int NOT_READY = -11;
-    /** {@code -EACCES}. */
+    /** {@code -EACCES}: the user is not allowed to connect. */
     public static final int DENIED = -13;
     /** {@code -ENOSYS}: the service is not loaded. */
     public static final int NO_SERVICE = -38;
@@ -37,7 +37,7 @@ public final class LibraryGateway {
     private final FlowControl flowControl;
     private final MemorySegment refusal = Arena.ofAuto().allocate(ResponseHeader.LENGTH, 8);
     private boolean ready;
-    /** By session; only refusals and the ends of connections look here. */
+    /** The statistics of each session, looked up only on rejections and disconnects. */
     private final Map<ClientSession, ConnectionStatistics> connections = new IdentityHashMap<>();
     private final StatisticsMap statistics;
     private long connectionsMade;
@@ -57,7 +57,7 @@ public final class LibraryGateway {
     }
 
     /**
-     * Decides on a connection, by the credentials that the kernel gives.
+     * Authorizes a connection by its peer credentials.
      *
      * @return {@link #ACCEPTED}, or the negative errno for the connection response
      */
@@ -74,7 +74,7 @@ public final class LibraryGateway {
         return DENIED;
     }
 
-    /** A client that was accepted has its connection. */
+    /** Called when an accepted client's connection is established. */
     public void connected(final int serviceId, final ClientSession session) {
         final Service service = service(serviceId);
         if (service != null) {
@@ -84,7 +84,7 @@ public final class LibraryGateway {
         }
     }
 
-    /** A connection is gone. Ignored for one that was never {@link #connected} or is known to be gone. */
+    /** Called when a connection closes. Ignored if it was never {@link #connected} or is already disconnected. */
     public void disconnected(final int serviceId, final ClientSession session) {
         final ConnectionStatistics connection = connections.remove(session);
         final Service service = service(serviceId);
@@ -95,10 +95,7 @@ public final class LibraryGateway {
         }
     }
 
-    /**
-     * One request of {@code length} bytes. The bytes must be a copy that the client cannot change. Answers, or lets the
-     * service answer.
-     */
+    /** Rejects a request or dispatches it to its handler. The bytes must be a copy that the client cannot modify. */
     public void request(final int serviceId, final ClientSession session,
         final MemorySegment request, final long offset, final int length) {
         final Service service = service(serviceId);
@@ -121,14 +118,17 @@ public final class LibraryGateway {
                 entry.handler().onRequest(session, request, offset, length);
             }
         } finally {
-            // Also when the handler fails: what stays reserved is lost for all clients.
+            // Release even if the handler throws, or the capacity would be lost to all clients.
             if (reserved > 0) {
                 groups.release(reserved);
             }
         }
     }
 
-    /** Treats all clients of a service as gone, whenever the local server gets round to closing their connections. */
+    /**
+     * Treats all clients of a service as disconnected now, without waiting for the IPC server to close their
+     * connections.
+     */
     void disconnectAll(final int serviceId) {
         for (final Map.Entry<ClientSession, ConnectionStatistics> entry : List.copyOf(connections.entrySet())) {
             if (entry.getValue().serviceId() == serviceId) {

@@ -2,13 +2,13 @@ package org.gatun.engine.service;
 
 import java.lang.foreign.MemorySegment;
 
-/** Handles one kind of library request. On the services' thread. */
+/** Handles one type of client request. Called on the service thread. */
 @FunctionalInterface
 public interface LibraryHandler {
     /**
-     * A request that passed the checks of the gateway. The bytes are the engine's copy, valid during the call only, at
-     * least as long as the request's entry says; what is in them is the client's business. The handler alone answers,
-     * now or later.
+     * Called for a request that passed the gateway's checks. The bytes are the engine's copy, valid only during the
+     * call and at least the declared minimum length, but their content is untrusted. The handler is responsible for
+     * responding, now or later.
      */
     void onRequest(ClientSession session, MemorySegment request, long offset, int length);
 }

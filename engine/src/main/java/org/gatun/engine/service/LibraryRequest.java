@@ -1,20 +1,21 @@
 package org.gatun.engine.service;
 
 /**
- * One entry of a service's table of library requests. The place in the table is the request's id.
+ * An entry in a service's table of client requests, whose index is the request id.
  *
- * @param minimumLength bytes of the fixed part, the header included; a shorter request is refused as invalid
- * @param flowControlled refused with {@code CS_ERR_TRY_AGAIN} while the send queue has no room or a synchronisation is
- *     under way
- * @param answered {@code false} for the one request that never gets an answer, not even a refusal
+ * @param minimumLength the size in bytes of the fixed part, including the header; shorter requests are rejected as
+ *     invalid
+ * @param flowControlled whether the request is rejected with {@code CS_ERR_TRY_AGAIN} while the send queue is full or a
+ *     synchronisation is in progress
+ * @param answered {@code false} for the one request that never gets a response, not even an error
  */
 public record LibraryRequest(LibraryHandler handler, int minimumLength, boolean flowControlled, boolean answered) {
-    /** A request that works at any time. */
+    /** Returns an entry for a request that is exempt from flow control. */
     public static LibraryRequest free(final int minimumLength, final LibraryHandler handler) {
         return new LibraryRequest(handler, minimumLength, false, true);
     }
 
-    /** A request that needs flow control. */
+    /** Returns an entry for a request that is subject to flow control. */
     public static LibraryRequest flowControlled(final int minimumLength, final LibraryHandler handler) {
         return new LibraryRequest(handler, minimumLength, true, true);
     }

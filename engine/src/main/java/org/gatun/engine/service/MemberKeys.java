@@ -4,12 +4,12 @@ import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.Value;
 
 /**
- * Keeps the keys {@code runtime.members.<node id>.*} in step with the ring, and says how they are named. One thread.
+ * Defines the keys {@code runtime.members.<node id>.*} and updates them when the membership changes. Not thread-safe.
  */
 public final class MemberKeys {
-    /** Of all these keys. */
+    /** The common prefix of the member keys. */
     public static final String PREFIX = "runtime.members.";
-    /** The status of a member; others have had another. */
+    /** The status value of a current member. */
     public static final String JOINED = "joined";
 
     private static final String STATUS = "status";
@@ -38,12 +38,12 @@ public final class MemberKeys {
         config.put(key(nodeId, STATUS), Value.ofString(JOINED));
     }
 
-    /** What a node's key is called, by its last word. */
+    /** Returns the full key for a node and the key's last component. */
     public static String key(final int nodeId, final String name) {
         return PREFIX + Integer.toUnsignedString(nodeId) + '.' + name;
     }
 
-    /** The node whose status a key has, 0 = it is another key. Clients may have set any. */
+    /** Returns the node id in a status key, or 0 for any other key. Clients can set arbitrary keys. */
     public static int nodeOfStatus(final String key) {
         final int end = key.length() - STATUS.length() - 1;
         if (end <= PREFIX.length() || !key.startsWith(PREFIX) || !key.endsWith('.' + STATUS)) {

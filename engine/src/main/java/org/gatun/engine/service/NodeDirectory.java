@@ -3,53 +3,56 @@ package org.gatun.engine.service;
 import java.net.InetAddress;
 import java.util.List;
 
-/** What the transport knows of nodes and links. Called on the services' thread; any thread may be behind it. */
+/**
+ * The transport's view of nodes and links. Called on the service thread, but another thread may update the underlying
+ * state.
+ */
 public interface NodeDirectory {
     /**
-     * One local interface or link.
+     * A local interface or link.
      *
-     * @param name link number, a blank, address: {@code 0 10.77.0.1}; at most 127 bytes
+     * @param name the link number and address, such as {@code 0 10.77.0.1}; at most 127 bytes
      * @param status {@code OK}, or one character per known host; at most 511 bytes
      */
     record Interface(String name, String status) {
     }
 
     /**
-     * One link to a node.
+     * A link to a node.
      *
-     * @param mtu in bytes
-     * @param source text, at most 255 bytes
-     * @param destination text, at most 255 bytes
+     * @param mtu the MTU in bytes
+     * @param source the source address, at most 255 bytes
+     * @param destination the destination address, at most 255 bytes
      */
     record Link(int number, boolean enabled, boolean connected, boolean dynamicallyConnected, int mtu, String source,
         String destination) {
     }
 
     /**
-     * The state of a node. The on-wire versions are 0 where the transport has none.
+     * The status of a node. The on-wire versions are 0 if the transport has none.
      *
-     * @param links at most 8
+     * @param links at most 8 links
      */
     record Status(boolean reachable, boolean remote, boolean external, int onwireMin, int onwireMax, int onwireVersion,
         List<Link> links) {
     }
 
     /**
-     * The addresses of a node by link, as in {@code r(0) ip(10.77.0.1) }, with the blank at the end; empty if it is
-     * unknown.
+     * Formats a node's addresses by link, such as {@code r(0) ip(10.77.0.1) } with a trailing space. Returns an empty
+     * string for an unknown node.
      */
     String describe(int nodeId);
 
-    /** The addresses of a node, by link; empty if it is unknown. At most 8. */
+    /** Returns a node's addresses in link order, at most 8, or an empty list for an unknown node. */
     List<InetAddress> addresses(int nodeId);
 
-    /** This node's interfaces; at most 16. */
+    /** Returns the local node's interfaces, at most 16. */
     List<Interface> interfaces();
 
     /**
-     * The state of a node, {@code null} if the transport cannot tell.
+     * Returns the status of a node, or {@code null} if the transport does not know it.
      *
-     * @param isMember whether it is in the ring, which is all that some transports can tell of a node
+     * @param isMember whether the node is in the ring, which is the only status that some transports can report
      */
     Status status(int nodeId, boolean isMember);
 }

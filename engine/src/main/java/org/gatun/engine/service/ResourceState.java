@@ -3,17 +3,17 @@ package org.gatun.engine.service;
 import org.slf4j.Logger;
 
 /**
- * The state of a watched resource, and which periods it may be looked at in; what changes or is refused is logged. One
- * thread.
+ * The state machine of a monitored resource, which also validates its poll period. State changes and invalid periods
+ * are logged. Not thread-safe.
  */
 public final class ResourceState {
-    /** What a resource is. */
+    /** The state of a resource. */
     public enum State {
-        /** Not watched. */
+        /** Not monitored. */
         STOPPED("stopped"),
-        /** Watched and in order. */
+        /** Monitored and healthy. */
         RUNNING("running"),
-        /** Beyond its limit, or silent. */
+        /** Over its limit or no longer reporting. */
         FAILED("failed");
 
         private final String word;
@@ -22,17 +22,17 @@ public final class ResourceState {
             this.word = word;
         }
 
-        /** The word in keys and in the log. */
+        /** Returns the name used in keys and in the log. */
         public String word() {
             return word;
         }
     }
 
-    /** Why a state changes. */
+    /** The cause of a state change. */
     public enum Event {
-        /** A key of the resource is another. */
+        /** One of the resource's keys changed. */
         CONFIG_CHANGED("config_changed"),
-        /** The resource was found wrong. */
+        /** A check of the resource failed. */
         FAILURE("failure");
 
         private final String word;
@@ -49,7 +49,7 @@ public final class ResourceState {
     private final String name;
     private State state = State.STOPPED;
 
-    /** {@link State#STOPPED}. */
+    /** Creates a resource in the state {@link State#STOPPED}. */
     public ResourceState(final Logger logger, final String name) {
         this.logger = logger;
         this.name = name;
@@ -59,7 +59,7 @@ public final class ResourceState {
         return state;
     }
 
-    /** Whether a {@code poll_period} can be used: 500..120000. */
+    /** Returns whether a {@code poll_period} is in the range 500..120000 ms, logging a warning if not. */
     public boolean isPeriod(final long ms) {
         if (ms >= PERIOD_MIN_MS && ms <= PERIOD_MAX_MS) {
             return true;
@@ -68,7 +68,11 @@ public final class ResourceState {
         return false;
     }
 
-    /** Goes to a state; whether that is another. */
+    /**
+     * Moves to the given state.
+     *
+     * @return whether the state changed
+     */
     public boolean enter(final State next, final Event why) {
         if (next == state) {
             return false;

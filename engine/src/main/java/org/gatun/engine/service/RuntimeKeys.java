@@ -8,14 +8,17 @@ import org.gatun.engine.config.Tracker;
 import org.gatun.engine.config.Value;
 import org.gatun.engine.totem.Groups;
 
-/** Keys by which a client makes the engine do something. One thread. */
+/**
+ * Handles the {@code runtime.*} cmap keys that clients set to trigger a blackbox dump or force a gather. Not
+ * thread-safe.
+ */
 final class RuntimeKeys implements AutoCloseable {
     private static final String DUMP_FLIGHT_DATA = "runtime.blackbox.dump_flight_data";
     private static final String DUMP_STATE = "runtime.blackbox.dump_state";
     private static final String FORCE_GATHER = "runtime.force_gather";
     /**
-     * Whether messages that are to be safe are delivered so in this ring: 1, or 0 when they are delivered in agreed
-     * order only.
+     * Read-only key: 1 if the current ring supports safe delivery, 0 if safe messages are only delivered in agreed
+     * order.
      */
     private static final String SAFE_DELIVERY = "runtime.safe_delivery";
     private static final Value NO = Value.ofString("no");
@@ -29,7 +32,7 @@ final class RuntimeKeys implements AutoCloseable {
         this.groups = groups;
         config.readOnlyKey(SAFE_DELIVERY);
         final int changes = ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY;
-        // Any change of these two does it, and they keep what they were set to.
+        // Any change to these two keys triggers a dump. They are not reset afterwards.
         add(DUMP_FLIGHT_DATA, changes | ConfigMap.TRACK_DELETE,
             (key, event, newValue, oldValue) -> control.dumpFlightData());
         add(DUMP_STATE, changes | ConfigMap.TRACK_DELETE, (key, event, newValue, oldValue) -> control.dumpState());

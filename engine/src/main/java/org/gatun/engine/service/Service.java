@@ -4,10 +4,11 @@ import org.gatun.engine.service.sync.SyncService;
 import org.gatun.ipc.message.RingId;
 
 /**
- * One service of the engine: replicated state fed by executive messages, and clients fed from it.
+ * Base class of an engine service, such as cpg or cmap. A service keeps replicated state, updates it from executive
+ * (node-to-node) messages and serves local clients.
  *
- * <p>A subclass gives its tables in the constructor and overrides the hooks that it needs. All calls come on the
- * services' thread.
+ * <p>A subclass registers its handler tables in its constructor and overrides the hooks it needs. Confined to the
+ * service thread.
  */
 public abstract class Service implements SyncService {
     private static final ExecHandler[] NO_HANDLERS = {};
@@ -21,10 +22,12 @@ public abstract class Service implements SyncService {
     private LibraryRequest[] libraryRequests = NO_REQUESTS;
 
     /**
-     * @param id 0..63
-     * @param name such as {@code cpg}
-     * @param fullName the name in the log
-     * @param socketName of the library's socket, {@code null} for a service without clients
+     * Creates a service.
+     *
+     * @param id the service id, 0..63
+     * @param name the short name, such as {@code cpg}
+     * @param fullName the name used in the log
+     * @param socketName the name of the IPC socket, or {@code null} for a service without clients
      */
     protected Service(final int id, final String name, final String fullName, final String socketName) {
         this.id = id;
@@ -33,12 +36,12 @@ public abstract class Service implements SyncService {
         this.socketName = socketName;
     }
 
-    /** Gives the handlers of executive messages; the place in the table is the function's number. */
+    /** Registers the handlers of executive messages, indexed by function number. */
     protected final void exec(final ExecHandler... handlers) {
         execHandlers = handlers;
     }
 
-    /** Gives the library requests; the place in the table is the request's id. */
+    /** Registers the handlers of client library requests, indexed by request id. */
     protected final void library(final LibraryRequest... requests) {
         libraryRequests = requests;
     }
@@ -48,7 +51,7 @@ public abstract class Service implements SyncService {
         return id;
     }
 
-    /** The short name, as in {@code runtime.services.cpg}. */
+    /** Returns the short service name, as in {@code runtime.services.cpg}. */
     public final String name() {
         return name;
     }
@@ -70,51 +73,54 @@ public abstract class Service implements SyncService {
         return execHandlers[function];
     }
 
-    /** The entry of a request, {@code null} for an id that has none. */
+    /** Returns the handler entry for a request id, or {@code null} if the id is unknown. */
     final LibraryRequest libraryRequest(final int requestId) {
         return requestId >= 0 && requestId < libraryRequests.length ? libraryRequests[requestId] : null;
     }
 
-    /** Whether it takes part in synchronisation; its {@code sync…} hooks are called only then. */
+    /**
+     * Returns whether this service takes part in synchronisation after a membership change. The sync hooks are called
+     * only if it does.
+     */
     public boolean isSynchronised() {
         return false;
     }
 
-    /** Whether its clients' requests wait while a synchronisation is under way. */
+    /** Returns whether client requests to this service are blocked during synchronisation. */
     public boolean isBlockedBySync() {
         return true;
     }
 
-    /** Services of a higher priority stop first. */
+    /** Returns the shutdown priority. Services with a higher priority stop first. */
     public int stopPriority() {
         return 1;
     }
 
     /**
-     * Called once, when the service is loaded, before its socket opens.
+     * Starts the service. Called once when it is loaded, before its socket opens.
      *
-     * @throws ServiceStartException with the text for the log
+     * @throws ServiceStartException if the service cannot start
      */
     public abstract void start(ServiceContext context);
 
-    /** The engine ends in order: a last chance to send. */
+    /** Called on orderly engine shutdown. This is the service's last chance to send messages. */
     public void stop() {
-        // most services have nothing to say
+        // Most services have nothing to send.
     }
 
-    /** A client has connected. */
+    /** Called when a client has connected. */
     public void connected(final ClientSession session) {
-        // most services keep state only from the first request on
+        // Most services create client state on the first request.
     }
 
-    /** A client is gone; it must not be used any more. */
+    /** Called when a client has disconnected. The session must not be used afterwards. */
     public void disconnected(final ClientSession session) {
-        // a service without state of clients has nothing to drop
+        // Nothing to release in a service without per-client state.
     }
 
     @Override
     public void syncInit(final int[] transitional, final int[] members, final RingId ringId) {
-        // for services that take part
+        // Overridden by services that take part in synchronisation.
     }
 
     @Override
@@ -124,11 +130,11 @@ public abstract class Service implements SyncService {
 
     @Override
     public void syncActivate() {
-        // for services that take part
+        // Overridden by services that take part in synchronisation.
     }
 
     @Override
     public void syncAbort() {
-        // for services that take part
+        // Overridden by services that take part in synchronisation.
     }
 }

@@ -4,58 +4,65 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.totem.MessageKind;
 
-/** What a service has of its surroundings. On the services' thread. */
+/** The engine facilities available to a service. Confined to the service thread. */
 public interface ServiceContext {
-    /** The node's keys. */
+    /** Returns this node's configuration map. */
     ConfigMap config();
 
-    /** Timers of the services' thread. */
+    /** Returns the timers of the service thread. */
     Timers timers();
 
-    /** Addresses and links of the nodes. */
+    /** Returns the directory of node addresses and link states. */
     NodeDirectory nodes();
 
-    /** The engine's own life: end, reload, logs. */
+    /** Returns the interface for engine shutdown, configuration reload and log control. */
     EngineControl control();
 
-    /** This node's id. */
+    /** Returns this node's id. */
     int localNodeId();
 
     /**
-     * The nodes of the present configuration, this one among them; not to be changed. (The keys that tell of members
-     * can be set by clients.)
+     * Returns the current ring members, including this node. The caller must not modify the array. Prefer this to the
+     * {@code runtime.members} keys, which clients can overwrite.
      */
     int[] members();
 
-    /** Whether a synchronisation is under way. */
+    /** Returns whether service synchronisation is in progress. */
     boolean synchronising();
 
     /**
-     * Sends an executive message to this service on every member, this node included; counts it. Copies the bytes.
+     * Multicasts an executive message to the given service on every member, including this node, and increments its tx
+     * counter. The bytes are copied.
      *
-     * @param safe whether it is to be delivered when all members have it, see {@link MessageKind#SAFE}
-     * @param head starts with a 16-byte header whose id is {@link ExecHeader#id} of service and function
-     * @param body second part, may be of length 0
-     * @return {@code false} if the queue has no room: nothing was sent
+     * @param safe whether to delay delivery until all members have received the message, see {@link MessageKind#SAFE}
+     * @param head the first part, starting with a 16-byte header whose id is the {@link ExecHeader#id} of service and
+     *     function
+     * @param body the second part, which may be empty
+     * @return {@code false} if the send queue is full and nothing was sent
      */
     boolean multicast(Service service, int function, boolean safe, MemorySegment head, long headOffset, int headLength,
         MemorySegment body, long bodyOffset, int bodyLength);
 
-    /** As the other, of one part that starts at 0 and changes the state of the services: nodes that come lack none. */
+    /**
+     * Multicasts a single-part executive message, starting at offset 0, that changes replicated service state. Joining
+     * nodes do not miss such messages.
+     *
+     * @return {@code false} if the send queue is full and nothing was sent
+     */
     boolean multicast(Service service, int function, MemorySegment message, int length);
 
-    /** Runs something once, after the next token visit: then there is room for messages again. */
+    /** Runs an action once after the next token visit, when the send queue has capacity again. */
     void onNextToken(Runnable action);
 
-    /** Forces the ring to gather. */
+    /** Forces the ring into the gather state. */
     void forceGather();
 
-    /** Something that may let clients go on or stop them has changed: the verdict of the quorum. */
+    /** Re-evaluates client flow control. Called when the quorum state has changed. */
     void flowControlChanged();
 
-    /** Loads another service, from within {@link Service#start}. */
+    /** Loads another service. Must be called from {@link Service#start}. */
     void load(Service service);
 
-    /** Whether a service of this id is loaded. */
+    /** Returns whether the service with the given id is loaded. */
     boolean isLoaded(int serviceId);
 }

@@ -23,21 +23,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the services, dispatches executive messages to them, drives their synchronisation and their timers, and stops
- * them in order.
+ * Loads the services, dispatches executive messages to them, drives their synchronisation and timers, and stops them in
+ * priority order.
  *
- * <p>Everything happens on the services' thread: the calls of {@link GroupListener}, of the {@link #gateway()}, and the
- * duty cycle.
+ * <p>Confined to the service thread, including the {@link GroupListener} callbacks, the {@link #gateway()} and the duty
+ * cycle.
  */
 public final class ServiceManager implements GroupListener {
-    /** Slots for services. */
+    /** Maximum number of services. */
     static final int SERVICES_MAX = 64;
 
     private static final Logger LOGGER = LoggerFactory.getLogger("SERV");
     private static final long STOP_DEADLINE_NS = 500_000_000L;
-    /** One line about what other nodes send wrongly in so long. */
+    /** Minimum interval between warnings about invalid messages from other nodes. */
     private static final long DISCARDS_TOLD_NS = 10_000_000_000L;
-    /** A stop may come out of the delivery of a message: then the visit that goes on has sent its messages before. */
+    /**
+     * Token visits to wait for on shutdown. A delivered message can trigger the shutdown, and the current visit has
+     * then already finished sending.
+     */
     private static final int STOP_VISITS = 2;
 
     private final Groups groups;
@@ -62,10 +65,12 @@ public final class ServiceManager implements GroupListener {
     private int visitsLeft = STOP_VISITS;
 
     /**
-     * @param config holds the node's configuration already
-     * @param nodes addresses and links
-     * @param control the engine's own life
-     * @param statistics gets a part for each connection
+     * Creates a manager with no services loaded.
+     *
+     * @param config the configuration map, already populated
+     * @param nodes the directory of node addresses and links
+     * @param control controls engine shutdown, reload and logging
+     * @param statistics the map in which per-connection statistics are registered
      */
     public ServiceManager(final Groups groups, final ClientSessions sessions,
         final ConfigMap config, final NodeDirectory nodes, final EngineControl control,
@@ -81,15 +86,16 @@ public final class ServiceManager implements GroupListener {
         this.runtimeKeys = new RuntimeKeys(config, groups, control);
     }
 
-    /** Where the local server hands in clients and their requests. */
+    /** Returns the gateway through which the IPC server passes client connections and requests. */
     public LibraryGateway gateway() {
         return gateway;
     }
 
     /**
-     * Loads a service: its keys, its start, its socket. All are to be loaded before the first configuration comes.
+     * Loads a service: creates its cmap keys, starts it and opens its socket. All services must be loaded before the
+     * first configuration change.
      *
-     * @throws ServiceStartException if it cannot start
+     * @throws ServiceStartException if the service cannot start
      */
     public void load(final Service service) {
         final int id = service.id();
@@ -108,21 +114,23 @@ public final class ServiceManager implements GroupListener {
         }
     }
 
-    /** Fires what is due; the number of things done. */
+    /** Fires expired timers and returns how many fired. */
     public int doWork(final long nowNs) {
         return timers.advance(nowNs);
     }
 
-    /** When {@link #doWork} is next needed, {@link Long#MAX_VALUE} for never. */
+    /**
+     * Returns the time at which {@link #doWork} must next be called, or {@link Long#MAX_VALUE} if no timer is running.
+     */
     public long nextDeadlineNs() {
         return timers.nextDeadlineNs();
     }
 
     /**
-     * Stops the services, those of higher priority first, and their clients; then lets the ring send what they said.
+     * Stops the services in descending priority order, disconnects their clients and waits for the ring to send their
+     * final messages.
      *
-     * @param whenDone run on this thread after a token visit that sent what they said, or half a second if there is
-     *     none
+     * @param whenDone run on this thread after a token visit has sent those messages, or after 500 ms at the latest
      */
     public void stop(final Runnable whenDone) {
         if (stopping) {
@@ -141,7 +149,8 @@ public final class ServiceManager implements GroupListener {
         order.sort(Comparator.comparingInt(Service::stopPriority).reversed().thenComparingInt(Service::id));
         for (final Service service : order) {
             service.stop();
-            // The others learn of the clients' end before this node leaves: they see processes end, not a node go down.
+            // Disconnect clients before leaving the ring, so that other nodes see processes exit rather than a node
+            // failure.
             gateway.disconnectAll(service.id());
             services[service.id()] = null;
             if (service.socketName() != null) {
@@ -189,7 +198,7 @@ public final class ServiceManager implements GroupListener {
             }
         } else {
             synchroniser.onTokenSent();
-            // What they ask for anew is for the token after this one.
+            // Actions added by these actions run after the following token visit.
             for (int i = afterToken.size(); i > 0; i--) {
                 afterToken.remove().run();
             }
@@ -213,7 +222,7 @@ public final class ServiceManager implements GroupListener {
         try {
             service.execHandler(function).onMessage(nodeId, message, offset, length);
         } catch (final IndexOutOfBoundsException | IllegalArgumentException e) {
-            // All nodes have the same message, and what is in it costs none of them the engine.
+            // Every node receives the same message, so a malformed one must not crash the engine.
             discarded(nodeId, "message " + function + " for service " + service.fullName() + ": " + e);
         }
     }

@@ -1,6 +1,6 @@
 package org.gatun.engine.service;
 
-/** A service cannot start; the engine ends with the message. */
+/** Thrown when a service cannot start. The engine exits with the exception's message. */
 public final class ServiceStartException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

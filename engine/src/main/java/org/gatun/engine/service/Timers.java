@@ -4,18 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The timers of the services: few, seldom made, started and stopped without allocation. One thread; time is what {@link
- * #advance} is given.
+ * A small set of one-shot timers for the services. Starting and cancelling a timer does not allocate. Time moves only
+ * through {@link #advance}. Not thread-safe.
  */
 public final class Timers {
     private final List<Timer> timers = new ArrayList<>();
     private long nowNs;
 
-    /** No timers yet; time 0. */
+    /** Creates an empty timer set at time 0. */
     public Timers() {
     }
 
-    /** One timer; fires once per start. */
+    /** A reusable one-shot timer. */
     public final class Timer {
         private final Runnable action;
         private boolean running;
@@ -25,7 +25,7 @@ public final class Timers {
             this.action = action;
         }
 
-        /** Starts it, anew if it runs. */
+        /** Starts the timer, or restarts it if it is already running. */
         public void start(final long delayNs) {
             deadlineNs = nowNs + delayNs;
             running = true;
@@ -35,7 +35,7 @@ public final class Timers {
             running = false;
         }
 
-        /** Cancels it for good; it must not be used any more. */
+        /** Cancels and unregisters the timer. It must not be used afterwards. */
         public void remove() {
             cancel();
             timers.remove(this);
@@ -50,23 +50,27 @@ public final class Timers {
         }
     }
 
-    /** Makes a timer, stopped. It lives as long as this object, or until it is removed. */
+    /** Creates a stopped timer, which stays registered until it is removed. */
     public Timer create(final Runnable action) {
         final Timer timer = new Timer(action);
         timers.add(timer);
         return timer;
     }
 
-    /** The time of the last {@link #advance}. */
+    /** Returns the time passed to the last call of {@link #advance}. */
     public long nowNs() {
         return nowNs;
     }
 
-    /** Moves the time on and fires what is due; the number of timers fired. */
+    /**
+     * Advances the clock and fires expired timers.
+     *
+     * @return the number of timers fired
+     */
     public int advance(final long toNs) {
         nowNs = toNs;
         int fired = 0;
-        // An action may make and remove timers; one that is missed for that comes at the next call.
+        // An action may create or remove timers. A timer skipped as a result fires on the next call.
         for (int i = 0; i < timers.size(); i++) {
             final Timer timer = timers.get(i);
             if (timer.isDue()) {
@@ -78,7 +82,7 @@ public final class Timers {
         return fired;
     }
 
-    /** The next deadline, {@link Long#MAX_VALUE} if no timer runs. */
+    /** Returns the earliest deadline, or {@link Long#MAX_VALUE} if no timer is running. */
     public long nextDeadlineNs() {
         long next = Long.MAX_VALUE;
         boolean any = false;

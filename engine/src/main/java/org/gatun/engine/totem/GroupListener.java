@@ -3,25 +3,28 @@ package org.gatun.engine.totem;
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.message.RingId;
 
-/** What the group layer reports upwards, in one order that all members share. Called on the ring's thread. */
+/**
+ * Receives messages and configuration changes from the process group layer, in a total order shared by all members.
+ * Called on the ring thread.
+ */
 public interface GroupListener {
     /**
-     * One whole message. The bytes are valid during the call only and may be unaligned.
+     * Delivers one complete message. The bytes are valid only during the call and may be unaligned.
      *
-     * @param group the group it was sent to
-     * @param nodeId the originator
-     * @param foreignOrder the originator has the other byte order
+     * @param group the destination group
+     * @param nodeId the originating node
+     * @param foreignOrder whether the originator uses the opposite byte order
      */
     void onDeliver(GroupName group, int nodeId, MemorySegment message, long offset, int length, boolean foreignOrder);
 
     /**
-     * A configuration change. The arrays are the receiver's to keep.
+     * Reports a configuration change. The listener may retain the arrays.
      *
-     * @param transitional transitional or regular configuration
-     * @param ringId the new ring, for both kinds
+     * @param transitional true for a transitional configuration, false for a regular one
+     * @param ringId the id of the new ring, in both cases
      */
     void onConfigurationChange(boolean transitional, RingId ringId, int[] members, int[] left, int[] joined);
 
-    /** A token visit has ended after {@link Groups#requestTokenCallback}. */
+    /** Called at the end of the first token visit after {@link Groups#requestTokenCallback}. */
     void onTokenSent();
 }

@@ -2,11 +2,11 @@ package org.gatun.engine.totem;
 
 import java.nio.charset.StandardCharsets;
 
-/** The totem process groups of the engine; the name's bytes stand in front of each message. */
+/** The Totem process groups that the engine uses. Each message is prefixed with its group's name. */
 public enum GroupName {
-    /** All services. */
+    /** The group for the executive messages of all services. */
     SERVICES("a"),
-    /** Service synchronisation. */
+    /** The group for service synchronisation. */
     SYNC("sync");
 
     private final byte[] bytes;
@@ -15,12 +15,12 @@ public enum GroupName {
         bytes = text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Number of bytes of the name. */
+    /** Returns the length of the name in bytes. */
     public int length() {
         return bytes.length;
     }
 
-    /** One byte of the name. */
+    /** Returns the byte of the name at the given index. */
     public byte byteAt(final int index) {
         return bytes[index];
     }

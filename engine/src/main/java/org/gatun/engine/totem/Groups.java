@@ -2,54 +2,66 @@ package org.gatun.engine.totem;
 
 import java.lang.foreign.MemorySegment;
 
-/** The ring as services see it. One thread. */
+/** The interface through which services send messages on the Totem ring. Not thread-safe. */
 public interface Groups {
-    /** This node's id. */
+    /** Returns this node's id. */
     int localNodeId();
 
     /**
-     * Queues one message for delivery to every member, this node included. Copies both parts before it returns.
+     * Queues a message for delivery to every member, including this node. Both parts are copied before the call
+     * returns.
      *
-     * @param head first part (a message header); {@code headLength} bytes from {@code headOffset}
-     * @param body second part, may be of length 0
-     * @return {@code false} if the queue has no room: nothing was queued, try again later
-     * @throws IllegalArgumentException if no node could put it together, which is above 1 MiB: nothing was queued
+     * @param head the first part (a message header), {@code headLength} bytes from {@code headOffset}
+     * @param body the second part, which may be empty
+     * @return {@code false} if the send queue is full. Nothing was queued, and the caller may retry later.
+     * @throws IllegalArgumentException if the message exceeds the reassembly limit of just over 1 MiB. Nothing was
+     *     queued.
      */
     boolean multicast(MessageKind kind, GroupName group, MemorySegment head, long headOffset, int headLength,
         MemorySegment body, long bodyOffset, int bodyLength);
 
-    /** As the other, {@link MessageKind#AGREED}. */
+    /**
+     * Queues a message of kind {@link MessageKind#AGREED}.
+     *
+     * @return {@code false} if the send queue is full
+     */
     default boolean multicast(final GroupName group, final MemorySegment head,
         final long headOffset, final int headLength, final MemorySegment body, final long bodyOffset,
         final int bodyLength) {
         return multicast(MessageKind.AGREED, group, head, headOffset, headLength, body, bodyOffset, bodyLength);
     }
 
-    /** As the other, {@link MessageKind#APART}: for a message of one part that changes the state of services. */
+    /**
+     * Queues a single-part message of kind {@link MessageKind#APART}. Used for messages that change replicated service
+     * state.
+     *
+     * @return {@code false} if the send queue is full
+     */
     default boolean multicastApart(final GroupName group, final MemorySegment message, final long offset,
         final int length) {
         return multicast(MessageKind.APART, group, message, offset, length, message, 0, 0);
     }
 
     /**
-     * Sets room aside for a message of {@code bodyBytes} to the group of the services.
+     * Reserves send queue capacity for a message of {@code bodyBytes} to the services group.
      *
-     * @return the units to give to {@link #release}, 0 when there is no room now, -1 when it never fits
+     * @return the units to pass to {@link #release}, 0 if the queue is currently too full, or -1 if the message can
+     *     never fit
      */
     int reserve(int bodyBytes);
 
-    /** Gives back what {@link #reserve} set aside. */
+    /** Releases capacity reserved by {@link #reserve}. */
     void release(int units);
 
     /** Re-evaluates and returns the level of the send queue. */
     QueueLevel queueLevel();
 
-    /** Service synchronisation has ended on all members: ordinary messages may flow again. */
+    /** Reports that service synchronisation has completed on all members, so that ordinary messages may flow again. */
     void synchronisationComplete();
 
-    /** Asks for one {@link GroupListener#onTokenSent} at the next token visit; cancels a token hold. */
+    /** Requests one {@link GroupListener#onTokenSent} call at the next token visit, and cancels any token hold. */
     void requestTokenCallback();
 
-    /** Forces the ring to gather. */
+    /** Forces the ring into the gather state. */
     void forceGather();
 }

@@ -1,17 +1,17 @@
 package org.gatun.engine.totem;
 
-/** What a message asks of the ring. All messages are delivered in one order. */
+/** The delivery and packing requirements of a message. Messages of all kinds share one total order. */
 public enum MessageKind {
-    /** To be delivered as soon as everything before it has been; shares packets with others. */
+    /** Delivered as soon as all earlier messages have been delivered. May share a packet with other messages. */
     AGREED,
     /**
-     * The same, but it begins a packet, and goes on into the next only where it is longer. A receiver drops a sender's
-     * packets up to the end of a broken chain of fragments; such a message is never among them.
+     * Like {@link #AGREED}, but always starts a new packet and is fragmented only if it exceeds one. A receiver drops a
+     * sender's packets up to the end of a broken fragment chain, and such a message is never among them.
      */
     APART,
     /**
-     * To be delivered when all members are known to have it, where all of them deliver such messages so; else as {@link
-     * #AGREED}.
+     * Delivered only once all members are known to have received it. Behaves like {@link #AGREED} unless every member
+     * supports safe delivery.
      */
     SAFE
 }

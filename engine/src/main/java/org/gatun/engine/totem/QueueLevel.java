@@ -1,19 +1,19 @@
 package org.gatun.engine.totem;
 
-/** How full the send queue is, with hysteresis between the bands. */
+/** The fill level of the send queue, with hysteresis between the bands. */
 public enum QueueLevel {
     /** Less than 30 per cent used. */
     LOW,
-    /** More than 40 and less than 50 per cent. */
+    /** More than 40 and less than 50 per cent used. */
     GOOD,
-    /** More than 60 and less than 70 per cent. */
+    /** More than 60 and less than 70 per cent used. */
     HIGH,
-    /** 75 per cent or more: clients must wait. */
+    /** At least 75 per cent used. Clients are blocked. */
     CRITICAL;
 
     /**
-     * The level that follows this one when {@code used} per cent of the queue are used: this one itself between two
-     * bands.
+     * Returns the next level when {@code used} per cent of the queue is in use. Between two bands, the level does not
+     * change.
      */
     public QueueLevel at(final int used) {
         if (used >= 75) {

@@ -1,8 +1,8 @@
 package org.gatun.engine.totem;
 
 /**
- * The ring's own state is broken, whoever asked for what showed it. Nobody catches it but the end of the engine: a node
- * that goes on would send what others cannot tell from right.
+ * A fatal error: the ring's internal state is corrupt, regardless of which caller exposed it. Must only be caught to
+ * terminate the engine, because a node that continued would send wrong data that its peers cannot detect.
  */
 public final class RingFault extends Error {
     private static final long serialVersionUID = 1;

@@ -1,14 +1,17 @@
 package org.gatun.engine.totem;
 
-/** Sees to it that no ring of this node gets a sequence number that one of its earlier lives has used. One thread. */
+/** Persists ring sequence numbers so that a node never reuses one from an earlier incarnation. Not thread-safe. */
 public interface RingIdStore {
-    /** The highest sequence that earlier lives may have used, 0 where there is none or nobody knows. */
+    /**
+     * Returns the highest sequence number that an earlier incarnation may have used, or 0 if there is none or it is
+     * unknown.
+     */
     long load();
 
     /**
-     * Tells of a sequence that a ring has. Returns at once; what has to be written is written meanwhile.
+     * Records that a ring uses the given sequence number. Does not block: any write happens in the background.
      *
-     * @return whether the node's next life would begin above it if this one ended now
+     * @return true if the next incarnation would start above this number even if the engine crashed now
      */
     boolean reserve(long sequence);
 }

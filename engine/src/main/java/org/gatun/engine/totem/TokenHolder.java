@@ -1,28 +1,32 @@
 package org.gatun.engine.totem;
 
 /**
- * A ring that may keep its token for a moment, so that a client's next message goes at once and not a rotation later.
- * On the ring's thread.
+ * A ring on which the token can linger briefly at this node, so that a client's next message is sent immediately
+ * instead of a rotation later. Confined to the ring thread.
  */
 public interface TokenHolder extends TotemInput {
     /**
-     * Whether to keep the next token that comes, if this node sends something then, nobody has sent anything since it
-     * did so before, and nobody has anything that waits. Who says yes calls {@link #passToken} soon after each token.
+     * Sets whether the next token may linger here. It does so only if this node sends during that visit, no other node
+     * has sent since its previous send, and no node has a backlog. A caller that allows this must call
+     * {@link #passToken} soon after each token.
      */
     void keepToken(boolean keeps);
 
-    /** Whether it has a token that it kept. */
+    /** Returns whether the token is lingering at this node. */
     boolean hasToken();
 
-    /** Sends what was queued since, and the token behind it unless it is kept again. */
+    /** Sends the messages queued while the token lingered, then forwards the token unless it lingers again. */
     void passToken(boolean keepsAgain, long nowNs);
 
-    /** When it took the last token, as told with that; tokens that it had already do not count. */
+    /** Returns the time passed with the last accepted token. Duplicate tokens do not count. */
     long lastTokenNs();
 
-    /** Whether the token is on its way to this node and not held anywhere: it was here within so many nanoseconds. */
+    /**
+     * Returns whether the token is circulating towards this node rather than held, judged by whether it was here in the
+     * last {@code withinNs} nanoseconds.
+     */
     boolean expectsToken(long nowNs, long withinNs);
 
-    /** Members of the ring, this node included. */
+    /** Returns the number of ring members, including this node. */
     int memberCount();
 }

@@ -2,14 +2,16 @@ package org.gatun.engine.totem;
 
 import java.lang.foreign.MemorySegment;
 
-/** What a transport hands to the ring, on the thread that owns both. */
+/**
+ * The callbacks through which a transport passes frames and events to the ring. Called on the thread that owns both.
+ */
 public interface TotemInput {
-    /** One received frame; the bytes are the caller's again on return. Anything may be in it. */
+    /** Processes one received frame. The content is untrusted, and the caller may reuse the buffer after the call. */
     void onFrame(MemorySegment segment, long offset, int length, long nowNs);
 
     /**
-     * The local interface came up or went down. The first report begins the ring; over knet, which watches links
-     * itself, there is no other.
+     * Reports that the local interface came up or went down. The first report starts the ring. It is the only report
+     * with knet, which monitors its links itself.
      */
     void onInterfaceChange(boolean up, long nowNs);
 

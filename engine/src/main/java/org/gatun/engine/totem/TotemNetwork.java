@@ -1,37 +1,40 @@
 package org.gatun.engine.totem;
 
 /**
- * Who looks after the network that the frames take: it knows the nodes, and the ring tells it what may come of the
- * network. All of it is optional. The ring's thread.
+ * The ring's interface to the management side of the transport: queries about the network, and notifications of ring
+ * events that may indicate network problems. All methods have defaults. Called on the ring thread.
  */
 public interface TotemNetwork {
-    /** Nobody. */
+    /** An instance that uses only the defaults. */
     TotemNetwork NONE = new TotemNetwork() { };
 
-    /** Whether a node is configured, this one included. Where no frames of others are taken, nobody need know. */
+    /**
+     * Returns whether a node, including this one, is configured. The default suits transports that already drop frames
+     * from unconfigured nodes.
+     */
     default boolean isConfigured(final int nodeId) {
         return true;
     }
 
     /**
-     * The token has not come back for half the time after which it is lost, and is about to be sent again: perhaps the
-     * next node cannot read what this one sends. Once for each token.
+     * Called once per token when it has not returned within half the token timeout and is about to be retransmitted.
+     * The next node may be unable to decrypt this node's frames.
      */
     default void tokenUnanswered() {
-        // Nothing to do where a frame that arrives can be read.
+        // Nothing to do if every frame that arrives is readable.
     }
 
     /**
-     * How many bytes surely find room at another node until it looks at the network. Nobody asks it: hosts are taken to
-     * be alike.
+     * Returns how many bytes a peer can safely buffer before it next reads from the network. This is a local estimate
+     * that assumes all hosts are alike.
      */
     default int room() {
         return Integer.MAX_VALUE;
     }
 
-    /** Frames are about to be sent again, since not all nodes have got them. */
+    /** Called before frames that some nodes have missed are retransmitted. */
     default void sendsAgain() {
-        // Nothing to do where they leave as before.
+        // Nothing to do if retransmissions are sent like other frames.
     }
 
     /**
@@ -47,13 +50,15 @@ public interface TotemNetwork {
         return 0;
     }
 
-    /** A ring of so many members is being installed. */
+    /** Called when a ring with the given number of members is being installed. */
     default void membershipSize(final int members) {
-        // Nothing to do where the state of the network is watched in another way.
+        // Nothing to do if the network is monitored by other means.
     }
 
-    /** The token of a ring that stood is lost. May report through {@link TotemInput#onInterfaceChange}. */
+    /**
+     * Called when the token of an established ring is lost. May call back through {@link TotemInput#onInterfaceChange}.
+     */
     default void ringLost(final long nowNs) {
-        // Nothing to do where the state of the network is watched in another way.
+        // Nothing to do if the network is monitored by other means.
     }
 }

@@ -3,36 +3,40 @@ package org.gatun.engine.totem;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Where the ring's frames go. What it does not promise: delivery, order, or that a frame arrives only once.
+ * Sends the ring's frames. Frames may be lost, reordered or duplicated.
  *
- * <p>All calls come from the thread that owns the ring; none may block. A frame's bytes stay unchanged until the next
- * {@link #flush()}, so an implementation may keep (segment, offset) and send a batch then. What it cannot send in that
- * flush it must copy or drop, because the caller reuses the bytes. The ring itself processes its own copies: an
- * implementation sends nothing to its own node.
+ * <p>All calls come from the ring thread and must not block. A frame's bytes stay unchanged until the next
+ * {@link #flush()}, so an implementation may keep the segment and offset and send a batch then. It must copy or drop
+ * whatever it cannot send in that flush, because the caller reuses the bytes. An implementation never sends to its own
+ * node: the ring processes its own frames directly.
  */
 public interface TotemTransport {
-    /** Sends a frame to every configured node but this one. Length 13 to 65,536 bytes. */
+    /** Sends a frame of 13 to 65,536 bytes to every other configured node. */
     void multicast(MemorySegment segment, long offset, int length);
 
     /**
-     * Sends a token to one other node, after the multicasts given before. A node id that is not configured: nothing is
-     * sent.
+     * Sends a token to another node, after all previously submitted multicasts. Does nothing if the node is not
+     * configured.
      */
     void sendToken(int nodeId, MemorySegment segment, long offset, int length);
 
-    /** Everything given so far leaves now, or as soon as the host's network has room for it. */
+    /** Sends all submitted frames now, or as soon as the host's send buffers have capacity. */
     void flush();
 
-    /** Whether something still waits for that. */
+    /** Returns whether flushed frames are still waiting for send buffer capacity. */
     default boolean isWaiting() {
         return false;
     }
 
-    /** Discards what still waits, because it is out of date. */
+    /** Discards the frames that are waiting for send buffer capacity, because they are stale. */
     default void giveUpWaiting() {
-        // Nothing to do where nothing waits.
+        // Nothing to do in a transport that never queues.
     }
 
-    /** Throws away everything that waits to be received; whether there was anything. */
+    /**
+     * Discards all received frames that have not been processed yet.
+     *
+     * @return true if any were discarded
+     */
     boolean discardPending();
 }

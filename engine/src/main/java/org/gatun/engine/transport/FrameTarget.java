@@ -4,14 +4,15 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /**
- * The node that a frame of the ring is for: the last field of its header, 0 = all nodes. The ring writes 0 and does not
- * read it. It belongs to knet, which may bring a token to more nodes than one. In the byte order of the sender's host.
- * Stateless; any thread.
+ * Accessors for the target node id, the last field of the Totem frame header; 0 means all nodes.
+ *
+ * <p>The Totem layer writes 0 and never reads the field. The knet transport uses it, because it may deliver a token to
+ * more than one node. The field is in the sender's native byte order. Stateless and thread-safe.
  */
 public final class FrameTarget {
-    /** Where it begins. */
+    /** Offset of the field within a frame, in bytes. */
     public static final int OFFSET = 9;
-    /** Where it ends, and the header with it: no frame is shorter. */
+    /** End offset of the field and of the header, in bytes. This is also the minimum frame length. */
     public static final int END = 13;
 
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
@@ -19,12 +20,12 @@ public final class FrameTarget {
     private FrameTarget() {
     }
 
-    /** Reads it from a frame at {@code offset}. */
+    /** Returns the target node id of the frame that starts at {@code offset}. */
     public static int get(final MemorySegment segment, final long offset) {
         return segment.get(INT, offset + OFFSET);
     }
 
-    /** Writes it into a frame at {@code offset}. */
+    /** Sets the target node id of the frame that starts at {@code offset}. */
     public static void set(final MemorySegment segment, final long offset, final int nodeId) {
         segment.set(INT, offset + OFFSET, nodeId);
     }

@@ -2,7 +2,7 @@ package org.gatun.engine.transport;
 
 import java.util.Comparator;
 
-/** A link of this node to a node, itself included. */
+/** Identifies a knet link from the local node to a node, which may be the local node itself. */
 public record KnetLink(int nodeId, int link) implements Comparable<KnetLink> {
     private static final Comparator<KnetLink> ORDER =
         Comparator.comparingInt(KnetLink::nodeId).thenComparingInt(KnetLink::link);

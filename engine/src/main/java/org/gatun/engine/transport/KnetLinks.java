@@ -3,25 +3,28 @@ package org.gatun.engine.transport;
 import java.util.List;
 
 /**
- * The links of knet, whoever speaks it, for those who show them: their state and what is counted, by the names that
- * libknet has for its figures. Any thread; a figure may be a moment old.
+ * The state and statistics of the knet links, for monitoring, independent of the knet implementation. Statistics use
+ * libknet's names. Thread-safe; values may be slightly stale.
  */
 public interface KnetLinks {
-    /** All links, by node and then by number, none before the ring begins; another list when they have changed. */
+    /**
+     * Returns all links, sorted by node id and link number. The list is empty before the transport starts, and is a new
+     * instance after each change.
+     */
     List<KnetLink> all();
 
-    /** Whether a node can be reached by any link. */
+    /** Returns whether the node is reachable over at least one link. */
     boolean isReachable(int nodeId);
 
-    /** The state of a link, {@code null} if nothing can be told of it. */
+    /** Returns the state of a link, or {@code null} if it is not available. */
     LinkState state(KnetLink link);
 
-    /** A figure of a link, or a flag as 0 or 1; 0 if the link is not known. */
+    /** Returns a statistic of a link, or 0 if the link is unknown. Flags are returned as 0 or 1. */
     long figure(KnetLink link, String name);
 
-    /** A figure of all traffic. */
+    /** Returns a statistic that covers the traffic of all links. */
     long figure(String name);
 
-    /** Sets all figures to 0. */
+    /** Resets all statistics to 0. */
     void clear();
 }

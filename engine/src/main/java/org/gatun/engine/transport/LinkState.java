@@ -1,11 +1,11 @@
 package org.gatun.engine.transport;
 
 /**
- * A link of this node to a node, itself included, as it was when asked.
+ * A snapshot of a link from the local node to a node, which may be the local node itself.
  *
- * @param dynamic   whether it came up by a packet from an address that was not known
- * @param latencyUs 0 = not measured
- * @param mtu       in bytes of a message
+ * @param dynamic whether the link was brought up by a packet from a previously unknown address
+ * @param latencyUs the latency in microseconds, or 0 if not measured
+ * @param mtu the MTU in bytes of message payload
  */
 public record LinkState(int nodeId, int link, boolean enabled, boolean up, boolean dynamic,
     long latencyUs, int mtu, String source, String destination) {

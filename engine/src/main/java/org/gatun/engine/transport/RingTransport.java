@@ -5,59 +5,73 @@ import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
 
-/** A transport as the engine drives it: one thread, the ring's; made by another is fine, if before. */
+/**
+ * The interface through which the engine's event loop drives a Totem transport. Confined to the ring thread, but may be
+ * constructed on another thread beforehand.
+ */
 public interface RingTransport extends TotemTransport, TotemNetwork, AutoCloseable {
-    /** Messages in one full batch: {@link #receive} of so many may have left some. */
+    /** Number of messages in a full batch. If {@link #receive} returns this many, more may be pending. */
     int BATCH = 32;
 
     /**
-     * Adds the present descriptors and all later ones to an epoll instance, for EPOLLIN; a closed one leaves it by
-     * itself.
+     * Registers all current and future file descriptors with an epoll instance for EPOLLIN. Closing a descriptor
+     * deregisters it.
      *
-     * @param data what the events shall carry; the lowest bits are the transport's
-     * @param wake ends the sleep of the ring's thread; any thread
+     * @param data the epoll user data; the lowest bits are reserved for the transport
+     * @param wake wakes the ring thread; may be called from any thread
      */
     void register(int epollDescriptor, long data, Runnable wake);
 
     /**
-     * Begins: the ring hears of the interface, and begins by that, within 100 ms.
+     * Starts the transport. Within 100 ms it reports the interface state to the ring, which starts the protocol.
      *
-     * @param ring gets the frames and reports
-     * @throws TransportFailedException if there cannot be a ring
+     * @param ring receives frames and transport events
+     * @throws TransportFailedException if the transport cannot operate
      */
     void start(TotemInput ring, long nowNs);
 
     /**
-     * Reads one batch without waiting and hands the frames to the ring.
+     * Reads one batch without blocking and passes its frames to the ring.
      *
-     * @param data what the event carried
-     * @return the number of messages taken, 0 = nothing waited
+     * @param data the user data of the epoll event
+     * @return the number of messages read, or 0 if none was pending
      */
     int receive(long data, long nowNs);
 
-    /** Does what is due; how much was done, 0 = nothing. {@link TransportFailedException} is fatal. */
+    /**
+     * Runs the tasks that are due. A {@link TransportFailedException} is fatal.
+     *
+     * @return the amount of work done, or 0 if idle
+     */
     int doWork(long nowNs);
 
-    /** When {@link #doWork} has something to do next, {@link Long#MAX_VALUE} if nothing is planned. */
+    /** Returns the time at which {@link #doWork} is next due, or {@link Long#MAX_VALUE} if nothing is scheduled. */
     long nextDeadlineNs();
 
-    /** A reload: takes the nodes, links and settings of a new configuration that was found good. */
+    /** Applies the nodes, links and settings of a reloaded configuration that has been validated. */
     void reconfigure(TotemSettings settings);
 
-    /** A client changed a key: takes settings whose nodes and links are those in use. */
+    /**
+     * Applies settings that a client changed through a cmap key. Their nodes and links must be those already in use.
+     */
     void tune(TotemSettings settings);
 
-    /** With what frames are sealed; {@code null} where frames are not sealed, and before {@link #start}. Any thread. */
+    /**
+     * Returns the key rotation control, or {@code null} if the transport does not support encryption or {@link #start}
+     * has not been called. Thread-safe.
+     */
     default Sealing sealing() {
         return null;
     }
 
-    /** The links of knet; {@code null} where the transport has no other state of them than the ring's. */
+    /** Returns the knet links, or {@code null} if the transport keeps no link state of its own. */
     default KnetLinks knetLinks() {
         return null;
     }
 
-    /** {@code stats.srp.continuous_sendmsg_failures}: failed sends since the last that worked. */
+    /**
+     * Returns the number of failed sends since the last successful one ({@code stats.srp.continuous_sendmsg_failures}).
+     */
     default int continuousSendFailures() {
         return 0;
     }
@@ -71,7 +85,7 @@ public interface RingTransport extends TotemTransport, TotemNetwork, AutoCloseab
     /** {@code stats.engine.tx_dropped}: datagrams that the kernel, or libknet's queue, did not take. */
     long datagramsUnsent();
 
-    /** Sends what waits, and gives everything back. */
+    /** Flushes pending frames and releases all resources. */
     @Override
     void close();
 }

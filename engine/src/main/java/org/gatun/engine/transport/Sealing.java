@@ -3,41 +3,41 @@ package org.gatun.engine.transport;
 import org.gatun.engine.config.CryptoSettings;
 
 /**
- * With what a transport seals frames, and the change to other settings: {@link #load} on all nodes, then {@link
- * #activate} on all, then {@link #cleanUp}, so that each can open what any other sends. The ring's thread only, but for
- * {@link #prepare}.
+ * Changes a transport's crypto settings at runtime in three phases: {@link #load} on all nodes, then {@link #activate}
+ * on all nodes, then {@link #cleanUp}. Every node can therefore decrypt every other node's frames throughout. Confined
+ * to the ring thread, except for {@link #prepare}.
  */
 public interface Sealing {
-    /** What came of {@link #load}. */
+    /** The result of {@link #load}. */
     enum Load {
-        /** They are those in use. */
+        /** The settings are already in use. */
         SAME,
-        /** They are new: all nodes must {@link #activate}. */
+        /** The settings are new; all nodes must now call {@link #activate}. */
         LOADED,
-        /** They cannot be used here; the log says why. Nothing has changed. */
+        /** The settings cannot be used on this node. The reason has been logged, and nothing has changed. */
         REFUSED
     }
 
     /**
-     * Makes what {@link #load} will want for these settings: a library may have to be read from a disk. Any thread, but
-     * not while that method runs.
+     * Does the blocking work for {@link #load} in advance, such as reading a crypto library from disk. May be called
+     * from any thread, but not concurrently with {@link #load}.
      */
     default void prepare(final CryptoSettings wanted) {
     }
 
-    /** Opens frames with these settings, too, from now on, and seals as before. */
+    /** Starts accepting frames under the given settings as well. Outgoing frames still use the current settings. */
     Load load(CryptoSettings wanted);
 
     /**
-     * Goes on to seal as before {@link #load}, if {@link #activate} is still to come: not all nodes have the new
-     * settings. Only a transport that guesses which settings the next node has needs this.
+     * Keeps sending under the previous settings while {@link #activate} is pending, because not all nodes have loaded
+     * the new ones. Only needed by a transport that guesses which settings the next node has.
      */
     default void hold() {
     }
 
-    /** Seals with the settings that were loaded last: all nodes have them. */
+    /** Starts sending under the most recently loaded settings. All nodes must have loaded them. */
     void activate();
 
-    /** Forgets the settings before: all nodes use the new ones. */
+    /** Discards the previous settings. All nodes must have activated the new ones. */
     void cleanUp();
 }

@@ -1,9 +1,6 @@
 package org.gatun.engine.transport;
 
-/**
- * The transport cannot serve this node at all: no interface for the bind address at start, or no socket to be had.
- * Fatal.
- */
+/** A fatal transport error: no interface has the bind address at startup, or a socket cannot be created. */
 public final class TransportFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,2 +1,2 @@
-/** What all transports are to the engine. Each has a package below. */
+/** The interfaces between the engine and its network transports. Each transport has its own subpackage. */
 package org.gatun.engine.transport;

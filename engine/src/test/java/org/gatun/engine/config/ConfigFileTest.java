@@ -42,7 +42,7 @@ class ConfigFileTest {
         return all;
     }
 
-    /** Each line is a text, with / for a newline and ~ for a blank at an end, and the keys that come of it. */
+    /** Each row holds the input, with / for a newline and ~ for a leading or trailing blank, and the expected keys. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '\'', textBlock = """
         top: x                                      | top=x (str)
@@ -193,7 +193,7 @@ class ConfigFileTest {
         }
     }
 
-    /** Whatever lies where the file should: its size does not decide what is read of it. */
+    /** The amount read must be bounded, whatever the size of the file. */
     @Test
     void shouldRefuseAFileThatNobodyWrote() throws IOException {
         final Path file = directory.resolve("corosync.conf");

@@ -13,9 +13,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A {@code corosync.conf}, a file of {@code uidgid.d} and a key file, in one input with {@link #SEPARATOR} between
- * them; the last is the file of user accounts, too. They are taken, or refused with one line that names the file;
- * nothing else is thrown.
+ * Fuzzes configuration parsing. The input holds a {@code corosync.conf}, a {@code uidgid.d} file and a key file,
+ * separated by {@link #SEPARATOR}. It must be either accepted or rejected with a one-line message that names the file;
+ * no other exception is allowed.
  */
 final class ConfigFuzzTest {
     private static final byte SEPARATOR = 0x1c;
@@ -46,7 +46,7 @@ final class ConfigFuzzTest {
         final ConfigFile file = ConfigFile.parse(NAME, parts[0], accounts);
         ConfigGrammar.parse(ACCESS, parts[1], new AccessSections(new FileSections(file, accounts)), false);
         if (parts[2].length > 0 || file.keys().get("totem.keyfile") != null) {
-            // No other file of this machine is to be read.
+            // Keep the fuzzer from reading arbitrary local files.
             file.keys().put("totem.keyfile", Value.ofString(KEY_FILE.toString()));
         }
         LoggingReader.read(file);
@@ -82,7 +82,7 @@ final class ConfigFuzzTest {
         }
     }
 
-    /** A host of one address that knows no names. */
+    /** A host with fixed addresses and no name resolution. */
     private static final class Host implements HostNames {
         @Override
         public String nodeName() {

@@ -117,7 +117,7 @@ class ConfigReloadTest {
         assertEquals(TransportKind.UDPU, reload.inForce().totem().transport());
     }
 
-    /** As corosync does: the nodes of both would not meet. */
+    /** Matches corosync; otherwise a mixed cluster would be partitioned. */
     @Test
     void shouldChangeThePortOfUdpu() throws IOException, ConfigurationException {
         write("transport: udpu/interface {/mcastport: 5999/}", nodes(3));
@@ -126,7 +126,10 @@ class ConfigReloadTest {
         assertEquals(5999, reload.inForce().totem().links().getFirst().port());
     }
 
-    /** A client may have set such a key since: the engine still runs with what was read. */
+    /**
+     * A client may have changed a non-reloadable key in the map, but the engine still runs with the value from the
+     * file.
+     */
     @Test
     void shouldCompareWithWhatIsInForceAndNotWithTheMap() throws ConfigurationException {
         live.put("quorum.provider", Value.ofString("nonsense"));
@@ -145,7 +148,7 @@ class ConfigReloadTest {
         assertEquals(List.of(), events);
     }
 
-    /** No node would find another by it. */
+    /** Nodes could not find each other with this configuration. */
     @Test
     void shouldRefuseUdpuWithoutLinkZero() throws IOException {
         write("transport: udpu", nodes(3).replace("ring0", "ring1"));
@@ -168,13 +171,13 @@ class ConfigReloadTest {
         for (final String[] change : new String[][] {{"127.0.0.1\n", "127.0.0.9\n"}, {"127.0.0.3\n", "127.0.0.9\n"},
             {"127.0.0.", "fd77::"}}) {
             write(totem, nodes(3).replace(change[0], change[1]));
-            // With udp the group made from the name is of this node's family, which is refused before.
+            // With udp, the multicast address derived from the cluster name fails an earlier address family check.
             final String text = refusal();
             assertTrue(text.contains("New config has different address for link 0") || transport.equals("udp"), text);
         }
     }
 
-    /** The file is the same; the name server knows more now. */
+    /** The file is unchanged, but DNS now returns additional addresses. */
     @ParameterizedTest
     @CsvSource({"ipv6-4, false", "ipv4-6, true", "ipv4, true"})
     void shouldRefuseNamesThatHaveAnotherAddressNow(final String version, final boolean taken)

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A host of which the test says all there is to know; addresses in text form resolve to themselves. */
+/** A host resolver with names and addresses set by the test. Address literals resolve to themselves. */
 final class FakeHost implements HostNames {
     private final String nodeName;
     private final List<InetAddress> interfaces = new ArrayList<>();

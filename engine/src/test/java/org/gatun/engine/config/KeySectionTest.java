@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.gatun.engine.config.KeySection.Key;
 import org.junit.jupiter.api.Test;
 
-/** The list of keys that people read says what the engine does. */
+/** Checks that the key documentation in {@code keys.txt} matches the engine. */
 class KeySectionTest {
     private final Map<String, Key> keys = new TreeMap<>();
 
@@ -26,7 +26,7 @@ class KeySectionTest {
         for (final TotemNumber number : TotemNumber.values()) {
             final String name = "totem." + number.key;
             final long standard = number.in(new ConfigMap());
-            // 0 stands for one that is worked out, but where it is the default.
+            // 0 means a derived default, unless the documented default is 0 itself.
             final String described = keys.get(name).standard();
             if (standard != 0 || described.equals("0")) {
                 assertEquals(Long.toString(standard), described, name);

@@ -63,7 +63,7 @@ class SettingsTest {
         assertEquals(LoggingSettings.Timestamp.OFF, settings.timestamp());
     }
 
-    /** Corosync refuses to start with more, and with longer names. Of names with a dot it takes none. */
+    /** Corosync refuses to start with more subsystems or longer names, and ignores names that contain a dot. */
     @Test
     void shouldHaveRoomForSubsystemsAsCorosyncHas() throws ConfigurationException {
         final ConfigFile file = section("logging", "");

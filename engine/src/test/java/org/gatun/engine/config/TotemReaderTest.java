@@ -50,7 +50,10 @@ class TotemReaderTest {
         return nodes(bodies);
     }
 
-    /** The tables of the protocol description: number of nodes, T, R, H, C, knet timeout, knet interval. */
+    /**
+     * Columns, from the protocol description: node count, token, retransmit, hold, consensus, knet ping timeout and
+     * knet ping interval.
+     */
     @ParameterizedTest
     @CsvSource({"1,3000,714,561,3600,1500,750", "2,3000,714,561,3600,1500,750", "3,3650,869,685,4380,1825,912",
         "4,4300,1023,808,5160,2150,1075", "5,4950,1178,932,5940,2475,1237", "6,5600,1333,1056,6720,2800,1400",
@@ -97,8 +100,8 @@ class TotemReaderTest {
     }
 
     /**
-     * The totem section and the key, line and part of the problem that are told. The section begins at line 1, its keys
-     * at 3.
+     * Each row holds the totem section, the expected line and key, and part of the expected message. The section starts
+     * at line 1 and these keys at line 3.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -214,7 +217,7 @@ class TotemReaderTest {
         assertEquals("239.192.6.105", MulticastAddresses.make(Value.ofString("rich"), 1, FakeHost.literal("10.0.0.1")));
     }
 
-    /** In C, characters are bytes, and signed. */
+    /** The hash must treat characters as signed bytes, as C does. */
     @Test
     void shouldTakeTextThatIsNotUtf8AsItIs() {
         final byte[] bytes = new byte[ConfigMap.VALUE_LENGTH_MAX];

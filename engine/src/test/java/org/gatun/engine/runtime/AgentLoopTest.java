@@ -11,7 +11,7 @@ final class AgentLoopTest {
     private static final int SLEEPS = 20;
     private static final long SLEEP_NS = 11_000_000;
 
-    /** Stops the loop after some cycles, the last of which takes as long as a sleep. */
+    /** Stops the loop after a number of cycles, the last of which takes as long as a sleep. */
     private static final class Duty implements Agent {
         private AgentLoop loop;
         private int cycles;
@@ -39,7 +39,7 @@ final class AgentLoopTest {
             duty.loop = new AgentLoop(poller, GatunSettings.Idle.BLOCK, new Doorbell(poller::wake), turns, duty);
             duty.loop.run();
         }
-        // A busy machine makes some turns long, but not each.
+        // A busy machine may make some cycles slow, but not all of them.
         assertTrue(turns.longOnes() >= 1 && turns.longOnes() <= SLEEPS, () -> turns.longOnes() + " long turns");
         assertTrue(turns.longestUs() >= SLEEP_NS / 1000, () -> turns.longestUs() + " us");
     }

@@ -36,7 +36,7 @@ class BackgroundThreadTest {
         assertEquals(0, background.doWork(0));
     }
 
-    /** With the priority that it has from the engine's thread it would take turns with it. */
+    /** With the priority inherited from the engine thread, the two would compete for time slices. */
     @Test
     void shouldWorkBehindTheEngine() throws InterruptedException {
         final List<String> priorities = new ArrayList<>();

@@ -51,7 +51,7 @@ class DaemonConfigurationTest {
     Path directory;
 
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    /** In the system's log. */
+    /** The messages written to the system log. */
     private final List<String> told = new ArrayList<>();
 
     private DaemonOptions options(final String transport, final String more) {
@@ -107,7 +107,7 @@ class DaemonConfigurationTest {
         assertEquals(err.toString(StandardCharsets.UTF_8), String.join("", told) + '\n');
     }
 
-    /** By these words log tools find when an engine has started and ended. */
+    /** Log analysis tools detect an engine's start and exit by these messages. */
     @Test
     void shouldLogWhatBegins() throws IOException {
         DaemonConfiguration.check(options("udpu", "gatun {\nfoo: 1\n}\n"), HOST, errors());
@@ -132,10 +132,7 @@ class DaemonConfigurationTest {
         assertFalse(log().contains("exiting"), log());
     }
 
-    /**
-     * A service manager starts the engine without a locale: Java cannot name such a file then, and says so by an
-     * exception.
-     */
+    /** A service manager starts the engine without a locale, and Java then throws on a non-ASCII path. */
     @Test
     void shouldRefuseAPathThatTheLocaleCannotName() throws IOException, InterruptedException {
         final DaemonOptions options = options("udpu", "gatun {\npid_file: /run/\u00e4.pid\n}\n");

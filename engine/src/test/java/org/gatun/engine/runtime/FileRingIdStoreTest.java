@@ -27,7 +27,7 @@ final class FileRingIdStoreTest {
         }
     }
 
-    /** Their last write must not bring back the directory that JUnit removes. */
+    /** Waits for the writer threads, so that no late write races with JUnit's removal of the directory. */
     @AfterEach
     void awaitWriters() {
         for (final Thread thread : Thread.getAllStackTraces().keySet()) {
@@ -79,7 +79,7 @@ final class FileRingIdStoreTest {
     void shouldTreatAFileWithoutANumberAsNone() throws IOException {
         Files.write(directory.resolve("ringid_3"), new byte[] {1, 2, 3});
         assertEquals(0, new FileRingIdStore(directory, 3).load());
-        // Another file: the first store's thread may still write to its own.
+        // Use another file, since the first store's thread may still write to its own.
         Files.write(directory.resolve("ringid_4"), new byte[] {1, 2, 3, 4, 5, 6, 7, -8});
         assertEquals(0, new FileRingIdStore(directory, 4).load());
     }
@@ -91,7 +91,7 @@ final class FileRingIdStoreTest {
         assertEquals(0, store.load());
         assertFalse(store.reserve(5));
         Files.createDirectory(missing);
-        // The next one that is out of reach has it tried again at once.
+        // A number beyond the reservation triggers an immediate retry.
         awaitReserved(store, 1000);
         assertTrue(new FileRingIdStore(missing, 4).load() >= 1000);
     }

@@ -24,7 +24,7 @@ final class PollerTest {
     private static final long SHORT_NS = 300_000;
     private static final long LONG_NS = 60_000_000_000L;
 
-    /** As kernels before 5.11 answer, and container runtimes that do not know the call. */
+    /** These are the errors from kernels before 5.11 and from container runtimes that block unknown system calls. */
     @ParameterizedTest
     @ValueSource(ints = {Errno.ENOSYS, Errno.EPERM})
     void shouldWaitToTheMicrosecondWhereTheKernelLacksTheCallForIt(final int errno) throws InterruptedException {
@@ -42,7 +42,7 @@ final class PollerTest {
 
                 assertEquals(0, poller.poll(SHORT_NS));
                 final long shortest = shortestSleepNs(poller);
-                // The next finer call would sleep for a millisecond or not at all.
+                // A call with millisecond resolution would sleep for a millisecond or not at all.
                 assertTrue(shortest >= SHORT_NS && shortest < 3 * SHORT_NS, "shortest=" + shortest);
 
                 Events.eventfdWrite(fd, 1);
@@ -77,7 +77,7 @@ final class PollerTest {
         return shortest;
     }
 
-    /** Runs something on a thread for which the kernel answers a call with an error. */
+    /** Runs a check on a thread where seccomp makes the given system call fail. */
     private static void withoutCall(final int number, final int errno, final Runnable check)
         throws InterruptedException {
         final AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -96,7 +96,7 @@ final class PollerTest {
         final int setSeccomp = 22;
         final int filterMode = 2;
         try (Arena arena = Arena.ofConfined()) {
-            // Each a struct sock_filter: load the number of the call; is it this one; the error; let it pass.
+            // Four struct sock_filter instructions: load the syscall number, compare it, return the error, allow.
             final long[] instructions = {
                 0x20, 0x15 | 1L << 24 | (long)number << 32, 0x06 | (0x50000L | errno) << 32, 0x06 | 0x7fff0000L << 32};
             final MemorySegment program = arena.allocate(16, 8);

@@ -33,7 +33,7 @@ class SchedulingTest {
         assertEquals("0", Files.readString(version1));
     }
 
-    /** A Java VM of its own, which tells how much of its memory is locked. */
+    /** Runs in a separate JVM and prints how much of its memory is locked. */
     static final class Locking {
         private Locking() {
         }
@@ -63,7 +63,7 @@ class SchedulingTest {
         assertEquals(code.group(1), code.group(2));
     }
 
-    /** Root of some containers may lock memory, but not raise the limit. */
+    /** In some containers, root may lock memory but not raise the limit. */
     @Test
     void shouldLockNothingUnderALimit() throws IOException, InterruptedException {
         assumeTrue(Processes.geteuid() == 0, "needs root");

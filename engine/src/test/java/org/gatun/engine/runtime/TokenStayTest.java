@@ -88,7 +88,7 @@ final class TokenStayTest {
 
     }
 
-    /** A client that needs some time for its answer. */
+    /** Simulates a client that takes some time to reply. */
     private int serveClients(final long waitNs) {
         if (waitNs == 0) {
             return 0;
@@ -110,7 +110,7 @@ final class TokenStayTest {
         frame.set(ValueLayout.JAVA_BYTE, 2, (byte)3);
         frame.set(ValueLayout.JAVA_BYTE, 3, type);
         nowNs += type == TOKEN ? ROTATION_NS : 0;
-        // All frames that were ready at once have one time, which may be older than the last token.
+        // Frames from one poll share a timestamp, which may be older than the last token.
         gate.onFrame(frame, 0, (int)frame.byteSize(), 0);
     }
 
@@ -123,7 +123,7 @@ final class TokenStayTest {
         return done.stream().filter("wait"::equals).count();
     }
 
-    /** From then on it knows how long one takes. */
+    /** Passes two tokens, so that the policy has measured the rotation time. */
     @BeforeEach
     void rotate() {
         receive(TOKEN);
@@ -181,7 +181,7 @@ final class TokenStayTest {
         assertEquals(8, waits(12), "the trust that was left");
     }
 
-    /** Between the tokens of an idle ring are tenths of a second, which are no rotations. */
+    /** Tokens on an idle ring are tenths of a second apart, which must not count as rotation time. */
     @Test
     void shouldWaitForSomeRotationsAtMostAndNotForRests() {
         clientAnswersInTime = false;
@@ -205,7 +205,7 @@ final class TokenStayTest {
         assertEquals(List.of("token", "wait", "passed"), done);
     }
 
-    /** Some rotations later at the latest, and not when the ring rests. */
+    /** Requests are deferred for a few rotations at most, and not while the token is held. */
     @Test
     void shouldLetTheRequestsOfAStreamWakeNobodyWhileTheTokenTravels() {
         assertEquals(0, gate.requestsRestNs(nowNs));
@@ -236,7 +236,7 @@ final class TokenStayTest {
         assertEquals(0, gate.stays() + gate.staysInVain() + gate.stayedUs());
     }
 
-    /** As udp does, which takes in what was multicast before the token. */
+    /** The udp transport does this when it reads the multicasts that preceded the token. */
     @Test
     void shouldNotServeClientsInTheMiddleOfAVisit() {
         withinVisit = () -> receive(TOKEN);

@@ -20,13 +20,15 @@ import org.gatun.engine.service.wd.WdService;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever clients write into the keys that they may change, no service throws, and the ring goes on. */
+/** Verifies that no value written by a client to a writable cmap key makes a service throw or stops the ring. */
 class ClientKeysTest {
     private static final List<Value> VALUES =
         List.of(Value.ofString(""), Value.ofString("joined"), Value.ofString("-1"), Value.ofString("9".repeat(40)),
         Value.ofU8(0), Value.ofU8(255), Value.ofI32(-1), Value.ofU32(0), Value.ofU32(0xffff_ffffL), Value.ofU64(1),
         Value.ofU64(-1), Value.ofFloat(Float.NaN));
-    /** Keys that are in no map before a client makes them. Of the longest names nothing can be derived. */
+    /**
+     * Keys that exist only once a client creates them. The last is so long that no sibling key can be derived from it.
+     */
     private static final List<String> MADE =
         List.of("runtime.members.new.status", "runtime.members.3.status", "runtime.members..status",
         "runtime.members.1.join_count", "quorum.expected_votes", "quorum.votes",

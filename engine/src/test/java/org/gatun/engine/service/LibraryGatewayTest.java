@@ -158,7 +158,7 @@ final class LibraryGatewayTest {
         node.manager().stop(() -> node.control().add("stopped"));
         assertEquals(List.of("open 2 cpg", "close 2"), node.sessions().calls());
         assertEquals(LibraryGateway.NO_SERVICE, gateway.accept(CPG, 0, 0));
-        // The visit in which it was told to stop may have sent its messages before.
+        // The token visit during which stop was requested may already have finished sending.
         node.ring().visit();
         assertEquals(List.of("synchronised"), node.control());
         node.ring().visit();

@@ -25,9 +25,9 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 
 /**
- * Messages of members and requests of clients to all services of two nodes, with changes of the ring and time between
- * them. Nothing may be thrown, no request is answered twice, the ring comes to rest, and a new client is served
- * afterwards.
+ * Fuzzes the services of a two-node ring with peer messages and client requests, interleaved with membership changes
+ * and clock advances. Checks that nothing throws, no request gets two responses, the ring becomes idle, and a new
+ * client is served afterwards.
  */
 final class ServiceFuzzTest {
     private static final int[] SERVICES =
@@ -154,8 +154,8 @@ final class ServiceFuzzTest {
     }
 
     /**
-     * Lets the token go round and time pass until no node has anything to send: a quorum device may have to be waited
-     * for.
+     * Rotates the token and advances time until no node has anything to send. Time must pass because a node may be
+     * waiting for a quorum device.
      */
     private void rest() {
         int rounds = 0;
@@ -177,7 +177,7 @@ final class ServiceFuzzTest {
     private void request(final int index, final int id, final byte[] body) {
         final TestSession session = sessions[index];
         if (session == null || SERVICES[index] == CpgService.ID && id == CpgMessages.ZERO_COPY_ALLOC) {
-            // That one maps a file, and removes it: whichever of this machine has the name.
+            // Skipped: this request maps and deletes a file, and the fuzzer could name any file on this machine.
             return;
         }
         final byte[] message = new byte[RequestHeader.LENGTH + body.length];

@@ -13,7 +13,7 @@ import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.ipc.message.CsError;
 
-/** One engine's services on a {@link TestRing}, with an environment that notes what it is asked. */
+/** The services of one node on a {@link TestRing}, with a fake engine that records control calls. */
 public final class TestNode implements NodeDirectory, EngineControl {
     private final TestRing.Node ring;
     private final TestSessions sessions = new TestSessions();
@@ -52,12 +52,12 @@ public final class TestNode implements NodeDirectory, EngineControl {
         return manager;
     }
 
-    /** What the engine around the services was asked to do. */
+    /** Returns the recorded {@link EngineControl} calls. */
     public List<String> control() {
         return control;
     }
 
-    /** A client that the gateway accepts. */
+    /** Connects a client and fails the test if the gateway rejects it. */
     public TestSession connect(final int serviceId, final int pid) {
         final TestSession session = new TestSession(pid);
         final int result = manager.gateway().accept(serviceId, 0, 0);
@@ -68,14 +68,14 @@ public final class TestNode implements NodeDirectory, EngineControl {
         return session;
     }
 
-    /** Hands a request in; the answer, if there is one, is with the session. */
+    /** Submits a request. Any response is recorded in the session. */
     public void request(final int serviceId, final TestSession session, final MemorySegment request) {
         final MemorySegment copy = Arena.ofAuto().allocate(request.byteSize() + 3);
         MemorySegment.copy(request, 0, copy, 3, request.byteSize());
         manager.gateway().request(serviceId, session, copy, 3, (int)request.byteSize());
     }
 
-    /** Hands a request in and takes the answer. */
+    /** Submits a request and returns its response. */
     public MemorySegment call(final int serviceId, final TestSession session, final MemorySegment request) {
         request(serviceId, session, request);
         return session.response();
@@ -143,7 +143,7 @@ public final class TestNode implements NodeDirectory, EngineControl {
         reloads.add(whenDone);
     }
 
-    /** Ends the oldest reload that is under way. */
+    /** Completes the oldest pending reload. */
     public void endReload(final Reload result) {
         reloads.remove().accept(result);
     }

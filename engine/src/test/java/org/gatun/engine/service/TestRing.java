@@ -14,14 +14,14 @@ import org.gatun.engine.totem.QueueLevel;
 import org.gatun.ipc.message.RingId;
 
 /**
- * Nodes joined by an order of messages in memory. A token visits the nodes of a ring in turn; what a node has queued is
- * delivered to all members at its visit, at unaligned addresses.
+ * An in-memory fake of a Totem ring. The token visits the nodes in turn. On each visit, the node's queued messages are
+ * delivered to all members, at unaligned offsets.
  */
 public final class TestRing {
     private record Message(GroupName group, byte[] bytes) {
     }
 
-    /** One node: its send queue and the configuration it is in. */
+    /** A ring member with its send queue and current membership. */
     public final class Node implements Groups {
         private final int nodeId;
         private final ArrayDeque<Message> queue = new ArrayDeque<>();
@@ -42,7 +42,7 @@ public final class TestRing {
             listener = newListener;
         }
 
-        /** The number of messages that the queue takes. */
+        /** Sets the capacity of the send queue, in messages. */
         public void capacity(final int messages) {
             capacity = messages;
         }
@@ -119,7 +119,7 @@ public final class TestRing {
             gathers++;
         }
 
-        /** A token visit, followed by the delivery of what was sent. */
+        /** Simulates a token visit and delivers the messages sent during it. */
         public boolean visit() {
             final List<Message> sent = new ArrayList<>(queue);
             queue.clear();
@@ -147,14 +147,14 @@ public final class TestRing {
     private final TreeMap<Integer, Node> nodes = new TreeMap<>();
     private long sequence;
 
-    /** A new node, alone and without a ring; a node of the same id is forgotten, as after a crash. */
+    /** Adds a node that is not yet in a ring. Replaces any node with the same id, as a restart after a crash would. */
     public Node add(final int nodeId) {
         final Node node = new Node(nodeId);
         nodes.put(nodeId, node);
         return node;
     }
 
-    /** Installs a new ring of these nodes. Their unsent messages stay with them. */
+    /** Installs a new ring with the given members. Their unsent messages stay queued. */
     public RingId install(final int... members) {
         Arrays.sort(members);
         sequence += 4;
@@ -165,7 +165,7 @@ public final class TestRing {
         }
         for (final int member : members) {
             final Node node = nodes.get(member);
-            // Only nodes that were in the same old ring, and still know it, come along.
+            // The transitional configuration contains only nodes that come from the same old ring without a restart.
             final int[] transitional = Arrays.stream(node.members)
                 .filter(other -> before.containsKey(other) && Arrays.equals(before.get(other), node.members)).toArray();
             node.listener.onConfigurationChange(true, ringId, transitional,
@@ -179,7 +179,7 @@ public final class TestRing {
         return ringId;
     }
 
-    /** Lets the token go round until no node has anything to send. */
+    /** Rotates the token until no node has anything to send. */
     public void run() {
         boolean busy = true;
         for (int round = 0; busy; round++) {
@@ -190,7 +190,7 @@ public final class TestRing {
         }
     }
 
-    /** One rotation of the token; whether anything was done. */
+    /** Runs one token rotation and returns whether any node did work. */
     public boolean round() {
         boolean busy = false;
         for (final Node node : List.copyOf(nodes.values())) {

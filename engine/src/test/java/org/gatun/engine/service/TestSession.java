@@ -7,13 +7,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.gatun.ipc.message.Marshal;
 
-/** A client that keeps what it is sent. */
+/** A fake client session that records the responses and events sent to it. */
 public final class TestSession implements ClientSession {
     private final int uid;
     private final int pid;
     private final List<byte[]> responses = new ArrayList<>();
     private final List<byte[]> events = new ArrayList<>();
-    /** Responses and events in the order of sending. */
+    /** Labels of the responses and events, in send order. */
     private final List<String> order = new ArrayList<>();
     private Object attachment;
     private boolean discard;
@@ -84,7 +84,7 @@ public final class TestSession implements ClientSession {
         return closed;
     }
 
-    /** From now on events are only counted. */
+    /** Stops recording events and only counts their bytes. */
     public void discardEvents() {
         discard = true;
     }
@@ -101,7 +101,7 @@ public final class TestSession implements ClientSession {
         return responses;
     }
 
-    /** The last response, which is taken. */
+    /** Removes and returns the last response. */
     public MemorySegment response() {
         if (responses.isEmpty()) {
             throw new AssertionError("no response");
@@ -109,7 +109,7 @@ public final class TestSession implements ClientSession {
         return MemorySegment.ofArray(responses.removeLast());
     }
 
-    /** All events so far, which are taken. */
+    /** Removes and returns all recorded events. */
     public List<MemorySegment> takeEvents() {
         final List<MemorySegment> all = new ArrayList<>();
         for (final byte[] event : events) {

@@ -3,7 +3,7 @@ package org.gatun.engine.service;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A local server that notes what it is told. */
+/** A fake IPC server that records the calls made to it. */
 public final class TestSessions implements ClientSessions {
     private final List<String> calls = new ArrayList<>();
     private final Rate[] rates = new Rate[64];

@@ -6,7 +6,7 @@ import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.Test;
 
 class RingIdTest {
-    /** CS_PRI_RING_ID of corotypes.h, as the tools print it, too. */
+    /** The format is CS_PRI_RING_ID from corotypes.h, which the corosync tools also use. */
     @Test
     void shouldPrintBothNumbersInHexadecimal() {
         assertEquals("b.9", new RingId(11, 9).toString());

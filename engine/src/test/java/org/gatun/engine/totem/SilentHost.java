@@ -1,10 +1,10 @@
 package org.gatun.engine.totem;
 
-/** The network and the disk of a node whose peers, if it has any, are played by the test. Allocates nothing. */
+/** A stub transport and ring id store for a node whose peers, if any, are simulated by the test. Does not allocate. */
 public abstract class SilentHost implements TotemTransport, RingIdStore {
     @Override
     public void flush() {
-        // Frames are looked at as they are given.
+        // Frames are inspected as they are submitted.
     }
 
     @Override

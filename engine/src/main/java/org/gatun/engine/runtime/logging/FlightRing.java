@@ -14,11 +14,11 @@ import org.gatun.engine.config.LogPriority;
 import org.gatun.ipc.FlightData;
 
 /**
- * The last log lines, of every priority, as many as a few megabytes hold; older ones make room. Kept as {@link
- * FlightData} has them. One thread.
+ * The black box's ring buffer. It holds the most recent few megabytes of log messages of every priority in the
+ * {@link FlightData} format, overwriting the oldest. Not thread-safe.
  */
 final class FlightRing {
-    /** The format in front of each text. */
+    /** The printf format stored before each message. */
     private static final byte[] FORMAT = {'%', 's', 0};
     private static final int TEXT_MAX = FlightData.MESSAGE_MAX - FORMAT.length - 1;
     private static final int NAME_MAX = 64;
@@ -29,16 +29,20 @@ final class FlightRing {
     private final ByteBuffer ring;
     private final ByteBuffer chunk = ByteBuffer.allocate(FlightData.CHUNK_HEADER + FlightData.RECORD_MAX)
         .order(ByteOrder.nativeOrder());
-    /** Bytes since the beginning, of the oldest chunk and behind the newest. */
+    /** The absolute byte position of the oldest chunk, followed by that just after the newest. */
     private long oldest;
     private long end;
 
-    /** @param bytes of native memory, a multiple of {@link FlightData#PAGE} */
+    /**
+     * Creates the buffer.
+     *
+     * @param bytes its size in native memory, a multiple of {@link FlightData#PAGE}
+     */
     FlightRing(final int bytes) {
         ring = ByteBuffer.allocateDirect(bytes).order(ByteOrder.nativeOrder());
     }
 
-    /** Keeps a line; a long one is kept in pieces. */
+    /** Appends a message, splitting a long one into several records. */
     void add(final long timeMs, final LogPriority priority, final String subsystem, final String text) {
         final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         final byte[] name = subsystem.getBytes(StandardCharsets.UTF_8);
@@ -86,10 +90,10 @@ final class FlightRing {
         return (length + WORD - 1) / WORD * WORD;
     }
 
-    /** Writes a file, readable by its owner only; an existing one is replaced. */
+    /** Writes the buffer to a file that only its owner can read, replacing any existing file. */
     void writeTo(final Path file) throws IOException {
         final int used = (int)(end - oldest);
-        // One page more, so that the reader of the file never takes a full ring for an empty one.
+        // Add a spare page, so that a reader never mistakes a full buffer for an empty one.
         final int size = (used / FlightData.PAGE + 2) * FlightData.PAGE;
         final ByteBuffer header = ByteBuffer.allocate(FlightData.DATA).order(ByteOrder.nativeOrder());
         header.putInt(FlightData.START).putInt(FlightData.MAGIC_READ).putInt(FlightData.MAGIC_WRITE)

@@ -9,22 +9,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets each kind of line through so many times in an interval: clients, other nodes and the network can cause most
- * lines as often as they like, and a full disk or a busy processor would be theirs to have. Lines that only an
- * administrator can ask for, of debug and trace priority, all pass. One thread, the output's.
+ * A log sink that rate-limits each message template. Clients, peers and the network can trigger most messages at will,
+ * and could otherwise fill the disk or saturate a CPU. Debug and trace messages, which only an administrator can
+ * enable, are not limited. Confined to the output's thread.
  */
 final class FloodLimit implements LogOutput.Sink {
     static final int LINES = 100;
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final long INTERVAL_NS = 10_000_000_000L;
-    /** There are fewer in the engine; libraries may make up theirs. */
+    /** The maximum number of templates tracked. The engine has fewer, but libraries may generate theirs dynamically. */
     private static final int KINDS = 2000;
 
     private final String name;
     private final LogOutput.Sink sink;
     private final Map<String, RepeatLimit> kinds = new HashMap<>();
 
-    /** @param name what lines about it call it */
+    /**
+     * Wraps a sink.
+     *
+     * @param name the output's name in log messages
+     */
     FloodLimit(final String name, final LogOutput.Sink sink) {
         this.name = name;
         this.sink = sink;

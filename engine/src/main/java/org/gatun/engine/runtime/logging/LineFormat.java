@@ -13,16 +13,14 @@ import org.gatun.engine.config.LoggingSettings;
 import org.slf4j.Marker;
 
 /**
- * The forms of a line.
- *
+ * Formats log messages for each destination.
  * <pre>
  *   stderr   Nov 22 22:59:41.123 notice  [TOTEM ] text
  *   file     Nov 22 22:59:41.123 [4711] host corosync notice  [TOTEM ] text
  *   syslog                                 [TOTEM ] text
  * </pre>
- *
- * <p>With the file's line, the function's name or both, these stand before the text: {@code Ring.java:12}, {@code
- * enter}, {@code Ring.java:enter:12}. Immutable; any thread.
+ * <p>If enabled, the source line, the function name or both precede the text: {@code Ring.java:12}, {@code enter},
+ * {@code Ring.java:enter:12}. Immutable.
  */
 final class LineFormat {
     private static final String[] MONTHS =
@@ -34,7 +32,9 @@ final class LineFormat {
     private final JsonFormat json;
 
     /**
-     * @param process what a line of a file has of us, such as {@code [4711] host corosync}
+     * Creates a formatter.
+     *
+     * @param process the process prefix in log files, such as {@code [4711] host corosync}
      */
     LineFormat(final LoggingSettings settings, final ZoneId zone, final String process, final JsonFormat json) {
         this.settings = settings;
@@ -48,13 +48,17 @@ final class LineFormat {
         return (time.isEmpty() ? "" : time + ' ') + prioritised(event, priority);
     }
 
-    /** @param file its name: one of them has other lines */
+    /**
+     * Formats a line for a log file.
+     *
+     * @param file the file name, which selects JSON if it is the JSON log
+     */
     String fileLine(final String file, final ILoggingEvent event, final LogPriority priority) {
         if (file.equals(settings.jsonLog())) {
             return json.line(event, priority);
         }
         final String time = time(event);
-        // Without a time C corosync also leaves out the blank behind its name.
+        // Without a timestamp, C corosync also omits the space after its name.
         return (time.isEmpty() ? process : time + ' ' + process + ' ') + prioritised(event, priority);
     }
 
@@ -66,7 +70,7 @@ final class LineFormat {
         return settings.fileline() || settings.functionName();
     }
 
-    /** The priority of a line: that of its marker, else that of its level. */
+    /** Returns the priority given by the event's marker, or else by its level. */
     static LogPriority priority(final ILoggingEvent event) {
         final List<Marker> markers = event.getMarkerList();
         if (markers != null) {
@@ -94,7 +98,7 @@ final class LineFormat {
         };
     }
 
-    /** The subsystem is the logger's name; of a library's logger, its last part. */
+    /** Returns the subsystem, which is the last component of the logger name. */
     static String subsystem(final ILoggingEvent event) {
         return subsystem(event.getLoggerName());
     }
@@ -116,7 +120,7 @@ final class LineFormat {
         return text.append(message(event)).toString();
     }
 
-    /** What was logged, the exception with it. */
+    /** Returns the formatted message, followed by the stack trace if there is one. */
     static String message(final ILoggingEvent event) {
         return event.getThrowableProxy() == null ? event.getFormattedMessage()
             : event.getFormattedMessage() + '\n'

@@ -12,21 +12,21 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** A log file, open from its first line on. On its output's thread. */
+/** A log file, opened on the first write. Confined to its output's thread. */
 final class LogFile implements LogOutput.Sink {
     private final String name;
     private OutputStream stream;
-    /** Whether the last line lacks its end, as a full disk leaves it. */
+    /** Whether the last line lacks its newline, as after a write to a full disk. */
     private boolean isTorn;
 
     LogFile(final String name) {
         this.name = name;
     }
 
-    /** Makes the file if there is none; throws if it could not be written. */
+    /** Checks that the file is writable, creating it if necessary. */
     static void check(final String name) throws IOException {
         final Path path = path(name);
-        // A pipe that nobody reads would keep who opens it waiting.
+        // Skip special files: opening a FIFO that has no reader would block.
         if (!Files.exists(path) || !Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
             open(path).close();
         }
@@ -72,7 +72,7 @@ final class LogFile implements LogOutput.Sink {
             final ByteBuffer last = ByteBuffer.allocate(1);
             return file.position(Math.max(0, file.size() - 1)).read(last) > 0 && last.get(0) != '\n';
         } catch (final IOException e) {
-            // Who may only write there cannot tell.
+            // The file may be write-only, in which case this cannot be determined.
             return false;
         }
     }

@@ -13,27 +13,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A kind of line that administrators meet: its id, what it means and what to do, from the list in {@code messages.txt}.
- * Lines are as corosync has them, without an id: it is found by their text. Immutable.
+ * An entry of the log message catalog {@code messages.txt}: an id, what the message means and what to do. Log lines
+ * keep corosync's format and carry no id, so entries are matched by text. Immutable.
  *
- * @param part of the list
- * @param id stays when the text changes
- * @param help with words of the configuration and of the command line in {@code `}
+ * @param part the catalog section
+ * @param id a stable id that survives changes to the text
+ * @param help the explanation, with configuration and command-line words in backticks
  */
 public record LogMessage(String part, String id, String help, List<Form> forms) {
     private static final String LIST = "messages.txt";
 
-    /** A fact of a line. */
+    /** A named variable part of a message. */
     public record Fact(String name, Kind kind) {
     }
 
-    /** What a fact is. */
+    /** The type of a field. */
     public enum Kind {
         /** Any text. */
         TEXT(".*?"),
-        /** One, which may have decimals. */
+        /** A single number, possibly with decimals. */
         NUMBER("-?\\d+(?:\\.\\d+)?"),
-        /** Whole numbers with blanks between. */
+        /** A space-separated list of integers. */
         NUMBERS("\\d+(?: \\d+)*");
 
         private final String pattern;
@@ -44,11 +44,11 @@ public record LogMessage(String part, String id, String help, List<Form> forms) 
     }
 
     /**
-     * A text that lines have.
+     * A text template of a message.
      *
-     * @param text with the names of its facts in braces
-     * @param facts what the groups of the pattern are; without a name what is none
-     * @param isOfC whether C corosync or libknet writes it, and this engine need not
+     * @param text the template, with field names in braces
+     * @param facts the field of each group in the pattern; those with an empty name are ignored
+     * @param isOfC whether C corosync or libknet writes this text, so that Gatun need not contain it
      */
     public record Form(String text, Pattern pattern, List<Fact> facts, boolean isOfC) {
         private static final String OF_C = "C: ";
@@ -74,20 +74,20 @@ public record LogMessage(String part, String id, String help, List<Form> forms) 
         }
     }
 
-    /** What a line says: the facts in the order of its text. */
+    /** A matched catalog entry with its field values, in text order. */
     public record Found(LogMessage message, Map<Fact, String> facts) {
     }
 
-    /** The list, in its order. */
+    /** Returns all entries in catalog order. */
     public static List<LogMessage> all() {
         return Known.ALL;
     }
 
     /**
-     * What a line says.
+     * Finds the catalog entry for a message.
      *
-     * @param text without what stands before it in a log
-     * @return {@code null} if it is not in the list
+     * @param text the message without its log line prefix
+     * @return the match, or {@code null} if the message is not in the catalog
      */
     public static Found find(final String text) {
         for (final LogMessage message : Known.ALL) {
@@ -107,7 +107,7 @@ public record LogMessage(String part, String id, String help, List<Form> forms) 
         return null;
     }
 
-    /** Read when somebody asks first, which most engines never do. */
+    /** Loads the catalog lazily, since most engines never use it. */
     private static final class Known {
         private static final List<LogMessage> ALL = read();
 

@@ -15,16 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One place where log lines go, with a thread of its own: where nobody reads or a disk hangs, only this output's lines
- * wait. Those that find too many before them are lost and counted; the other outputs tell how many.
+ * A log destination with its own queue and thread, so that a stalled reader or a hung disk delays only this
+ * destination. When the queue is full, messages are dropped, and the number dropped is logged later.
  */
 final class LogOutput {
-    /** What takes the lines. On the output's thread, which may wait here for ever. */
+    /** Writes messages to the destination. Called on the output's thread, which it may block indefinitely. */
     @FunctionalInterface
     interface Sink {
         void write(LogLine line) throws IOException;
 
-        /** Begins anew, after a rotation of files. */
+        /** Reopens the destination after log rotation. */
         default void reopen() throws IOException {
         }
 
@@ -38,8 +38,8 @@ final class LogOutput {
     private static final long COMPLAINT_INTERVAL_NS = 10_000_000_000L;
 
     /**
-     * Lines, and tasks between them. Without a lock, which the engine would wait for when it has pushed its holder off
-     * the processor.
+     * Holds messages and control tasks. Lock-free, because the engine could otherwise block on a lock holder that it
+     * has preempted.
      */
     private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queued = new AtomicInteger();
@@ -53,7 +53,11 @@ final class LogOutput {
     private boolean failing;
     private boolean closed;
 
-    /** @param name what lines about it call it */
+    /**
+     * Creates the output and starts its thread.
+     *
+     * @param name the output's name in log messages
+     */
     LogOutput(final String name, final Sink sink) {
         this.name = name;
         this.sink = sink;
@@ -67,13 +71,13 @@ final class LogOutput {
                 thread.start();
                 started = true;
             } catch (final OutOfMemoryError e) {
-                // The host has no thread to give now: the next line asks again, and until then all wait.
+                // Thread creation failed. Messages stay queued, and the next one retries.
                 return;
             }
         }
     }
 
-    /** Leaves a line to the thread. Any thread; returns at once. */
+    /** Queues a message, or drops it if the queue is full. Thread-safe and non-blocking. */
     void add(final LogLine line) {
         if (queued.get() < LINES_MAX) {
             put(line);
@@ -82,7 +86,7 @@ final class LogOutput {
         }
     }
 
-    /** Has the thread do something behind all lines so far. Any thread; returns at once. */
+    /** Queues a task to run after all messages queued so far. Thread-safe and non-blocking. */
     Future<?> execute(final Callable<?> action) {
         final FutureTask<?> task = new FutureTask<>(action);
         put(task);
@@ -98,7 +102,7 @@ final class LogOutput {
         LockSupport.unpark(thread);
     }
 
-    /** Begins anew, after a rotation of files; a failure is logged, too. */
+    /** Reopens the destination after log rotation. A failure is logged and also fails the future. */
     Future<?> reopen() {
         return execute(() -> {
             try {
@@ -111,12 +115,12 @@ final class LogOutput {
         });
     }
 
-    /** Done when all lines so far are written. */
+    /** Returns a future that completes when all messages queued so far are written. */
     Future<?> flush() {
         return execute(() -> null);
     }
 
-    /** As {@link #flush}; no more lines are taken then. */
+    /** Flushes like {@link #flush}, and then closes the destination. */
     Future<?> close() {
         return execute(() -> {
             closed = true;
@@ -125,15 +129,12 @@ final class LogOutput {
         });
     }
 
-    /**
-     * Whether it is closed, and has done all there was to do; one whose thread was never started has nothing more to do
-     * either.
-     */
+    /** Returns whether the thread has exited after closing, or was never started. */
     boolean hasEnded() {
         return !thread.isAlive();
     }
 
-    /** Throws away the lines that wait: who is closed and hangs would keep them for ever. */
+    /** Discards the queued messages, which a closed but hung output would otherwise retain forever. */
     void forget() {
         final int before = queue.size();
         queue.removeIf(LogLine.class::isInstance);
@@ -170,7 +171,7 @@ final class LogOutput {
             lost.incrementAndGet();
             complain(FileErrors.reason(e));
         } catch (final RuntimeException e) {
-            // A line that cannot be written must not end the output.
+            // A message that cannot be written must not terminate the thread.
             lost.incrementAndGet();
             complain(e.toString());
         }

@@ -21,9 +21,11 @@ import org.gatun.engine.config.LoggingSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes lines from any thread and leaves them to the outputs that want them. Waits for nothing. */
+/**
+ * The logback appender, which routes each message to the queues of the matching outputs. Thread-safe and non-blocking.
+ */
 final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
-    /** {@code syslog(3)}, or a test's stand-in. */
+    /** {@code syslog(3)}, or a test double. */
     interface SystemLog {
         void write(int priority, String text);
     }
@@ -31,11 +33,11 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final int FLIGHT_BYTES = 4 << 20;
     /**
-     * Log files that have a thread when another is opened: some may be out of use and hang, and clients can name one
-     * after the other.
+     * The maximum number of log files with a thread. Closed files may hang, and clients can configure one new file
+     * after another.
      */
     private static final int FILES_MAX = 64;
-    /** Log files out of use that may keep their lines until they have taken them. */
+    /** The maximum number of closing log files that may keep their queued messages. */
     private static final int LEAVING_MAX = 8;
 
     private final FlightRing flight = new FlightRing(FLIGHT_BYTES);
@@ -47,21 +49,23 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final ZoneId zone;
     private final String process;
     private final JsonFormat json;
-    /** Out of use, and not ended when last looked at. */
+    /** The outputs that have been closed but had not terminated at the last check. */
     private final List<LogOutput> leaving = new ArrayList<>();
     private volatile Settings current;
 
-    /** Settings with what is made of them. Immutable. */
+    /** The logging settings with the formatter and file outputs created from them. Immutable. */
     private record Settings(LoggingSettings logging, LineFormat format, Map<String, LogOutput> files) {
-        /** {@code null} if it has no name, or could not be opened. */
+        /** Returns the output for a file, or {@code null} if the name is null or the file has no output. */
         private LogOutput file(final String name) {
             return name == null ? null : files.get(name);
         }
     }
 
     /**
-     * @param stderr {@code null} = not used, whatever the settings say
-     * @param process what a line of a file has of us
+     * Creates the appender and its outputs.
+     *
+     * @param stderr standard error, or {@code null} to disable it regardless of the settings
+     * @param process the process prefix in log files
      */
     LogWriter(final OutputStream stderr, final SystemLog syslog, final LoggingSettings settings, final ZoneId zone,
         final String process, final JsonFormat json) {
@@ -82,7 +86,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         return new LogOutput(name, new FloodLimit(name, sink));
     }
 
-    /** Applies to lines that are logged from now on. One thread at a time. */
+    /** Applies new settings to messages logged from now on. Must not be called concurrently. */
     void use(final LoggingSettings settings) {
         use(settings, current.files());
     }
@@ -113,7 +117,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         });
     }
 
-    /** The names of the files that settings want and that are not in use yet. */
+    /** Returns the files named in the settings that are not in use yet. */
     Set<String> newFiles(final LoggingSettings settings) {
         final Set<String> names = fileNames(settings);
         names.removeAll(current.files().keySet());
@@ -174,7 +178,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         return current.files().values();
     }
 
-    /** All outputs. */
+    /** Returns all outputs. */
     List<LogOutput> outputs() {
         final List<LogOutput> outputs = new ArrayList<>(files());
         outputs.add(blackBox);
@@ -185,7 +189,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         return outputs;
     }
 
-    /** Has a file of the last lines written, see {@link FlightRing#writeTo}. */
+    /** Asynchronously writes the black box to a file; see {@link FlightRing#writeTo}. */
     Future<?> writeFlightData(final Path file) {
         return blackBox.execute(() -> {
             if (!current.logging().blackbox()) {

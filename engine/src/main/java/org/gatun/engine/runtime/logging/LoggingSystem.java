@@ -25,16 +25,16 @@ import org.gatun.natives.linux.Syslog;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process's log. Replaces whatever logback had configured by itself. Lines come from any thread. Whatever an output
- * does, neither who logs a line waits for it nor {@link #apply}.
+ * The daemon's logging system, which replaces logback's automatic configuration. Any thread may log. Neither logging
+ * nor {@link #apply} ever blocks on an output.
  */
 public final class LoggingSystem implements AutoCloseable {
-    /** The subsystem that speaks for libknet. */
+    /** The subsystem of libknet's messages. */
     private static final String LIBKNET = "KNET";
-    /** The name in syslog and in files, which administrators' filters know. */
+    /** The program name in syslog and log files, which administrators' filters rely on. */
     private static final String IDENT = "corosync";
 
-    /** How long somebody who waits for outputs does so at most. */
+    /** The maximum time to wait for outputs. */
     private static final long PATIENCE_NS = 3_000_000_000L;
     private static final int DUMP_S = 10;
 
@@ -47,16 +47,16 @@ public final class LoggingSystem implements AutoCloseable {
     }
 
     /**
-     * Opens the files and begins to log.
+     * Opens the log files and starts logging.
      *
-     * @param hostName shown in files
-     * @param useStderr false in the background, where standard error leads nowhere
+     * @param hostName the host name shown in log files
+     * @param useStderr false when running in the background, where standard error is discarded
      * @throws ConfigurationException with exit status 7 if a file cannot be opened
      */
     public static LoggingSystem start(final LoggingSettings settings, final String hostName, final boolean useStderr)
         throws ConfigurationException {
         openSystemLog();
-        @SuppressWarnings("resource") // Standard error stays open as long as the process.
+        @SuppressWarnings("resource") // Standard error stays open until the process exits.
         final OutputStream stderr = useStderr ? new FileOutputStream(FileDescriptor.err) : null;
         return start(settings, hostName, stderr, Syslog::syslog);
     }
@@ -65,7 +65,7 @@ public final class LoggingSystem implements AutoCloseable {
         Syslog.openlog(IDENT, Syslog.LOG_PID, Syslog.LOG_DAEMON);
     }
 
-    /** Writes a line, an error, into the system's log where {@link #start} cannot be called. May wait for it. */
+    /** Writes an error directly to syslog, for use when {@link #start} cannot be called. May block. */
     public static void tellSystemLog(final String line) {
         openSystemLog();
         Syslog.syslog(Syslog.LOG_ERR, line);
@@ -88,32 +88,33 @@ public final class LoggingSystem implements AutoCloseable {
     }
 
     /**
-     * Looks whether the files that settings want can be written. May wait for a disk; any thread.
+     * Checks that the log files named in the settings are writable. Thread-safe; may block on disk access.
      *
-     * @throws ConfigurationException with exit status 7 if one cannot
+     * @throws ConfigurationException with exit status 7 if one is not
      */
     public void check(final LoggingSettings settings) throws ConfigurationException {
         check(writer.newFiles(settings));
     }
 
-    /** Changes the settings, at once and without a look at any file. One thread at a time. */
+    /** Applies new settings immediately, without accessing any file. Must not be called concurrently. */
     public void apply(final LoggingSettings settings) {
         writer.use(settings);
         setLevels(context, settings);
     }
 
     /**
-     * Opens the log files anew, after a rotation ({@code corosync-cfgtool -L}). Returns whether all were, within some
-     * seconds.
+     * Reopens the log files after rotation ({@code corosync-cfgtool -L}).
+     *
+     * @return whether all were reopened within a few seconds
      */
     public boolean reopen() {
         return await(writer.files().stream().map(LogOutput::reopen).toList());
     }
 
     /**
-     * Writes a file of the last lines, of every priority, for {@code qb-blackbox}; returns when it is there.
+     * Writes the most recent messages of every priority to a file for {@code qb-blackbox}, and waits for completion.
      *
-     * @throws IOException if it cannot be written, or was not within some seconds
+     * @throws IOException if writing fails or times out
      */
     public void writeFlightData(final Path file) throws IOException {
         try {
@@ -127,17 +128,17 @@ public final class LoggingSystem implements AutoCloseable {
         }
     }
 
-    /** Returns when the black box has all lines logged so far, or after some seconds. */
+    /** Waits up to a few seconds until the black box holds all messages logged so far. */
     public void flushBlackBox() {
         await(List.of(writer.blackBox().flush()));
     }
 
-    /** Returns when all lines logged so far are written, or after some seconds if an output is stuck. */
+    /** Waits until all messages logged so far are written, or for a few seconds if an output is stuck. */
     public void flush() {
         await(writer.outputs().stream().map(LogOutput::flush).toList());
     }
 
-    /** Writes what is left, as {@link #flush}, and logs no more. */
+    /** Flushes like {@link #flush} and stops logging. */
     @Override
     public void close() {
         context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).detachAppender(writer);
@@ -155,7 +156,7 @@ public final class LoggingSystem implements AutoCloseable {
         }
     }
 
-    /** Whether all is done without an error, and in time. */
+    /** Waits for the tasks and returns whether all succeeded in time. */
     private static boolean await(final List<? extends Future<?>> tasks) {
         final long endNs = System.nanoTime() + PATIENCE_NS;
         boolean isDone = true;
@@ -173,8 +174,9 @@ public final class LoggingSystem implements AutoCloseable {
     }
 
     /**
-     * Makes no logger for a name of the settings: it would stay for ever, and clients can make up names. Loggers that
-     * are still to come get the finest level that one of them may want; the writer leaves out what is too much.
+     * Sets the logger levels without creating loggers for configured names, because loggers are never freed and clients
+     * can invent names. Future loggers inherit the finest level that any of them may need, and the appender filters out
+     * the excess.
      */
     private static void setLevels(final LoggerContext context, final LoggingSettings settings) {
         for (final Logger logger : context.getLoggerList()) {
@@ -188,17 +190,16 @@ public final class LoggingSystem implements AutoCloseable {
             }
         }
         context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(finest);
-        // What the black box has of libknet is what the log has: libknet says too much at its finest level, some of it
-        // for each packet.
+        // Use libknet's configured level even with a black box: its finest level logs every packet.
         context.getLogger(LIBKNET).setLevel(level(settings.target(LIBKNET)));
     }
 
-    /** As the other one, or all lines where there is a black box, which wants them. */
+    /** Returns TRACE if the black box is enabled, since it records everything, and otherwise the target's level. */
     private static Level level(final LoggingSettings settings, final LogTarget target) {
         return settings.blackbox() ? Level.TRACE : level(target);
     }
 
-    /** The coarsest level that lets all lines through that the target wants. */
+    /** Returns the coarsest level that passes every message that the target needs. */
     private static Level level(final LogTarget target) {
         if (target.logs(LogPriority.TRACE)) {
             return Level.TRACE;

@@ -1,5 +1,5 @@
 /**
- * The backend of SLF4J: lines in C corosync's format to standard error, files and syslog, as the {@code logging}
- * section says. The name of a logger is the subsystem. Lines are written by a thread of their own.
+ * The daemon's SLF4J backend. It writes messages in C corosync's format to standard error, files and syslog, as
+ * configured in the {@code logging} section. A logger's name is its subsystem. Each output has its own writer thread.
  */
 package org.gatun.engine.runtime.logging;

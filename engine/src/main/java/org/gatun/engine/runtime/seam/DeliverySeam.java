@@ -9,18 +9,22 @@ import org.gatun.engine.totem.pg.PacketListener;
 import org.gatun.ipc.message.RingId;
 
 /**
- * Carries packets and configuration changes from the ring's agent to the services' agent, in order.
+ * Carries packets and configuration changes, in order, from the ring agent to the service agent.
  *
- * <p>When the services are behind and the seam is full, what is reported waits in a list of its own, and {@link
- * #isBacklogged} tells the ring's agent to take nothing more from the network until {@link #drainBacklog} has emptied
- * it: the token waits for slow services, as it does where both share a thread.
+ * <p>When the queue is full, events go to an overflow backlog. {@link #isBacklogged} then signals the ring agent to
+ * stop reading the network until {@link #drainBacklog} has emptied it. Slow services thus apply backpressure to the
+ * token, as they do in shared threading mode.
  */
 public final class DeliverySeam implements PacketListener {
     private final Seam seam;
     private final ArrayDeque<Runnable> backlog = new ArrayDeque<>();
     private long configurations;
 
-    /** @param doorbell of the services' agent */
+    /**
+     * Creates the queue.
+     *
+     * @param doorbell wakes the service agent
+     */
     public DeliverySeam(final Arena arena, final Doorbell doorbell) {
         this.seam = new Seam(arena, doorbell);
     }
@@ -55,7 +59,7 @@ public final class DeliverySeam implements PacketListener {
         }
     }
 
-    /** The end of a synchronisation is known to the services before it is to the ring. */
+    /** Forwards only the start of a synchronisation, since the services learn of its end before the ring does. */
     @Override
     public void onSynchronisation(final boolean begins) {
         if (begins) {
@@ -78,12 +82,16 @@ public final class DeliverySeam implements PacketListener {
         }
     }
 
-    /** Ring's agent: whether reports wait outside the seam. */
+    /** Returns whether events are waiting in the overflow backlog. Ring thread only. */
     public boolean isBacklogged() {
         return !backlog.isEmpty();
     }
 
-    /** Ring's agent: moves as much of the backlog as fits into the seam; the number of reports moved. */
+    /**
+     * Moves as much of the backlog into the queue as fits. Ring thread only.
+     *
+     * @return the number of events moved
+     */
     public int drainBacklog() {
         final int before = backlog.size();
         int size = before;
@@ -97,15 +105,16 @@ public final class DeliverySeam implements PacketListener {
         return before - size;
     }
 
-    /** Ring's agent: the number of configuration changes reported so far. */
+    /** Returns the number of configuration changes reported so far. Ring thread only. */
     public long configurations() {
         return configurations;
     }
 
     /**
-     * Services' agent: hands at most {@code limit} reports to the listener; their number.
+     * Delivers up to {@code limit} events to the listener. Service thread only.
      *
-     * @param onConfiguration is told the number of each configuration change before the listener gets it
+     * @param onConfiguration receives the number of each configuration change before the listener sees the change
+     * @return the number of events delivered
      */
     public int poll(final PacketListener listener, final int limit, final LongConsumer onConfiguration) {
         int count = 0;
@@ -129,7 +138,7 @@ public final class DeliverySeam implements PacketListener {
         return count;
     }
 
-    /** Any thread: whether nothing waits in the seam. */
+    /** Returns whether the queue is empty. Thread-safe. */
     public boolean isEmpty() {
         return seam.isEmpty();
     }

@@ -4,34 +4,38 @@ import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Wakes an agent that sleeps in the kernel. The agent arms the bell, looks at its seams once more, and sleeps only if
- * they are empty; a producer rings after publishing, which costs a system call only while the bell is armed.
+ * Wakes an agent that sleeps in the kernel. The agent arms the doorbell, checks its queues again, and sleeps only if
+ * they are empty. A producer rings after publishing, which costs a system call only while the doorbell is armed.
  *
- * <p>So each side writes one thing and then reads what the other writes, and one of them at least must see it.
- * Releasing and acquiring do not promise that: a processor may read before others see what it has written. Each side
- * has a full fence between the two, whatever the seams publish with.
+ * <p>Each side writes one variable and then reads the other's, and at least one must see the other's write. Release and
+ * acquire ordering does not guarantee that, because a CPU may reorder a load before an earlier store. Both sides
+ * therefore use a full fence, regardless of how the queues publish.
  */
 public final class Doorbell {
     private final AtomicBoolean armed = new AtomicBoolean();
     private final Runnable wake;
 
-    /** @param wake makes the agent's poll return; called from any thread, must not block */
+    /**
+     * Creates a doorbell.
+     *
+     * @param wake makes the agent's poll return; called from any thread and must not block
+     */
     public Doorbell(final Runnable wake) {
         this.wake = wake;
     }
 
-    /** Agent: about to sleep. */
+    /** Arms the doorbell. Called by the agent before it sleeps. */
     public void arm() {
         armed.set(true);
         VarHandle.fullFence();
     }
 
-    /** Agent: awake again. */
+    /** Disarms the doorbell. Called by the agent after it wakes. */
     public void disarm() {
         armed.set(false);
     }
 
-    /** Any thread: something was published. */
+    /** Wakes the agent if the doorbell is armed. Called by any thread after publishing. */
     public void ring() {
         VarHandle.fullFence();
         if (armed.get() && armed.compareAndSet(true, false)) {

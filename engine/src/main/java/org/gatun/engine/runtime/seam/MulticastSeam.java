@@ -11,23 +11,25 @@ import org.gatun.engine.totem.QueueLevel;
 import org.gatun.engine.totem.pg.GroupLayer;
 
 /**
- * Carries messages and commands from the services' agent to the ring's agent. To the services it is the ring.
+ * Carries messages and commands from the service agent to the ring agent, and acts as the services' proxy for the ring.
  *
- * <p>There are two lanes, each in order. What is multicast while the services synchronise goes by the lane of the
- * synchronisation, everything else by the ordinary one, which the ring's agent leaves alone as long as its ring waits
- * for the end of a synchronisation. So a message that was accepted before a new configuration was known here cannot be
- * sent between the messages of the synchronisation, and a full send queue cannot keep them from ending it.
+ * <p>There are two FIFO lanes. Messages multicast during a synchronisation use the synchronisation lane. All others use
+ * the ordinary lane, which the ring agent does not drain while it waits for a synchronisation to end. A message
+ * accepted before the services saw a new configuration therefore cannot be interleaved with synchronisation messages,
+ * and a full send queue cannot block the synchronisation.
  *
- * <p>Figures of the ring's send queue reach the services by {@link #publishFigures}, so they may lag by one cycle of
- * the ring's agent; what waits in the ordinary lane is reckoned with. A message that finds the queue full stays at the
- * head of its lane until there is room: nothing is lost.
+ * <p>The send queue's free capacity reaches the services through {@link #publishFigures} and may lag by one duty cycle;
+ * messages still waiting in a lane are subtracted from it. If the send queue is full, a message stays at the head of
+ * its lane, so nothing is lost.
  */
 public final class MulticastSeam implements Groups {
-    /** Bytes that the group header of the services adds to each body. */
+    /** The bytes that the services' group header adds to each message body. */
     private static final int NAME_BYTES = 1;
-    /** Per cent of a lane above which clients are told to wait; the rest is kept for services and commands. */
+    /**
+     * The lane usage in percent from which clients are backpressured. The rest is reserved for services and commands.
+     */
     private static final int CRITICAL_PERCENT = 75;
-    /** Slots that no message takes: a command cannot be refused. */
+    /** The slots reserved for commands, which cannot be rejected. */
     private static final int COMMAND_SLOTS = 256;
 
     private final Seam ordinary;
@@ -47,11 +49,13 @@ public final class MulticastSeam implements Groups {
     private volatile int roomUnits;
 
     /**
-     * @param doorbell of the ring's agent
-     * @param bytesPerUnit payload bytes of one frame, as the group layer reckons
-     * @param maximumBytes a message of this size or more never fits
-     * @param capacityUnits what the ring's send queue holds
-     * @param onSynchronised run when the services say that their synchronisation is complete
+     * Creates the queue.
+     *
+     * @param doorbell wakes the ring agent
+     * @param bytesPerUnit the payload bytes per frame, as counted by the group layer
+     * @param maximumBytes the size from which a message can never fit
+     * @param capacityUnits the capacity of the ring's send queue
+     * @param onSynchronised run when the services report that their synchronisation is complete
      */
     public MulticastSeam(final Arena arena, final Doorbell doorbell, final int localNodeId, final int bytesPerUnit,
         final long maximumBytes, final int capacityUnits, final Runnable onSynchronised) {
@@ -73,7 +77,7 @@ public final class MulticastSeam implements Groups {
     public boolean multicast(final MessageKind kind, final GroupName group,
         final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
         final long bodyOffset, final int bodyLength) {
-        // The group layer would refuse it on the ring's thread, where it costs more than what caused it.
+        // Check here: if the group layer rejected it on the ring thread, more than the caller would fail.
         GroupLayer.checkLength(group, headLength + bodyLength);
         final Seam lane = lane();
         final SeamEvent event = lane.tryClaim(Kind.MESSAGE, headLength + bodyLength, COMMAND_SLOTS);
@@ -131,13 +135,13 @@ public final class MulticastSeam implements Groups {
         commandOnce(synchronisation, Kind.FORCE_GATHER);
     }
 
-    /** Services' agent: the configuration change with this number is about to be reported to the services. */
+    /** Records that the numbered configuration change is about to be delivered to the services. Service thread only. */
     public void configurationReported(final long number) {
         configurations = number;
         synchronising = true;
     }
 
-    /** Ring's agent: the units that may still be queued, for the services to reckon with from now on. */
+    /** Publishes the send queue's free capacity, in units, to the services. Ring thread only. */
     public void publishFigures(final int room) {
         if (roomUnits != room || unitsTaken != unitsHandedOn) {
             roomUnits = room;
@@ -145,19 +149,19 @@ public final class MulticastSeam implements Groups {
         }
     }
 
-    /** Ring's agent: how much was published so far, in whichever lane. */
+    /** Returns a counter that increases whenever either lane publishes an entry. Ring thread only. */
     public long published() {
         return ordinary.published() + synchronisation.published();
     }
 
     /**
-     * Ring's agent: hands messages and commands on, fewer when the send queue is full.
+     * Passes messages and commands to the ring, stopping early if its send queue is full. Ring thread only.
      *
-     * @param configurationCount number of the ring's last configuration change; the end of a synchronisation before it
-     *     is void
-     * @param limit most of them from each lane
-     * @param ringWaits whether the ring waits for the end of a synchronisation
-     * @return how many were handed on
+     * @param configurationCount the number of the ring's latest configuration change; the end of an earlier
+     *     synchronisation is ignored
+     * @param limit the maximum number to take from each lane
+     * @param ringWaits whether the ring is waiting for a synchronisation to end
+     * @return the number passed on
      */
     public int poll(final Groups target, final long configurationCount, final int limit,
         final BooleanSupplier ringWaits) {
@@ -197,7 +201,7 @@ public final class MulticastSeam implements Groups {
     }
 
     private int room() {
-        // Read in the opposite order of their being written, so that room is never reckoned too large.
+        // Read in the reverse order of the writes, so that the free capacity is never overestimated.
         final int waiting = unitsGiven - unitsTaken;
         return Math.max(0, roomUnits - waiting - reserved);
     }
@@ -210,7 +214,10 @@ public final class MulticastSeam implements Groups {
         return (bodyBytes + NAME_BYTES) / bytesPerUnit + 1;
     }
 
-    /** One that still waits does for both: clients can cause commands faster than the ring's agent takes them. */
+    /**
+     * Queues a command unless an identical one is last in the lane. Clients can trigger commands faster than the ring
+     * agent consumes them.
+     */
     private void commandOnce(final Seam lane, final Kind kind) {
         if (!lane.endsWith(kind)) {
             command(lane, kind);

@@ -4,10 +4,10 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * A circular byte area for the payloads of one seam. Payloads lie in one piece; what is claimed in order is released in
- * order. Positions grow for ever; {@link #offset} maps one into the segment.
+ * A circular buffer for the payloads of one queue. Each payload is contiguous, and payloads are released in the order
+ * in which they were claimed. Positions increase monotonically, and {@link #offset} maps them into the segment.
  *
- * <p>{@link #claim} belongs to the producing thread, {@link #release} to the consuming one.
+ * <p>Only the producer may call {@link #claim}, and only the consumer {@link #release}.
  */
 final class PayloadArea {
     private final MemorySegment segment;
@@ -16,7 +16,11 @@ final class PayloadArea {
     private long end;
     private volatile long released;
 
-    /** @param capacity bytes, a power of two, at least twice the largest payload */
+    /**
+     * Allocates the buffer.
+     *
+     * @param capacity the size in bytes, a power of two and at least twice the largest payload
+     */
     PayloadArea(final Arena arena, final long capacity) {
         if (Long.bitCount(capacity) != 1) {
             throw new IllegalArgumentException("capacity must be a power of two: capacity=" + capacity);
@@ -34,7 +38,11 @@ final class PayloadArea {
         return position & mask;
     }
 
-    /** Room for {@code length} bytes in one piece: its position, or -1 when the consumer has to release some first. */
+    /**
+     * Claims {@code length} contiguous bytes.
+     *
+     * @return their position, or -1 if the consumer must release space first
+     */
     long claim(final int length) {
         final long tail = capacity - (end & mask);
         final long start = length <= tail ? end : end + tail;
@@ -45,17 +53,19 @@ final class PayloadArea {
         return start;
     }
 
-    /** The position behind the last claimed byte. */
+    /** Returns the position just after the last claimed byte. */
     long end() {
         return end;
     }
 
-    /** Everything before {@code position} may be claimed again. */
+    /** Releases all bytes before {@code position} for reuse. */
     void release(final long position) {
         released = position;
     }
 
-    /** Bytes that are claimed and not released; exact on the producing thread, at most too high elsewhere. */
+    /**
+     * Returns the number of claimed bytes not yet released. Exact on the producer thread; elsewhere it may be too high.
+     */
     long used() {
         return end - released;
     }

@@ -7,13 +7,14 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * One Disruptor ring and its payload area between two threads. The producing side never waits: {@link #tryClaim} says
- * no. The consuming side looks at the oldest event, and takes it off only when it could be handled.
+ * A single-producer, single-consumer queue made of a Disruptor ring buffer and a payload buffer. The producer never
+ * blocks; {@link #tryClaim} fails instead. The consumer peeks at the oldest event and removes it only after handling
+ * it.
  */
 final class Seam {
-    /** Slots of a seam. */
+    /** The number of slots. */
     static final int SLOTS = 4096;
-    /** Bytes of a seam's payload area: room for a dozen of the largest messages. */
+    /** The size of the payload buffer in bytes, enough for a dozen maximum-size messages. */
     static final long PAYLOAD_BYTES = 16L << 20;
 
     private final RingBuffer<SeamEvent> ring =
@@ -39,14 +40,18 @@ final class Seam {
     }
 
     /**
-     * Producer: a slot with room for {@code length} payload bytes, to be filled and published; {@code null} if there is
-     * none now.
+     * Claims a slot and {@code length} payload bytes, for the caller to fill and publish. Producer only.
+     *
+     * @return the slot, or {@code null} if the queue is full
      */
     SeamEvent tryClaim(final SeamEvent.Kind kind, final int length) {
         return tryClaim(kind, length, 0);
     }
 
-    /** As the other, {@code null} also if fewer than {@code spare} slots would be left. */
+    /**
+     * Claims a slot, but returns {@code null} if the queue is full or fewer than {@code spare} slots would remain.
+     * Producer only.
+     */
     SeamEvent tryClaim(final SeamEvent.Kind kind, final int length, final int spare) {
         if (!ring.hasAvailableCapacity(1 + spare)) {
             return null;
@@ -64,41 +69,41 @@ final class Seam {
         return event;
     }
 
-    /** Producer: publishes the slot claimed last and wakes a consumer that sleeps. */
+    /** Publishes the last claimed slot and wakes the consumer if it is sleeping. Producer only. */
     void publish() {
         ring.publish(claimed);
         doorbell.ring();
     }
 
-    /** Producer: whether the event that was published last is of this kind, and was not taken off yet. */
+    /** Returns whether the last published event is of this kind and has not been consumed. Producer only. */
     boolean endsWith(final SeamEvent.Kind kind) {
         return consumed.get() < claimed && ring.get(claimed).kind == kind;
     }
 
-    /** Consumer: the oldest event that was not taken off, or {@code null}. */
+    /** Returns the oldest unconsumed event, or {@code null} if there is none. Consumer only. */
     SeamEvent peek() {
         final long next = consumed.get() + 1;
         return next <= ring.getCursor() ? ring.get(next) : null;
     }
 
-    /** Consumer: takes the event off that {@link #peek} gave. */
+    /** Removes the event returned by {@link #peek}. Consumer only. */
     void take(final SeamEvent event) {
         payloads.release(event.payloadEnd);
         event.clear();
         consumed.set(consumed.get() + 1);
     }
 
-    /** Any thread: the number of slots published so far, less one. */
+    /** Returns the sequence of the last published slot, or -1 if there is none. Thread-safe. */
     long published() {
         return ring.getCursor();
     }
 
-    /** Any thread: whether no event waits. */
+    /** Returns whether the queue is empty. Thread-safe. */
     boolean isEmpty() {
         return consumed.get() >= ring.getCursor();
     }
 
-    /** Producer: per cent of the seam in use, of slots or payload bytes, whichever is more. */
+    /** Returns the percentage of slots or payload bytes in use, whichever is higher. Producer only. */
     int percentUsed() {
         final long slots = ring.getCursor() - consumed.get();
         return (int)Math.max(slots * 100 / SLOTS, payloads.used() * 100 / PAYLOAD_BYTES);

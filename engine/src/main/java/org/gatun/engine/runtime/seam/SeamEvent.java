@@ -4,9 +4,9 @@ import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.ipc.message.RingId;
 
-/** One slot of a seam: made once, reused for ever. Written by the producer, read by the consumer after publication. */
+/** A preallocated, reusable queue slot. The producer writes it, and the consumer reads it after publication. */
 final class SeamEvent {
-    /** What a slot carries. */
+    /** The type of event or command in a slot. */
     enum Kind { MESSAGE, CONFIGURATION, SYNCHRONISATION, TOKEN_SENT, SYNCHRONISATION_COMPLETE,
         TOKEN_CALLBACK, FORCE_GATHER }
 
@@ -17,9 +17,9 @@ final class SeamEvent {
     boolean foreignOrder;
     long payload;
     int length;
-    /** Position up to which the payload area is free again once this slot is consumed. */
+    /** The position up to which the payload buffer is released when this slot is consumed. */
     long payloadEnd;
-    /** Number of the regular configuration that is reported, or in which a command was given. */
+    /** The number of the configuration being reported, or of the one in which a command was issued. */
     long configuration;
     boolean transitional;
     RingId ringId;
@@ -27,7 +27,7 @@ final class SeamEvent {
     int[] left;
     int[] joined;
 
-    /** Drops references, so that a slot that waits for reuse keeps nothing alive. */
+    /** Clears references, so that an idle slot does not keep objects reachable. */
     void clear() {
         ringId = null;
         members = null;

@@ -1,6 +1,5 @@
 /**
- * The Disruptor rings between the agent that owns the ring protocol and the agent that owns the services, for the
- * threading mode {@code dedicated}. Each seam has one producing and one consuming thread; neither ever blocks on the
- * other.
+ * The Disruptor-based queues between the ring agent and the service agent, used with {@code threading: dedicated}. Each
+ * queue has one producer thread and one consumer thread, and neither blocks on the other.
  */
 package org.gatun.engine.runtime.seam;

@@ -2,7 +2,7 @@ package org.gatun.engine.service.cfg;
 
 import org.gatun.engine.service.ClientSession;
 
-/** What the service keeps of one client. One thread. */
+/** Per-client state of the cfg service. Not thread-safe. */
 final class CfgConnection {
     enum Vote { NONE, YES, NO }
 
@@ -12,7 +12,11 @@ final class CfgConnection {
     private boolean tracking;
     private boolean hasAsked;
 
-    /** @param number tells connections apart, for ever */
+    /**
+     * Creates the state of a new connection.
+     *
+     * @param number a connection id that is never reused
+     */
     CfgConnection(final ClientSession session, final long number) {
         this.session = session;
         this.number = number;
@@ -26,7 +30,7 @@ final class CfgConnection {
         return number;
     }
 
-    /** Its answer to the shutdown that is pending. */
+    /** Returns this client's vote on the pending shutdown. */
     Vote vote() {
         return vote;
     }
@@ -35,7 +39,7 @@ final class CfgConnection {
         vote = newVote;
     }
 
-    /** Whether it is asked before a shutdown. */
+    /** Returns whether this client has registered to vote on shutdown requests. */
     boolean isTracking() {
         return tracking;
     }
@@ -44,7 +48,7 @@ final class CfgConnection {
         tracking = isTracking;
     }
 
-    /** Whether it has ever asked for a shutdown on which others were to vote. */
+    /** Returns whether this client has ever made a shutdown request that was subject to a vote. */
     boolean hasAsked() {
         return hasAsked;
     }

@@ -1,14 +1,14 @@
 package org.gatun.engine.service.cfg;
 
 /**
- * The executive messages of cfg.
+ * Wire format of the cfg service's executive messages.
  * <pre>
  *  message        fn  length   offset  type      field
  *  RING_REENABLE   0      32       16  source16  never sent
  *  KILL_NODE       1     288       16  u32       node id
- *                                  24  name264   reason; the length counts the zero byte
+ *                                  24  name264   reason; the length includes the NUL terminator
  *  SHUTDOWN        2      16
- *  RELOAD          3      32       16  source16  u32 node id @0, u64 cookie @8 of the client that asked
+ *  RELOAD          3      32       16  source16  u32 node id @0, u64 cookie @8 of the requesting client
  *  CRYPTO          4      24       16  u32       phase: 1 activate, 2 clean up
  * </pre>
  * Source: corosync exec/cfg.c.

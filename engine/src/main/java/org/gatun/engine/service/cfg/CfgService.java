@@ -23,18 +23,20 @@ import org.gatun.ipc.message.ResponseHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The configuration service (service 1): status, shutdown, kill, reload. On the services' thread. */
+/**
+ * The cfg service (id 1): status queries, shutdown, node kill and configuration reload. Confined to the service thread.
+ */
 public final class CfgService extends Service {
     /** The service id. */
     public static final int ID = 1;
-    /** Exit status of a node that was killed by another. */
+    /** Exit status when another node kills this one. */
     private static final int KILLED = 255;
     private static final long RETRY_NS = 5_000_000L;
     private static final Logger LOGGER = LoggerFactory.getLogger("CFG");
 
     private final MemorySegment message = Arena.ofAuto().allocate(CfgExec.KILL_LENGTH, 8);
     private final MemorySegment response = Arena.ofAuto().allocate(CfgMessages.LOCAL_GET_RESPONSE_LENGTH, 8);
-    /** Clients that wait for the end of a reload, by their number. */
+    /** Clients waiting for a reload to complete, by connection number. */
     private final Map<Long, CfgConnection> reloading = new HashMap<>();
     private ServiceContext context;
     private StatusReports reports;
@@ -44,7 +46,7 @@ public final class CfgService extends Service {
     private int unsentCryptoPhase;
     private long connectionsMade;
 
-    /** Not started. */
+    /** Creates the service without starting it. */
     public CfgService() {
         super(ID, "cfg", "corosync configuration service", "cfg");
         exec(
@@ -199,7 +201,7 @@ public final class CfgService extends Service {
         }
     }
 
-    /** The nodes of the ring, this one among them. */
+    /** Returns the ring members, including this node. */
     private Set<Integer> members() {
         final Set<Integer> members = new HashSet<>(Set.of(context.localNodeId()));
         for (final int member : context.members()) {
@@ -242,6 +244,6 @@ public final class CfgService extends Service {
 
     private static void ignoreRingReenable(final int nodeId, final MemorySegment exec, final long offset,
         final int length) {
-        // Rings cannot be re-enabled since corosync 3; no node sends it.
+        // Re-enabling rings was removed in corosync 3, so no node sends this message.
     }
 }

@@ -11,20 +11,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A change of crypto settings, once this node has loaded the new ones: it seals with them when every member has said
- * that it has loaded them, and forgets the old ones when every member has said that it seals with the new ones. So each
- * can open what any other sends at every moment. A member that has not loaded them, since its file or its key is wrong,
- * is waited for with the old ones in use; one that has, and does not say that it uses them, is waited for a while.
+ * Coordinates a cluster-wide switch to new crypto settings, so that every node can decrypt all traffic throughout. This
+ * node starts encrypting with the new settings once every member has reported loading them, and discards the old ones
+ * once every member has reported using the new ones. If a member fails to load them, for example because of a bad file
+ * or key, the old settings stay in use. A member that has loaded them but does not report using them is waited for
+ * until a timeout.
  *
- * <p>The C engine goes by its own messages alone: it seals with the new settings while others may still load them, and
- * forgets the old ones as soon as its second message is back. This node therefore uses the new ones at the latest when
- * a member says that it does. On the services' thread.
+ * <p>C corosync does not wait for its peers: it switches while others may still be loading, and discards the old
+ * settings as soon as its own second message is delivered. This node therefore also switches as soon as any member
+ * reports that it has. Confined to the service thread.
  */
 final class CryptoChange {
     private static final long PATIENCE_NS = 10_000_000_000L;
     private static final Logger LOGGER = LoggerFactory.getLogger("CFG");
 
-    /** None is under way, all members load the new settings, all members use them. */
+    /**
+     * Phase of the switch: idle, waiting for all members to load the new settings, or waiting for all members to use
+     * them.
+     */
     private enum State { NONE, LOADING, USING }
 
     private final EngineControl control;
@@ -38,8 +42,10 @@ final class CryptoChange {
     private boolean warned;
 
     /**
-     * @param members    the nodes of the ring, this one among them
-     * @param tellOthers tells all members, this one too, that this node uses its new settings
+     * Creates an idle coordinator.
+     *
+     * @param members supplies the ring members, including this node
+     * @param tellOthers announces to all members, including this node, that this node now uses the new settings
      */
     CryptoChange(final EngineControl control, final Timers timers, final Supplier<Collection<Integer>> members,
         final Runnable tellOthers) {
@@ -49,7 +55,7 @@ final class CryptoChange {
         this.timer = timers.create(this::goOn);
     }
 
-    /** A reload begins, on all members; others may be through with it before this node is. */
+    /** Called when a cluster-wide reload starts. Other members may finish it before this node does. */
     void reloadBegins() {
         if (reloads == 0 && state == State.NONE) {
             forget();
@@ -57,12 +63,12 @@ final class CryptoChange {
         reloads++;
     }
 
-    /** A reload has ended here. */
+    /** Called when a reload has finished on this node. */
     void reloadEnds() {
         reloads--;
     }
 
-    /** This node has loaded new settings. */
+    /** Starts the switch after this node has loaded new settings. */
     void begin() {
         if (state != State.NONE) {
             forget();
@@ -79,7 +85,7 @@ final class CryptoChange {
         changed.clear();
     }
 
-    /** A member has loaded its new settings. */
+    /** Records that a member has loaded the new settings. */
     void loaded(final int nodeId) {
         if (state != State.NONE || reloads > 0) {
             loaded.add(nodeId);
@@ -89,7 +95,7 @@ final class CryptoChange {
         }
     }
 
-    /** A member uses its new settings; if it is a C node, it knows no others now. */
+    /** Records that a member now uses the new settings. A C node has discarded the old ones at this point. */
     void changed(final int nodeId) {
         if (state != State.NONE || reloads > 0) {
             changed.add(nodeId);
@@ -102,12 +108,12 @@ final class CryptoChange {
         }
     }
 
-    /** A member has said nothing for too long. */
+    /** Handles the timeout of waiting for a member's report. */
     private void goOn() {
         if (state == State.USING) {
             cleanUp();
         } else if (!activateIfLoaded()) {
-            // Meanwhile a lost token may have made this node try the new ones.
+            // A token loss may have made this node try the new settings in the meantime, so revert to the old ones.
             control.switchCrypto(CryptoPhase.HOLD);
             timer.start(PATIENCE_NS);
             if (!warned) {

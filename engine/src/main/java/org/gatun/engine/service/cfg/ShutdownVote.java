@@ -15,19 +15,19 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 
 /**
- * The question put to the local clients before a shutdown that one of them asked for. One thread.
+ * Runs a vote among the local cfg clients when one of them requests a shutdown. Not thread-safe.
  *
- * <p>A tracker that goes away counts as a yes, one that does not answer in time as a no; a refusal stands unless the
- * request was "regardless".
+ * <p>A tracking client that disconnects counts as yes, and one that does not reply in time counts as no. A single no
+ * vetoes the shutdown unless the request has the "regardless" flag.
  */
 final class ShutdownVote {
     private static final String TIMEOUT_KEY = "cfg.shutdown_timeout";
     private static final long DEFAULT_TIMEOUT_MS = 5000;
 
     private final ServiceContext context;
-    /** Sends the shutdown; {@code false} if there is no room. */
+    /** Multicasts the shutdown message. Returns {@code false} if the send queue is full. */
     private final BooleanSupplier sendShutdown;
-    /** Answers a try-shutdown request. */
+    /** Sends the response to a try-shutdown request. */
     private final BiConsumer<CfgConnection, CsError> answer;
     private final List<CfgConnection> trackers = new ArrayList<>();
     private final List<CfgConnection> voters = new ArrayList<>();
@@ -47,7 +47,7 @@ final class ShutdownVote {
         this.timer = context.timers().create(this::onTimeout);
     }
 
-    /** A client asks for a shutdown; it is answered now or when the votes are in. */
+    /** Handles a client's shutdown request. The response is sent immediately or when the vote completes. */
     void request(final CfgConnection connection, final int shutdownFlags) {
         if (shutdownFlags == CfgMessages.SHUTDOWN_IMMEDIATE) {
             shutDown(connection);
@@ -63,7 +63,7 @@ final class ShutdownVote {
         }
     }
 
-    /** A client votes. */
+    /** Records a client's vote. */
     CsError reply(final CfgConnection connection, final boolean agreed) {
         if (requester == null) {
             return CsError.ACCESS;
@@ -88,7 +88,7 @@ final class ShutdownVote {
         }
     }
 
-    /** A tracker goes away, or wants to be asked no more. */
+    /** Unregisters a client that has disconnected or stopped tracking. It counts as yes in a pending vote. */
     void trackStop(final CfgConnection connection) {
         if (!connection.isTracking()) {
             return;
@@ -128,7 +128,7 @@ final class ShutdownVote {
         no = Math.max(no, expected - yes);
         decideIfComplete();
         for (final CfgConnection tracker : List.copyOf(trackers)) {
-            // corosync notes a tracker's connection for this only when it asks for a shutdown itself.
+            // As in corosync, only trackers that have themselves requested a shutdown are notified of the timeout.
             if (tracker.hasAsked()) {
                 ask(tracker, CsError.TIMEOUT);
             }

@@ -15,13 +15,17 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 
-/** Tells clients about interfaces, addresses and links. One thread. */
+/** Builds the cfg responses that report interfaces, node addresses and link status. Not thread-safe. */
 final class StatusReports {
     private final NodeDirectory nodes;
     private final Supplier<Set<Integer>> members;
     private final MemorySegment response = Arena.ofAuto().allocate(CfgMessages.RING_STATUS_RESPONSE_LENGTH, 8);
 
-    /** @param members the nodes of the ring */
+    /**
+     * Creates the reporter.
+     *
+     * @param members supplies the ring members
+     */
     StatusReports(final NodeDirectory nodes, final Supplier<Set<Integer>> members) {
         this.nodes = nodes;
         this.members = members;

@@ -1,2 +1,2 @@
-/** The configuration service: status of rings and nodes, shutdown by vote, kill, reload. */
+/** The cfg service: ring and node status, shutdown voting, node kill and configuration reload. */
 package org.gatun.engine.service.cfg;

@@ -5,27 +5,31 @@ import org.gatun.engine.config.Tracker;
 import org.gatun.engine.config.Value;
 import org.gatun.ipc.message.CsError;
 
-/** One of the maps that a client can choose, as clients may use it. One thread. */
+/** The client-facing view of a map that a cmap client can select: configuration or statistics. Not thread-safe. */
 interface ClientMap {
-    /** The value, {@code null} if there is none. */
+    /** Returns the value of a key, or {@code null} if the key does not exist. */
     Value get(String key);
 
-    /** Sets a key; a {@code null} value is one whose type and length do not agree. */
+    /** Sets a key. A {@code null} value represents a request whose value length does not match its type. */
     CsError set(String key, Value value);
 
     CsError delete(String key);
 
     CsError adjust(String key, int step);
 
-    /** Gives the keys that start with {@code prefix} one by one in the order of bytes, then {@code null}. */
+    /** Returns a supplier of the keys that start with {@code prefix}, in bytewise order, followed by {@code null}. */
     Supplier<String> iterate(String prefix);
 
-    /** The length that an iteration tells of a value. */
+    /** Returns the value length reported to a client during iteration. */
     int listedLength(Value value);
 
-    /** Tracks a key or prefix; {@code null} where {@link #trackError} says why not. */
+    /**
+     * Starts tracking a key or prefix.
+     *
+     * @return the tracking handle, or {@code null} on failure, see {@link #trackError}
+     */
     AutoCloseable track(String key, int flags, Tracker tracker);
 
-    /** Why these flags cannot be tracked. */
+    /** Returns the error to report when tracking with the given flags has failed. */
     CsError trackError(int flags);
 }

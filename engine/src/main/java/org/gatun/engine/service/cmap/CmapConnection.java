@@ -7,10 +7,10 @@ import java.util.function.Supplier;
 import org.gatun.engine.config.Track;
 import org.gatun.engine.service.stats.StatisticsMap;
 
-/** What the service keeps of one client: the chosen map, its iterations and tracks. One thread. */
+/** Per-client state of the cmap service: the selected map and the open iterations and tracks. Not thread-safe. */
 final class CmapConnection {
     /**
-     * A track and who hears of it.
+     * A key subscription and the recipient of its events.
      *
      * @param track a {@link Track} or a {@link StatisticsMap.Tracking}
      */
@@ -30,17 +30,17 @@ final class CmapConnection {
         return map;
     }
 
-    /** Chooses another map; only while nothing is open. */
+    /** Selects another map. Allowed only while no iteration or track is open. */
     void map(final ClientMap newMap) {
         map = newMap;
     }
 
-    /** Whether iterations or tracks are open. */
+    /** Returns whether any iteration or track is open. */
     boolean isBusy() {
         return !iterations.isEmpty() || !tracks.isEmpty();
     }
 
-    /** A number that this client has not been given before, in practice. */
+    /** Returns a new handle that, in practice, is unique for this client. */
     long newHandle() {
         final long check = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
         return check << 32 | lastIndex++ & 0xffff_ffffL;

@@ -17,17 +17,23 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 
-/** Answers the requests of clients. One thread. */
+/** Handles cmap client requests. Not thread-safe. */
 final class CmapLibrary {
-    /** What a client's response ring takes; its room for a value must fit. */
+    /**
+     * Largest value buffer, in bytes, that a get request may specify. The response must fit into the client's response
+     * ring.
+     */
     private static final long ROOM_MAX = (1 << 20) - CmapMessages.GET_RESPONSE_VALUE;
 
-    /** Changes of these keys make the engine write, and the client reads it when it has its answer. */
+    /**
+     * Prefix of the keys that trigger a dump. The response is delayed until the dump is written, because the client
+     * reads it next.
+     */
     private static final String DUMPS = "runtime.blackbox.";
 
     private final EngineControl control;
     private final ClientMap[] maps;
-    /** Iterations and tracks of all clients: each takes memory, and a change of a key looks at each track. */
+    /** Limit on iterations and tracks across all clients. Each uses memory, and every key change scans all tracks. */
     private static final int HANDLES_MAX = 8192;
 
     private final UserShares handles = new UserShares(HANDLES_MAX);
@@ -36,7 +42,11 @@ final class CmapLibrary {
     private final TrackEvents events;
     private final EndingTracks ending;
 
-    /** @param maps by the number that a client chooses them with */
+    /**
+     * Creates the request handler.
+     *
+     * @param maps the selectable maps, indexed by the map number in client requests
+     */
     CmapLibrary(final EngineControl control, final Timers timers, final ClientMap... maps) {
         this.control = control;
         this.events = new TrackEvents(timers);
@@ -227,7 +237,7 @@ final class CmapLibrary {
         return Marshal.getName(request, offset + CmapMessages.KEY);
     }
 
-    /** The name of a prefix or track: the length field tells only whether there is one. */
+    /** Returns the prefix or key name of a request. The length field only indicates whether a name is present. */
     private static String trackedName(final MemorySegment request, final long offset) {
         return Marshal.nameLength(request, offset + CmapMessages.KEY) == 0 ? "" : key(request, offset);
     }

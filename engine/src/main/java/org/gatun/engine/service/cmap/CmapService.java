@@ -10,7 +10,10 @@ import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.message.RingId;
 
-/** The configuration map (service 0): the keys of this node for its clients. On the services' thread. */
+/**
+ * The cmap service (id 0): gives local clients access to this node's configuration keys and statistics. Confined to the
+ * service thread.
+ */
 public final class CmapService extends Service {
     /** The service id. */
     public static final int ID = 0;
@@ -22,9 +25,9 @@ public final class CmapService extends Service {
     private Timers.Timer poll;
 
     /**
-     * Not started.
+     * Creates the service without starting it.
      *
-     * @param statistics the second map that clients can choose
+     * @param statistics the statistics map, which clients can select instead of the configuration map
      */
     public CmapService(final StatisticsMap statistics) {
         super(ID, "cmap", "corosync configuration map access", "cmap");

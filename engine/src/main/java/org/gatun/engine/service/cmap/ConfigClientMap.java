@@ -6,7 +6,7 @@ import org.gatun.engine.config.Tracker;
 import org.gatun.engine.config.Value;
 import org.gatun.ipc.message.CsError;
 
-/** The node's keys, with the rules for clients. One thread. */
+/** Exposes the configuration map to cmap clients and enforces its read-only keys. Not thread-safe. */
 final class ConfigClientMap implements ClientMap {
     private final ConfigMap map;
 

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The exchange of {@code totem.config_version}: a node that starts with an older configuration than the cluster's ends.
+ * Exchanges {@code totem.config_version} between nodes. A node that starts with an older configuration than the
+ * cluster's shuts down.
  * <pre>
  *  offset  size    field   type     meaning
  *       0    16    header           id 0
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *                8   n     u64      @272
  *                n   value          @280
  * </pre>
- * Source: corosync exec/cmap.c. One thread.
+ * Source: corosync exec/cmap.c. Not thread-safe.
  */
 final class ConfigVersion {
     static final int FUNCTION = 0;
@@ -85,7 +86,7 @@ final class ConfigVersion {
         }
     }
 
-    /** A member's message; anything may be in it. */
+    /** Handles a member's version message. The content is untrusted. */
     void onMessage(final int nodeId, final MemorySegment segment, final long offset, final int length) {
         if (length < ITEMS) {
             return;

@@ -5,11 +5,11 @@ import java.util.Queue;
 import org.gatun.engine.service.Timers;
 
 /**
- * Ends the tracks of connections that are gone. Each end looks at all keys and tracks, and a client may have thousands
- * of these: what a turn of the services' thread has no time for waits for the next. One thread.
+ * Closes the cmap tracks of disconnected clients incrementally. Closing a track scans all keys and tracks, and a client
+ * may have thousands, so work that exceeds the budget of one duty cycle is deferred to the next. Not thread-safe.
  */
 final class EndingTracks {
-    /** As a turn has for requests. */
+    /** Time budget per duty cycle, the same as for client requests. */
     private static final long TURN_NS = 1_000_000L;
 
     private final Queue<Runnable> waiting = new ArrayDeque<>();
@@ -19,12 +19,12 @@ final class EndingTracks {
         next = timers.create(this::goOn);
     }
 
-    /** Has one ended by {@link #goOn}. */
+    /** Queues a close action for {@link #goOn}. */
     void add(final Runnable end) {
         waiting.add(end);
     }
 
-    /** Ends as many as there is time for, and sees to the others. */
+    /** Runs queued close actions until the time budget is spent, and schedules the rest for the next cycle. */
     void goOn() {
         final long beginNs = System.nanoTime();
         while (!waiting.isEmpty() && System.nanoTime() - beginNs < TURN_NS) {

@@ -8,7 +8,7 @@ import org.gatun.engine.config.ValueType;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.ipc.message.CsError;
 
-/** The statistics, with the rules for clients. One thread. */
+/** Exposes the statistics map to cmap clients and enforces its access rules. Not thread-safe. */
 final class StatisticsClientMap implements ClientMap {
     private static final int TRACK_ALL = ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_MODIFY
         | ConfigMap.TRACK_PREFIX;
@@ -44,7 +44,7 @@ final class StatisticsClientMap implements ClientMap {
         return map.iterate(prefix);
     }
 
-    /** The length of text is known only when it is read. */
+    /** Returns 0 for strings, whose length is known only when they are read. */
     @Override
     public int listedLength(final Value value) {
         return value.type() == ValueType.STR ? 0 : value.length();

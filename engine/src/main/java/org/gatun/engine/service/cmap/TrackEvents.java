@@ -23,31 +23,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells clients of changes, in their order. A change may concern thousands of tracks: what a turn of the services'
- * thread has no time for waits for the next. One thread.
+ * Sends cmap change events to tracking clients, in order. One change can match thousands of tracks, so events that
+ * exceed the budget of one duty cycle are queued for the next. Not thread-safe.
  */
 final class TrackEvents {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
     private static final int EVENT_MAX = CmapMessages.EVENT_VALUES + 2 * ConfigMap.TEXT_LENGTH_MAX;
-    /** As a turn has for requests. */
+    /** Time budget per duty cycle, the same as for client requests. */
     private static final long TURN_NS = 1_000_000L;
-    /** Events of a turn that wait for nothing: clients get them before the answer to the change. */
+    /**
+     * Events per cycle that are sent regardless of the time budget, so that clients receive them before the response to
+     * the change.
+     */
     private static final int PROMPT = 64;
     private static final int WAITING_MAX = 8192;
     private static final int BYTES_MAX = 4 << 20;
-    /** With what the engine itself changes, which cannot be refused. */
+    /**
+     * Hard limit on queued events. It leaves headroom for changes made by the engine itself, which cannot be rejected.
+     */
     private static final int LIMIT = 8 * WAITING_MAX;
 
     private final Timers timers;
     private final Timers.Timer next;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
-    /** Connections that were ended for their greed, until they have left. */
+    /** Sessions evicted for an excessive backlog whose disconnect has not been processed yet. */
     private final Set<ClientSession> ended = new HashSet<>();
     private final MemorySegment event = Arena.ofAuto().allocate(EVENT_MAX, 8);
     private long turn;
     private long turnBeganNs;
     private int sent;
-    /** Of the values that wait, each counted once for each change. */
+    /** Total size of the queued values, counted once per change rather than per event. */
     private long waitingBytes;
     private Value counted;
 
@@ -56,7 +61,7 @@ final class TrackEvents {
         this.next = timers.create(this::goOn);
     }
 
-    /** Who wants to hear of a track's changes, by the client's own name for it. */
+    /** The recipient of a track's events: a session and the client's own id for the track. */
     static final class Recipient {
         private final ClientSession session;
         private final long instance;
@@ -71,7 +76,7 @@ final class TrackEvents {
             return instance;
         }
 
-        /** Hears nothing more, of changes that were made before neither. */
+        /** Stops all further events to this recipient, including those already queued. */
         void leave() {
             hasLeft = true;
         }
@@ -80,12 +85,14 @@ final class TrackEvents {
     private record Waiting(Recipient recipient, String key, int kind, Value newValue, Value oldValue, int bytes) {
     }
 
-    /** Whether clients must not change more for now. */
+    /** Returns whether the backlog is so large that clients' changes must be rejected for now. */
     boolean isFull() {
         return waiting.size() >= WAITING_MAX || waitingBytes >= BYTES_MAX;
     }
 
-    /** A key has changed: {@code kind} and values as in {@link org.gatun.engine.config.Tracker}. */
+    /**
+     * Sends or queues a key change event. See {@link org.gatun.engine.config.Tracker} for {@code kind} and the values.
+     */
     void report(final Recipient recipient, final String key, final int kind, final Value newValue,
         final Value oldValue) {
         if (recipient.hasLeft || ended.contains(recipient.session)) {
@@ -106,14 +113,14 @@ final class TrackEvents {
         }
     }
 
-    /** All recipients of a connection have left. */
+    /** Clears the eviction record of a session after all its recipients have been cancelled. */
     void forget(final ClientSession session) {
         ended.remove(session);
     }
 
     /**
-     * Ends the connections that most of what waits is for, until there is room for many more: each time costs a look at
-     * all.
+     * Evicts the sessions with the most queued events until the backlog is at most half the limit. Freeing that much
+     * amortises the full scan of the queue.
      */
     private void dropGreediest() {
         final Map<ClientSession, Integer> shares = new HashMap<>();

@@ -1,5 +1,5 @@
 /**
- * The configuration map as a service: library requests on it and on the statistics, and the exchange of the
- * configuration's version.
+ * The cmap service: client access to the configuration and statistics maps, and the exchange of configuration versions
+ * between nodes.
  */
 package org.gatun.engine.service.cmap;

@@ -6,7 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One kind of log line, which a client or another node may cause without end: written once in ten seconds. One thread.
+ * A cpg warning that is logged at most once every ten seconds, because a client or peer can trigger it without limit.
+ * Not thread-safe.
  */
 final class Complaint {
     private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
@@ -16,7 +17,11 @@ final class Complaint {
     private final Timers timers;
     private final String format;
 
-    /** @param format has room for two values */
+    /**
+     * Creates a warning.
+     *
+     * @param format an SLF4J format with two placeholders
+     */
     Complaint(final Timers timers, final String format) {
         this.timers = timers;
         this.format = format + " ({} similar messages suppressed)";

@@ -9,13 +9,13 @@ import org.gatun.engine.service.ExecHeader;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
 
-/** What the service keeps of one client. One thread. */
+/** Per-client state of the cpg service. Not thread-safe. */
 final class CpgConnection {
     enum State { UNJOINED, JOIN_STARTED, JOIN_COMPLETED, LEAVE_STARTED }
 
     private final ClientSession session;
     private final long number;
-    /** Heads of this client's executive messages: group, pid and source are written at the join. */
+    /** Header templates for this client's executive messages. Group, pid and source are filled in on join. */
     private final MemorySegment multicastHead = Arena.ofAuto().allocate(CpgExec.MULTICAST_DATA, 8);
     private final MemorySegment partialHead = Arena.ofAuto().allocate(CpgExec.PARTIAL_DATA, 8);
     private final ZeroCopyBuffers zeroCopy;
@@ -29,8 +29,10 @@ final class CpgConnection {
     private long transitionsAtFirstFragment;
 
     /**
-     * @param number grows with each connection
-     * @param background for the client's files
+     * Creates the state of a new connection.
+     *
+     * @param number a connection id that increases with each connection
+     * @param background the executor for blocking operations on the client's zero-copy files
      */
     CpgConnection(final ClientSession session, final long number, final Background background) {
         this.session = session;
@@ -50,7 +52,7 @@ final class CpgConnection {
         return state;
     }
 
-    /** The group from the join's request on, {@code null} before and after. */
+    /** Returns the group from the join request until the leave completes, otherwise {@code null}. */
     Group group() {
         return group;
     }
@@ -99,7 +101,7 @@ final class CpgConnection {
         state = State.LEAVE_STARTED;
     }
 
-    /** The group is left for good, and another can be joined. */
+    /** Completes the leave, after which the client can join another group. */
     void left() {
         state = State.UNJOINED;
         if (group != null) {
@@ -108,12 +110,12 @@ final class CpgConnection {
         }
     }
 
-    /** Whether it may send to its group. */
+    /** Returns whether this client may multicast to its group. */
     boolean canSend() {
         return state == State.JOIN_STARTED || state == State.JOIN_COMPLETED;
     }
 
-    /** Whether it gets its group's messages and configuration changes. */
+    /** Returns whether this client receives its group's messages and configuration changes. */
     boolean receives() {
         return !finalised && (state == State.JOIN_COMPLETED || state == State.LEAVE_STARTED);
     }
@@ -126,7 +128,7 @@ final class CpgConnection {
         return finalised;
     }
 
-    /** Whether the ring's configuration is still owed to it. */
+    /** Returns whether this client requested the initial ring configuration and has not received it yet. */
     boolean wantsInitialTotemConfiguration() {
         return !finalised && !initialTotemConfigurationSent
             && (flags & CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION) != 0;
@@ -140,7 +142,7 @@ final class CpgConnection {
         transitions++;
     }
 
-    /** Whether the group has changed since the first fragment of the message being sent. */
+    /** Returns whether the group's membership has changed since the first fragment of the message being sent. */
     boolean isInterrupted(final int fragmentType) {
         if (fragmentType == CpgMessages.PARTIAL_FIRST) {
             transitionsAtFirstFragment = transitions;
@@ -148,7 +150,7 @@ final class CpgConnection {
         return transitions != transitionsAtFirstFragment;
     }
 
-    /** A new array, newest connection first. */
+    /** Returns a copy of the array with the connection inserted, ordered newest first. */
     static CpgConnection[] with(final CpgConnection[] connections, final CpgConnection connection) {
         final CpgConnection[] more = Arrays.copyOf(connections, connections.length + 1);
         int position = connections.length;
@@ -160,7 +162,7 @@ final class CpgConnection {
         return more;
     }
 
-    /** A new array without the connection. */
+    /** Returns a copy of the array without the connection. */
     static CpgConnection[] without(final CpgConnection[] connections, final CpgConnection connection) {
         int n = 0;
         final CpgConnection[] rest = new CpgConnection[connections.length];

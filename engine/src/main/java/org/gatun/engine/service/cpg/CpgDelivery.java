@@ -10,8 +10,8 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 
 /**
- * What delivered executive messages do: joins, leaves, and messages handed to clients. One thread; a message allocates
- * nothing.
+ * Applies delivered cpg executive messages: processes joins and leaves, and forwards multicasts to local clients.
+ * Forwarding does not allocate. Not thread-safe.
  */
 final class CpgDelivery {
     private static final List<GroupMember> NOBODY = List.of();
@@ -53,7 +53,7 @@ final class CpgDelivery {
         }
     }
 
-    /** Clients are not told of the end of a process that they were never told of. */
+    /** Handles a leave message. Clients are not notified if the process was never reported as a member. */
     void onLeave(final int nodeId, final MemorySegment message, final long offset, final int length) {
         if (!isJoinOrLeave(message, offset, length)) {
             return;
@@ -141,7 +141,7 @@ final class CpgDelivery {
         }
     }
 
-    /** Whether a client on this node gets the group's messages, and the sender's node has a process in it. */
+    /** Returns whether a local client receives the group's messages and the sending node has a process in the group. */
     private boolean hasReceiver(final Group group, final int nodeId) {
         final CpgConnection[] connections = group.connections();
         for (int i = 0; i < connections.length; i++) {

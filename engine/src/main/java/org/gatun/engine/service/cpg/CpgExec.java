@@ -3,7 +3,8 @@ package org.gatun.engine.service.cpg;
 import org.gatun.ipc.message.CpgMessages;
 
 /**
- * The executive messages of cpg. name136 is a {@code mar_cpg_name_t}; every u32 has 4 pad bytes behind it.
+ * Wire format of the cpg service's executive messages. name136 is a {@code mar_cpg_name_t}. Every u32 is followed by 4
+ * padding bytes.
  * <pre>
  *  message            fn  length    offset  type      field
  *  JOIN                0     168        16  name136   group
@@ -63,13 +64,15 @@ final class CpgExec {
     static final int PARTIAL_SOURCE = 184;
     static final int PARTIAL_DATA = 200;
 
-    /** What a client's event queue and the C library's buffer take. */
+    /** Largest event, in bytes, that fits into a client's event queue and the C library's buffer. */
     private static final int EVENT_MAX = 1 << 20;
-    /** Bytes of the longest message that clients can be given, and so the longest that one may send. */
+    /**
+     * Largest message, in bytes, that can be delivered to a client, and therefore the largest that a client may send.
+     */
     static final int MESSAGE_MAX = EVENT_MAX - CpgMessages.DELIVER_DATA;
-    /** As {@link #MESSAGE_MAX}, of a fragment. */
+    /** Largest fragment, in bytes, see {@link #MESSAGE_MAX}. */
     static final int FRAGMENT_MAX = EVENT_MAX - CpgMessages.PARTIAL_DELIVER_DATA;
-    /** The most group members that one node may have: its join list is one message, of at most 1 MiB. */
+    /** Maximum number of group members on one node. Its join list must fit into a single message of 1 MiB. */
     static final int LOCAL_MEMBERS_MAX = ((1 << 20) - ENTRIES) / ENTRY_LENGTH;
 
     private CpgExec() {

@@ -12,7 +12,7 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.natives.linux.Errno;
 
-/** Answers the requests of clients. One thread; a multicast allocates nothing. */
+/** Handles cpg client requests. The multicast path does not allocate. Not thread-safe. */
 final class CpgLibrary {
     private final ServiceContext context;
     private final Sender sender;
@@ -26,7 +26,7 @@ final class CpgLibrary {
     private final Complaint noRoom;
     private final Complaint bufferRefused;
     private final Complaint bufferCut;
-    /** Where messages are copied from clients' buffers; made with the first of these. */
+    /** Staging buffer for messages copied from clients' zero-copy buffers. Allocated on the first zero-copy request. */
     private MemorySegment message = MemorySegment.NULL;
 
     CpgLibrary(final ServiceContext context, final Sender sender, final GroupTable groups, final ProcessList processes,
@@ -64,7 +64,8 @@ final class CpgLibrary {
         if (known != null) {
             for (final CpgConnection other : known.connections()) {
                 if (other.pid() == pid) {
-                    // Of one that the client has ended, the engine may not have seen the end yet.
+                    // The client may have closed a finalised connection without the engine having seen the disconnect
+                    // yet.
                     return other.isFinalised() ? CsError.TRY_AGAIN : CsError.EXIST;
                 }
             }
@@ -86,8 +87,8 @@ final class CpgLibrary {
     }
 
     /**
-     * Ends the connection's own membership. The name and pid in the request are ignored: wrong ones would leave this
-     * member in its group for ever, or remove another.
+     * Leaves the connection's own group. The name and pid in the request are ignored: wrong values would keep this
+     * member in its group forever, or remove another member.
      */
     void leave(final ClientSession session) {
         final CpgConnection connection = connection(session);
@@ -254,7 +255,9 @@ final class CpgLibrary {
         }
     }
 
-    /** Whether a multicast, or a part of one, is to be delivered when all members have it. */
+    /**
+     * Returns whether a multicast or fragment requests safe delivery, that is, only after all members have received it.
+     */
     private static boolean isSafe(final MemorySegment request, final long offset) {
         return Marshal.getInt(request, offset + CpgMessages.MULTICAST_GUARANTEE) == CpgMessages.GUARANTEE_SAFE;
     }

@@ -14,9 +14,9 @@ import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.RingId;
 
 /**
- * Closed process groups (service 2). A process joins a group, multicasts to it, and sees its messages and its changes
- * of membership in one order with all other members. All state changes on delivery, the same on every node. On the
- * services' thread.
+ * The closed process group service, cpg (id 2). A process joins a group, multicasts to it, and sees messages and
+ * membership changes in the same total order as all other members. State changes only on delivery, so it is identical
+ * on every node. Confined to the service thread.
  */
 public final class CpgService extends Service {
     /** The service id. */
@@ -33,7 +33,7 @@ public final class CpgService extends Service {
     private Background background;
     private long connectionsMade;
 
-    /** Not started. */
+    /** Creates the service without starting it. */
     public CpgService() {
         super(ID, "cpg", "corosync cluster closed process group service v1.01", "cpg");
         exec(
@@ -86,7 +86,7 @@ public final class CpgService extends Service {
             new CpgDelivery(context.localNodeId(), groups, processes, notifier, exchange, context.timers(), times);
     }
 
-    /** How long messages of clients take until they are delivered on this node, of some of them. */
+    /** Returns the sampled latency from sending a local client's message to its delivery on this node. */
     public DurationCounts deliveryTimes() {
         return times.counts();
     }
@@ -125,6 +125,6 @@ public final class CpgService extends Service {
 
     private static void ignoreOldDownList(final int nodeId, final MemorySegment message, final long offset,
         final int length) {
-        // Members of a version that sends it decide by themselves, as all others do.
+        // Obsolete message. Nodes of a version that sends it compute the departed members locally, as all others do.
     }
 }

@@ -3,18 +3,18 @@ package org.gatun.engine.service.cpg;
 import org.gatun.engine.totem.srp.DurationCounts;
 
 /**
- * How long messages of this node's clients take to be delivered here. What a node sends it also gets, and in the same
- * order, so that counting tells which message has come. Only some are timed, one at a time: that costs the others two
- * comparisons, and no look at the clock. One thread.
+ * Samples the latency from sending a local client's message to its delivery on this node. A node receives its own
+ * messages in send order, so two counters identify the sampled one. Only one message is timed at a time, and the others
+ * cost two comparisons and no clock read. Not thread-safe.
  */
 final class DeliveryTimes {
-    /** One of so many is timed. */
+    /** Sampling interval: at most one in this many messages is timed. */
     static final int EVERY = 8;
 
     private final DurationCounts counts = new DurationCounts();
     private long sent;
     private long delivered;
-    /** The message that is timed, by its number from 1 on; 0 = none. */
+    /** One-based number of the message being timed, or 0 if none is. */
     private long timed;
     private long sentNs;
 

@@ -6,16 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.ipc.message.Marshal;
 
-/** One group: its processes in the cluster and its connections on this node. One thread. */
+/** A cpg group: its member processes across the cluster and its connections on this node. Not thread-safe. */
 final class Group {
     private static final CpgConnection[] NONE = {};
 
     private final byte[] name;
     private final int hash;
     private final MemorySegment nameField = Arena.ofAuto().allocate(Marshal.CPG_NAME_LENGTH, 8);
-    /** In the order of {@link GroupMember#compare}. */
+    /** Member processes, sorted by {@link GroupMember#compare}. */
     private final List<GroupMember> processes = new ArrayList<>();
-    /** Newest first; replaced at each change, so that a walk is not disturbed. */
+    /** Local connections, newest first. Copy-on-write, so that changes do not disturb an iteration. */
     private CpgConnection[] connections = NONE;
     private int announcements;
 
@@ -33,7 +33,7 @@ final class Group {
         return hash;
     }
 
-    /** The name as it stands in messages, the unused bytes 0. */
+    /** Returns the group name in wire format, padded with zeros. */
     MemorySegment nameField() {
         return nameField;
     }
@@ -54,7 +54,7 @@ final class Group {
         connections = CpgConnection.without(connections, connection);
     }
 
-    /** Keeps the group while a member's announcement refers to it. */
+    /** Retains the group while an entry in a member's join list refers to it. */
     void announced() {
         announcements++;
     }
@@ -85,7 +85,10 @@ final class Group {
         return false;
     }
 
-    /** The order of names at a synchronisation: as C strings, so that only the bytes before a zero byte count. */
+    /**
+     * Compares group names as C strings, ignoring everything after the first NUL. This is the order of groups during
+     * synchronisation.
+     */
     static int compareNames(final Group a, final Group b) {
         for (int i = 0;; i++) {
             final int x = i < a.name.length ? a.name[i] & 0xff : 0;

@@ -1,8 +1,8 @@
 package org.gatun.engine.service.cpg;
 
-/** A process in a group, somewhere in the cluster. */
+/** A process on any node that has joined a cpg group. */
 record GroupMember(int nodeId, int pid, Group group) {
-    /** The order of the process list: node id, then pid, both unsigned. */
+    /** Compares by node id, then pid, both unsigned. This is the order of the process list. */
     static int compare(final GroupMember a, final GroupMember b) {
         final int byNode = Integer.compareUnsigned(a.nodeId, b.nodeId);
         return byNode != 0 ? byNode : Integer.compareUnsigned(a.pid, b.pid);

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import org.gatun.ipc.message.Marshal;
 
 /**
- * The groups by name, found from the bytes of a message without allocation. A group lives as long as something refers
- * to it. One thread.
+ * A hash table of cpg groups that looks up a name directly in a message, without allocation. A group stays in the table
+ * while it is referenced. Not thread-safe.
  */
 final class GroupTable {
     private static final int INITIAL_SLOTS = 64;
@@ -16,7 +16,10 @@ final class GroupTable {
     private Group[] slots = new Group[INITIAL_SLOTS];
     private int size;
 
-    /** The group of a {@code mar_cpg_name_t}, {@code null} if there is none or the name is too long. */
+    /**
+     * Returns the group named by a {@code mar_cpg_name_t}, or {@code null} if it does not exist or the name is too
+     * long.
+     */
     Group find(final MemorySegment segment, final long offset) {
         final int length = Marshal.getInt(segment, offset);
         if (length < 0 || length > Marshal.CPG_NAME_TEXT_MAX) {
@@ -33,7 +36,10 @@ final class GroupTable {
         return null;
     }
 
-    /** The group of a {@code mar_cpg_name_t} whose length the caller has checked, made if it is new. */
+    /**
+     * Returns the group named by a {@code mar_cpg_name_t}, creating it if necessary. The caller must have validated the
+     * name's length.
+     */
     Group intern(final MemorySegment segment, final long offset) {
         final Group found = find(segment, offset);
         if (found != null) {
@@ -49,7 +55,7 @@ final class GroupTable {
         return group;
     }
 
-    /** Forgets a group that nobody uses any more. */
+    /** Removes the group if nothing refers to it any more. */
     void releaseIfUnused(final Group group) {
         if (group.isUnused()) {
             final int mask = slots.length - 1;
@@ -69,7 +75,7 @@ final class GroupTable {
         }
     }
 
-    /** The groups in the order of a synchronisation's events. */
+    /** Returns all groups in the order in which synchronisation sends their events. */
     Group[] sorted() {
         final Group[] all = new Group[size];
         int n = 0;

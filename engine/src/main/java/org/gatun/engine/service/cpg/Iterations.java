@@ -9,16 +9,16 @@ import org.gatun.ipc.UserShares;
 import org.gatun.ipc.message.CpgMessages;
 
 /**
- * The walks of clients over the process list: each over a copy made at its start. Handles are of the whole engine. One
- * thread.
+ * The open client iterations over the cpg process list. Each works on a snapshot taken at its start. Handles are
+ * engine-wide. Not thread-safe.
  */
 final class Iterations {
-    /** Entries of all walks. */
+    /** Limit on snapshot entries across all iterations. */
     private static final int ENTRIES_MAX = 200_000;
-    /** What a walk takes besides, in entries. */
+    /** Fixed quota cost of an iteration, in entries. */
     private static final int WALK = 16;
 
-    /** One walk. */
+    /** A snapshot of the process list with a cursor. */
     private static final class Iteration {
         private final CpgConnection owner;
         private final List<GroupMember> entries;
@@ -39,11 +39,11 @@ final class Iterations {
     private int lastIndex;
 
     /**
-     * Starts a walk.
+     * Starts an iteration.
      *
-     * @param type {@code CpgMessages.ITERATE_…}; names only, one group, or (any other value) all
-     * @param only the group of a walk over one group, {@code null} if there is no such group
-     * @return the handle, 0 if the client's user has too many walks
+     * @param type a {@code CpgMessages.ITERATE_*} constant: names only, one group, or all processes for any other value
+     * @param only the group for a one-group iteration, or {@code null} if that group does not exist
+     * @return the handle, or 0 if the client's user has exceeded its quota
      */
     long start(final CpgConnection owner, final int type, final Group only, final List<GroupMember> processes) {
         final List<GroupMember> copy = new ArrayList<>();
@@ -56,7 +56,7 @@ final class Iterations {
         if (!shares.take(owner.uid(), iteration.size())) {
             return 0;
         }
-        // A handle carries a random number, so that one of a former connection is hardly taken for a present one.
+        // The random part makes it unlikely that a stale handle from an earlier connection matches a live one.
         final long check = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
         final long handle = check << 32 | lastIndex++ & 0xffff_ffffL;
         iterations.put(handle, iteration);
@@ -68,8 +68,8 @@ final class Iterations {
     }
 
     /**
-     * The next entry of a known walk, {@code null} at its end, after which it begins anew. In a walk over names, node
-     * and pid are 0.
+     * Returns the next entry of a known iteration, or {@code null} at the end, after which the iteration restarts. Node
+     * id and pid are 0 in a names-only iteration.
      */
     GroupMember next(final long handle) {
         final Iteration iteration = iterations.get(handle);
@@ -80,7 +80,11 @@ final class Iterations {
         return iteration.entries.get(iteration.next++);
     }
 
-    /** Ends a walk; whether it was known. */
+    /**
+     * Closes an iteration.
+     *
+     * @return false if the handle is unknown
+     */
     boolean end(final long handle) {
         final Iteration iteration = iterations.remove(handle);
         if (iteration != null) {
@@ -89,13 +93,13 @@ final class Iterations {
         return iteration != null;
     }
 
-    /** Ends the walks of a client. */
+    /** Closes all iterations of a client. */
     void endAll(final CpgConnection owner) {
         iterations.entrySet().stream().filter(entry -> entry.getValue().owner == owner).map(Map.Entry::getKey)
             .toList().forEach(this::end);
     }
 
-    /** Behind the first entry of its group; in front of all if its group is new. */
+    /** Inserts a process after the first entry of its group, or at the front if the group has no entry yet. */
     private static void insert(final List<GroupMember> copy, final GroupMember process, final boolean namesOnly) {
         for (int i = 0; i < copy.size(); i++) {
             if (copy.get(i).group() == process.group()) {

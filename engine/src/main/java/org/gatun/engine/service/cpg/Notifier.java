@@ -11,10 +11,10 @@ import org.gatun.ipc.message.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Builds and sends the configuration change events. One thread. */
+/** Builds cpg configuration change events and sends them to local clients. Not thread-safe. */
 final class Notifier {
     private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
-    /** The room that libcpg has for each list; more would overrun it. */
+    /** Capacity of each member list in libcpg. More entries would overflow its buffer. */
     private static final int LIST_MAX = 128;
     private static final int NODES_MAX = 384;
 
@@ -24,9 +24,9 @@ final class Notifier {
         Arena.ofAuto().allocate(CpgMessages.totemConfigurationLength(NODES_MAX), 8);
     /** All connections that are not finalised, newest first. */
     private CpgConnection[] connections = {};
-    /** Of the last synchronisation that began. */
+    /** Ring id of the most recently started synchronisation. */
     private RingId ringId = RingId.NONE;
-    /** Of the last synchronisation that ended. */
+    /** Members of the most recently completed synchronisation. */
     private int[] members = {};
 
     void add(final CpgConnection connection) {
@@ -49,16 +49,17 @@ final class Notifier {
         members = newMembers;
     }
 
-    /** The members of the last synchronisation that ended. */
+    /** Returns the members of the most recently completed synchronisation. */
     int[] members() {
         return members;
     }
 
     /**
-     * Reports a change of a group to its connections, then the ring's configuration to those that wait for it.
+     * Reports a membership change to the group's connections, then sends the initial ring configuration to connections
+     * that are waiting for it.
      *
-     * @param joined processes that are in the process list
-     * @param left processes that may still be in the process list
+     * @param joined the joining processes, already in the process list
+     * @param left the leaving processes, possibly still in the process list
      */
     void groupChanged(final Group group, final int localNodeId, final List<GroupMember> joined, final int joinReason,
         final List<GroupMember> left, final int leaveReason) {

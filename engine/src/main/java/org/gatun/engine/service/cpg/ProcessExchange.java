@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The synchronisation of the process list at a change of the ring: each member sends which nodes it lost and which
- * processes it has; each acts on its own losses and on everybody's processes. One thread.
+ * Synchronises the cpg process list after a membership change. Each member multicasts a down list (the nodes it lost)
+ * and a join list (its local processes), then applies its own down list and all members' join lists. Not thread-safe.
  */
 final class ProcessExchange {
     private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
@@ -37,8 +37,8 @@ final class ProcessExchange {
     private final List<GroupMember> announced = new ArrayList<>();
     private int[] members = {};
     /**
-     * Nodes that left since clients were told last: also those that left in a synchronisation that broke off, and are
-     * back.
+     * Nodes that left since clients were last notified, including those that left during an aborted synchronisation and
+     * have rejoined.
      */
     private int[] down = {};
     private boolean downListSent;
@@ -60,7 +60,11 @@ final class ProcessExchange {
         forgetAnnounced();
     }
 
-    /** Sends the down list, then the join list; whether both are sent. */
+    /**
+     * Sends the down list, then the join list.
+     *
+     * @return true once both have been sent
+     */
     boolean process() {
         downListSent = downListSent || sendDownList();
         return downListSent && sendJoinList();
@@ -80,7 +84,7 @@ final class ProcessExchange {
         forgetAnnounced(process -> true);
     }
 
-    /** A process has left that its node may have announced before. */
+    /** Drops the announcement, if any, of a process that has since left. */
     void forgetAnnounced(final int nodeId, final int pid, final Group group) {
         forgetAnnounced(process -> process.group() == group && process.is(nodeId, pid));
     }
@@ -95,7 +99,7 @@ final class ProcessExchange {
         }
     }
 
-    /** A member's down list: its join list, if it has processes, comes behind it. */
+    /** Handles a member's down list, which precedes its join list, if it has one. */
     void onDownList(final int nodeId, final MemorySegment message, final long offset, final int length) {
         if (length < CpgExec.LEFT_NODES) {
             return;
@@ -103,11 +107,11 @@ final class ProcessExchange {
         LOGGER.debug("Received downlist: node={}, oldMembers={}, left={}", Integer.toUnsignedString(nodeId),
             Marshal.getInt(message, offset + CpgExec.OLD_MEMBERS),
             Marshal.getInt(message, offset + CpgExec.LEFT_COUNT));
-        // What the node announced in a synchronisation that broke off may arrive after the next one has begun.
+        // Announcements from an aborted synchronisation may arrive after the next one has started.
         forgetAnnounced(process -> process.nodeId() == nodeId);
     }
 
-    /** A member's processes. */
+    /** Handles a member's join list by recording its processes as announced. */
     void onJoinList(final int nodeId, final MemorySegment message, final long offset, final int length) {
         if (length < CpgExec.ENTRIES) {
             return;
@@ -208,7 +212,7 @@ final class ProcessExchange {
         }
     }
 
-    /** Those of some that are not among others, or are in {@code also}. */
+    /** Returns the elements of {@code some} that are not in {@code others} or are in {@code also}. */
     private static int[] missing(final int[] some, final int[] others, final int[] also) {
         final int[] result = new int[some.length];
         int n = 0;

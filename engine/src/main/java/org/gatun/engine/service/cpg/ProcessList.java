@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All processes of all groups in the cluster, in the order of {@link GroupMember#compare}; among equals a new one comes
- * last. One thread.
+ * The processes of all cpg groups in the cluster, sorted by {@link GroupMember#compare}, with ties in insertion order.
+ * Not thread-safe.
  */
 final class ProcessList {
     private final List<GroupMember> processes = new ArrayList<>();
@@ -20,14 +20,14 @@ final class ProcessList {
         insert(process.group().processes(), process);
     }
 
-    /** Removes a process; its group too, if that was its last use. */
+    /** Removes a process, and also its group if nothing else refers to it. */
     void remove(final GroupMember process) {
         processes.remove(process);
         process.group().processes().remove(process);
         groups.releaseIfUnused(process.group());
     }
 
-    /** All processes; read only. */
+    /** Returns all processes. The caller must not modify the list. */
     List<GroupMember> all() {
         return processes;
     }

@@ -11,7 +11,7 @@ import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 
-/** Sends the executive messages that clients cause. One thread; allocates nothing for a multicast. */
+/** Sends cpg executive messages on behalf of local clients. The multicast path does not allocate. Not thread-safe. */
 final class Sender {
     private static final long RETRY_NS = 5_000_000L;
 
@@ -19,7 +19,7 @@ final class Sender {
     private final ServiceContext context;
     private final DeliveryTimes times;
     private final MemorySegment joinLeave = Arena.ofAuto().allocate(CpgExec.JOIN_LENGTH, 8);
-    /** Leaves of connections that are gone, for which the queue had no room. */
+    /** Leave messages of closed connections that could not be sent yet. */
     private final ArrayDeque<Leave> unsent = new ArrayDeque<>();
     private final Timers.Timer retry;
     /** Joins minus leaves sent: the number of this node's group members once all of them are delivered. */
@@ -36,10 +36,10 @@ final class Sender {
     }
 
     /**
-     * Sends a join, which must be followed by exactly one leave of the same group and pid.
+     * Sends a join, which must be followed by exactly one leave for the same group and pid.
      *
-     * @return {@code TOO_MANY_GROUPS} if the node could not announce another member in a synchronisation;
-     *     {@code TRY_AGAIN} if the queue is full, or if the join would overtake a leave
+     * @return {@code TOO_MANY_GROUPS} if another member would not fit into this node's join list, {@code TRY_AGAIN} if
+     *     the send queue is full or the join would overtake a pending leave, otherwise {@code OK}
      */
     CsError join(final MemorySegment name, final long nameOffset, final int pid) {
         if (!unsent.isEmpty()) {
@@ -55,7 +55,11 @@ final class Sender {
         return CsError.OK;
     }
 
-    /** Sends the leave that a client requested; {@code false} if there is no room. */
+    /**
+     * Sends a leave requested by a client.
+     *
+     * @return false if the send queue is full
+     */
     boolean leave(final Group group, final int pid) {
         return leave(new Leave(group.nameField(), pid, CpgMessages.REASON_LEAVE));
     }
@@ -79,16 +83,20 @@ final class Sender {
     }
 
     /**
-     * Sends a leave: now, when there is room, or behind the synchronisation. In between it would come before this
-     * node's list of processes or behind it, and before a join that waits for the end: others would hear of the end of
-     * a process that they do not know, or know it for ever.
+     * Sends a leave, deferring it while the send queue is full or synchronisation is in progress. During
+     * synchronisation it could be ordered either side of this node's join list, and ahead of a deferred join. Other
+     * nodes would then see an unknown process leave, or keep the process forever.
      */
     void leaveForSure(final Group group, final int pid, final int reason) {
         unsent.add(new Leave(group.nameField(), pid, reason));
         sendUnsent();
     }
 
-    /** Sends a connection's message of {@code length} bytes, {@code safe} or not; {@code false} if there is no room. */
+    /**
+     * Multicasts a client's message, with safe delivery if requested.
+     *
+     * @return false if the send queue is full
+     */
     boolean multicast(final CpgConnection connection, final boolean safe, final MemorySegment data, final long offset,
         final int length) {
         final MemorySegment head = connection.multicastHead();
@@ -103,8 +111,9 @@ final class Sender {
     }
 
     /**
-     * Sends a fragment of {@code length} bytes of a message of {@code messageLength} bytes; {@code false} if there is
-     * no room.
+     * Multicasts a fragment of {@code length} bytes of a message of {@code messageLength} bytes.
+     *
+     * @return false if the send queue is full
      */
     boolean partialMulticast(final CpgConnection connection, final boolean safe,
         final int messageLength, final int type, final MemorySegment data, final long offset, final int length) {

@@ -11,14 +11,15 @@ import org.gatun.natives.linux.Processes;
 import org.gatun.natives.linux.UserFiles;
 
 /**
- * Maps files that clients name, with no other rights than theirs. Stateless; to be called where it may wait, on a
- * platform thread: users can hold up the whole directory, and a file of theirs may be so large that the end of its last
- * mapping takes long.
+ * Maps a zero-copy file named by a client, using only that client's permissions. Stateless.
+ *
+ * <p>Must be called on a platform thread that is allowed to block: users can stall operations on the whole directory,
+ * and removing the last mapping of a very large file is slow.
  */
 final class SharedFile {
     /**
-     * Where the libraries make these files, as those of the connection itself. It is memory, and nobody but root can
-     * put another there.
+     * The directory in which client libraries create these files and their IPC files. It is memory-backed, and only
+     * root can replace it.
      */
     private static final String DIRECTORY = IpcEndpoint.SHARED_MEMORY + "/";
 
@@ -28,14 +29,13 @@ final class SharedFile {
     /**
      * Maps a client's file and unlinks it.
      *
-     * @param length bytes of the file to be mapped
-     * @param token written into it
+     * @param length the number of bytes to map
+     * @param token the buffer id to write into the file
      * @return the address, or a negative errno
      */
     static long map(final String fileName, final long length, final long token, final int uid, final int gid) {
         final String name = fileName.startsWith(DIRECTORY) ? fileName.substring(DIRECTORY.length()) : "";
-        // Whoever may choose directories on the way can exchange them meanwhile, or lead to a file system that never
-        // answers.
+        // Reject subdirectories: a client could swap them concurrently, or point to a file system that hangs.
         if (name.isEmpty() || name.indexOf('/') >= 0) {
             return -Errno.EINVAL;
         }
@@ -63,7 +63,11 @@ final class SharedFile {
         Memory.munmap(memory.address(), memory.byteSize());
     }
 
-    /** Opens the file and removes its name as the client itself would; a descriptor, or a negative errno. */
+    /**
+     * Opens and unlinks the file with the client's credentials.
+     *
+     * @return a file descriptor, or a negative errno
+     */
     private static int take(final String name, final int uid, final int gid) {
         final int directory = Files.open(DIRECTORY, Files.O_PATH | Files.O_DIRECTORY | Files.O_CLOEXEC, 0);
         if (directory < 0) {
@@ -81,8 +85,8 @@ final class SharedFile {
     }
 
     private static int openAndUnlink(final int directory, final String name) {
-        // Not to wait for a fifo, nor for a lease that the client has on its file: while this is open, it cannot take
-        // another. A user may also mount a file system of his own on a file of his.
+        // O_NONBLOCK avoids blocking on a FIFO or on a lease held by the client, which cannot take a new lease while
+        // the file is open. NO_XDEV is needed because users can mount their own file system over their own file.
         final int fd = UserFiles.openat2(directory, name, Files.O_RDWR | Files.O_NONBLOCK | Files.O_CLOEXEC,
             UserFiles.RESOLVE_BENEATH | UserFiles.RESOLVE_NO_SYMLINKS | UserFiles.RESOLVE_NO_XDEV);
         if (fd < 0) {

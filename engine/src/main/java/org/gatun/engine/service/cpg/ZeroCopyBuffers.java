@@ -12,16 +12,16 @@ import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Memory;
 
 /**
- * The files that one client shares for zero-copy multicasts. A buffer is known by a token, which stands in it at offset
- * 8; the C library calls it the server's address.
+ * The shared memory files that one client uses for zero-copy multicasts. Each buffer is identified by a token stored at
+ * offset 8, which the C library calls the server address.
  * <pre>
  *  offset  size  field     type  meaning
  *       0     4  map_size  i32   written by the client
  *       8     8  token     u64   written by the server
  *      16  40+n  request         a multicast request with its data
  * </pre>
- * The client can change or truncate a buffer at any time: its message is copied before it is looked at any further. One
- * thread.
+ * The client can modify or truncate a buffer at any time, so a message is copied out before further processing. Not
+ * thread-safe.
  */
 final class ZeroCopyBuffers {
     static final int TOKEN = 8;
@@ -37,16 +37,20 @@ final class ZeroCopyBuffers {
     private boolean isSafe;
     private boolean isClosed;
 
-    /** @param background where files are mapped and unmapped */
+    /**
+     * Creates an empty set of buffers.
+     *
+     * @param background the executor on which files are mapped and unmapped
+     */
     ZeroCopyBuffers(final Background background) {
         this.background = background;
     }
 
     /**
-     * Maps a client's file and unlinks it, one after the other.
+     * Maps a client's file and unlinks it. Only one such operation may be in progress at a time.
      *
-     * @param size bytes of the file; only what the longest message needs is mapped
-     * @param result told 0, or a negative errno: no buffer was added; at once or later
+     * @param size the file size in bytes, of which only enough for the largest message is mapped
+     * @param result called, immediately or later, with 0, or with a negative errno if no buffer was added
      */
     void map(final String fileName, final long size, final int uid, final int gid, final IntConsumer result) {
         if (size < DATA || isMapping || buffers.size() == BUFFERS_MAX) {
@@ -75,11 +79,11 @@ final class ZeroCopyBuffers {
     }
 
     /**
-     * Copies the message that a buffer holds.
+     * Copies the message out of a buffer.
      *
-     * @param target has room for {@link CpgExec#MESSAGE_MAX} bytes
-     * @return its length; -EINVAL: no such buffer, or a length that cannot be; -EFAULT: the client has cut the file
-     *     short
+     * @param target the destination, of at least {@link CpgExec#MESSAGE_MAX} bytes
+     * @return the message length, -EINVAL if the token is unknown or the length is invalid, or -EFAULT if the client
+     *     has truncated the file
      */
     int copyMessage(final long token, final MemorySegment target) {
         final MemorySegment memory = buffers.get(token);
@@ -100,12 +104,16 @@ final class ZeroCopyBuffers {
         }
     }
 
-    /** Whether the message that was copied last is to be delivered when all members have it. */
+    /** Returns whether the most recently copied message requests safe delivery. */
     boolean isSafe() {
         return isSafe;
     }
 
-    /** Unmaps one buffer; whether it was known. */
+    /**
+     * Unmaps one buffer.
+     *
+     * @return false if the token is unknown
+     */
     boolean unmap(final long token) {
         final MemorySegment memory = buffers.remove(token);
         if (memory != null) {
@@ -114,7 +122,7 @@ final class ZeroCopyBuffers {
         return memory != null;
     }
 
-    /** Unmaps all, and what is being mapped. */
+    /** Unmaps all buffers, including one whose mapping is still in progress. */
     void close() {
         isClosed = true;
         buffers.values().forEach(this::unmapLater);

@@ -1,4 +1,5 @@
 /**
- * Closed process groups: the replicated list of processes, their clients, and the events that both see in one order.
+ * The closed process group (cpg) service: the replicated process list, local clients, and totally ordered messages and
+ * membership events.
  */
 package org.gatun.engine.service.cpg;

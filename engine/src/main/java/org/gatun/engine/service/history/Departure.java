@@ -1,11 +1,11 @@
 package org.gatun.engine.service.history;
 
-/** How a node sees that another is no longer in its ring. */
+/** How a node learned that another node has left its ring. */
 public enum Departure {
-    /** It said that it leaves. */
+    /** The node announced that it was leaving. */
     ANNOUNCED,
-    /** Its exit notice arrived. */
+    /** The node's process exited, as reported by its exit notice. */
     ENDED,
-    /** It did not come along; nothing else is known. */
+    /** The node is absent from the new ring for an unknown reason. */
     MISSING
 }

@@ -13,40 +13,41 @@ import java.util.stream.Collectors;
 import org.gatun.ipc.message.RingId;
 
 /**
- * A change of the membership as one member has seen it. Its text is {@code ring 1.2c; before 1.28; members 1 2; ended
- * 3; …}, without what is empty.
+ * A membership change as observed by one member. Its text form is {@code ring 1.2c; before 1.28; members 1 2; ended 3;
+ * …}, with empty fields omitted.
  *
- * @param ring     the new ring
- * @param before   the ring that the member was in, {@link RingId#NONE} at its start
- * @param atMs     the time by the member's own clock
- * @param tookMs   from the first sign of the change until the new ring stood
- * @param members  of the new ring
- * @param joined   those that were not in the old one with this member
- * @param left     those that were
- * @param tokenMs  for how long it had waited for the token in vain when this began, 0 = something else was the sign
- * @param pauseMs  for how long this member itself stood still meanwhile, 0 = not
- * @param isDeaf   this member missed messages that the others had
- * @param gaps     pairs of running nodes that did not reach each other, as {@code 1-3 2-4}
+ * @param ring the new ring
+ * @param before the member's previous ring, or {@link RingId#NONE} at startup
+ * @param atMs the time by the member's own clock
+ * @param tookMs the time from the first sign of the change until the new ring was installed
+ * @param members the members of the new ring
+ * @param joined the nodes that were not in this member's previous ring
+ * @param left the nodes of the previous ring that have left, by kind of departure
+ * @param tokenMs how long the token had been missing when the change began, or 0 if something else triggered it
+ * @param pauseMs how long this member's process was paused during the change, or 0 if it was not
+ * @param isDeaf whether this member failed to receive messages that the others received
+ * @param gaps pairs of running nodes that could not reach each other, such as {@code 1-3 2-4}
  */
 public record RingChange(RingId ring, RingId before, long atMs, long tookMs,
     List<Integer> members, List<Integer> joined, Map<Departure, List<Integer>> left, long tokenMs, long pauseMs,
     boolean isDeaf, String gaps) {
 
-    /** Between two changes in the text that a node has of all. */
+    /** Separator between entries in the text form of a node's history. */
     public static final String SEPARATOR = " | ";
 
     private static final String FIELDS = "; ";
     private static final int HEXADECIMAL = 16;
 
-    /** Reads what a node tells of all changes that it has recorded; passes over what is none. */
+    /** Parses the changes in a node's history, skipping all other entries. */
     public static List<RingChange> parseAll(final String text) {
         return Pattern.compile(SEPARATOR, Pattern.LITERAL).splitAsStream(text).flatMap(change -> parse(change).stream())
             .toList();
     }
 
     /**
-     * Reads text that another node may have sent; empty where it is none of a change. What a later version adds is
-     * passed over.
+     * Parses one entry, which may come from another node. Unknown fields from later versions are ignored.
+     *
+     * @return the change, or empty if the text is not a valid change
      */
     public static Optional<RingChange> parse(final String text) {
         final Map<String, String> fields = new HashMap<>();

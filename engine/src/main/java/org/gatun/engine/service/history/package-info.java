@@ -1,5 +1,2 @@
-/**
- * What the members of a ring have recorded of its changes, each for itself; whoever wants to know it asks all of them
- * through the ring.
- */
+/** The membership history that each node records locally. Other nodes request it over the ring. */
 package org.gatun.engine.service.history;

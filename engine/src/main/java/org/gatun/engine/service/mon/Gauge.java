@@ -3,20 +3,24 @@ package org.gatun.engine.service.mon;
 import java.util.OptionalDouble;
 import org.gatun.engine.config.Value;
 
-/** What can be measured of the machine, and how it stands in keys. On the services' thread. */
+/** A measurable host resource and its representation in cmap keys. Confined to the service thread. */
 interface Gauge {
-    /** The resource's name in keys. */
+    /** Returns the resource name used in cmap keys. */
     String name();
 
-    /** The value of {@code current} before the first measurement. */
+    /** Returns the value of the {@code current} key before the first measurement. */
     Value initial();
 
-    /** Measures; 0 or less if nothing can be said. */
+    /**
+     * Takes a measurement.
+     *
+     * @return the measured value, or 0 or less if it is unavailable
+     */
     double measure();
 
-    /** A measurement as the value of {@code current}. */
+    /** Converts a measurement to the value of the {@code current} key. */
     Value current(double measured);
 
-    /** The limit that a text begins with, empty if it begins with no number. */
+    /** Parses the limit at the start of the text, or returns empty if the text does not start with a number. */
     OptionalDouble limit(String text);
 }

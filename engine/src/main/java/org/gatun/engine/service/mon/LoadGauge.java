@@ -5,11 +5,15 @@ import java.util.function.DoubleSupplier;
 import org.gatun.engine.config.LeadingNumbers;
 import org.gatun.engine.config.Value;
 
-/** Processes that run or wait for a disk, on the average of 15 minutes. */
+/** Measures the 15-minute load average: the number of processes that are runnable or waiting for disk I/O. */
 final class LoadGauge implements Gauge {
     private final DoubleSupplier source;
 
-    /** @param source the load, below 0 if it is unknown */
+    /**
+     * Creates the gauge.
+     *
+     * @param source supplies the load average, or a negative value if it is unknown
+     */
     LoadGauge(final DoubleSupplier source) {
         this.source = source;
     }

@@ -10,14 +10,18 @@ import org.gatun.engine.config.Value;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Memory and swap in use, whole per cent; what the page cache holds is free. */
+/** Measures used memory plus swap as an integer percentage. The page cache counts as free. */
 final class MemoryGauge implements Gauge {
     private static final Logger LOGGER = LoggerFactory.getLogger("MON");
     private static final int PER_CENT = 100;
 
     private final Path file;
 
-    /** @param file {@code /proc/meminfo}, or a test's */
+    /**
+     * Creates the gauge.
+     *
+     * @param file {@code /proc/meminfo}, or a substitute in tests
+     */
     MemoryGauge(final Path file) {
         this.file = file;
     }
@@ -49,7 +53,7 @@ final class MemoryGauge implements Gauge {
             LOGGER.error("Unable to get memory stats: {}", e.toString());
             return -1;
         }
-        // Whole numbers, as the limit is one.
+        // Integer division, because the limit is an integer.
         return total <= 0 ? -1 : (total - free) * PER_CENT / total;
     }
 

@@ -7,7 +7,8 @@ import org.gatun.engine.service.ServiceContext;
 import org.gatun.natives.linux.Machine;
 
 /**
- * The resource monitor (service 6): memory and load, in keys of this node. It sends nothing. On the services' thread.
+ * The resource monitoring service (id 6): publishes memory use and load in local cmap keys. It sends no messages.
+ * Confined to the service thread.
  */
 public final class MonService extends Service {
     /** The service id. */
@@ -15,7 +16,7 @@ public final class MonService extends Service {
 
     private final List<Gauge> gauges;
 
-    /** Of this machine. */
+    /** Creates a service that monitors this host's memory and load. */
     public MonService() {
         this(new MemoryGauge(Path.of("/proc/meminfo")), new LoadGauge(Machine::loadAverage15));
     }

@@ -15,19 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One resource: measured from the moment when the key {@code max} holds a number, and failed from the first measurement
- * above it until a key of it changes.
+ * Polls one resource once its {@code max} key holds a number. The resource fails on the first measurement above that
+ * limit and stays failed until one of its keys changes.
+ * <table><caption>Keys under {@code resources.system.NAME.}</caption> <tr><td>{@code max}</td><td>string, set by the
+ * user: the limit</td></tr> <tr><td>{@code poll_period}</td><td>ms, 500..120000, honoured only as a string; created as
+ * u64 3000</td></tr> <tr><td>{@code current}</td><td>the last measurement</td></tr>
+ * <tr><td>{@code last_updated}</td><td>u64, ns of CLOCK_MONOTONIC, 0 before the first measurement</td></tr>
+ * <tr><td>{@code state}</td><td>string: {@code stopped}, {@code running}, {@code failed}</td></tr> </table>
  *
- * <table><caption>Keys under {@code resources.system.NAME.}</caption>
- * <tr><td>{@code max}</td><td>text, set by the user: the limit</td></tr>
- * <tr><td>{@code poll_period}</td><td>ms, 500..120000, counts only as text; made as u64 3000</td></tr>
- * <tr><td>{@code current}</td><td>the last measurement</td></tr>
- * <tr><td>{@code last_updated}</td><td>u64, ns of CLOCK_MONOTONIC, 0 before the first</td></tr>
- * <tr><td>{@code state}</td><td>text: {@code stopped}, {@code running}, {@code failed}</td></tr>
- * </table>
- *
- * <p>What counts and what does not, a deleted limit that stays in force among it, is as in corosync. On the services'
- * thread.
+ * <p>Key changes are handled exactly as in corosync. For example, a deleted limit stays in effect. Confined to the
+ * service thread.
  */
 final class MonitoredResource {
     private static final Logger LOGGER = LoggerFactory.getLogger("MON");
@@ -52,7 +49,7 @@ final class MonitoredResource {
         this.state = new ResourceState(LOGGER, gauge.name());
     }
 
-    /** Makes the keys and begins. */
+    /** Creates the resource's cmap keys and starts monitoring. */
     void start() {
         config.put(path + "current", gauge.initial());
         config.put(path + "last_updated", Value.ofU64(0));
@@ -75,7 +72,7 @@ final class MonitoredResource {
         final String max = config.getString(path + "max");
         if (event == ConfigMap.TRACK_DELETE) {
             LOGGER.warn("resource \"{}\" deleted from cmap!", gauge.name());
-            // Corosync tells of a deletion while the key is still there.
+            // Corosync reports a deletion while the key still exists, so use the old value.
             keysChanged(name.equals("poll_period") ? text(oldValue) : period,
                 name.equals("max") ? text(oldValue) : max);
         } else if (event == ConfigMap.TRACK_MODIFY && (name.equals("max") || name.equals("poll_period"))) {
@@ -99,7 +96,7 @@ final class MonitoredResource {
         limit = number.orElse(Integer.MAX_VALUE);
         enter(number.isPresent() ? State.RUNNING : State.STOPPED, Event.CONFIG_CHANGED);
         if (number.isPresent()) {
-            // At once, as the period may be shorter now.
+            // Measure immediately, because the period may have become shorter.
             measure();
         }
     }

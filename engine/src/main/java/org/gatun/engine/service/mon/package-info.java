@@ -1,2 +1,5 @@
-/** The resource monitor: measures memory and load while they have a limit, and says in keys when one is above it. */
+/**
+ * The resource monitoring service: polls memory use and load if a limit is configured, and reports in cmap keys when
+ * the limit is exceeded.
+ */
 package org.gatun.engine.service.mon;

@@ -1,14 +1,14 @@
 package org.gatun.engine.service.pload;
 
 /**
- * The executive messages of pload.
+ * Wire format of the pload service's executive messages.
  * <pre>
  *  message  fn  length        offset  type  field
  *  START     0      24            16  u32   messages that each node sends
  *                                 20  u32   their size n
  *  LOAD      1  16, or n ≥ 16     16        anything
  * </pre>
- * The header of a LOAD says a size of 16 + n, whatever the message has. Source: corosync exec/pload.c.
+ * The size field in a LOAD header is 16 + n, regardless of the actual length. Source: corosync exec/pload.c.
  */
 final class PloadExec {
     static final int START = 0;

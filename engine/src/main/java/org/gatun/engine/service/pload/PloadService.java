@@ -13,13 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The test load (service 4): a key starts it on all nodes, each multicasts as fast as the ring takes it, and each ends
- * by force when the number of messages is there. On the services' thread.
+ * The pload load generator (service id 4). Setting a cmap key starts it on all nodes. Each node multicasts as fast as
+ * the ring allows and exits abruptly once it has received the requested number of messages. Confined to the service
+ * thread.
  */
 public final class PloadService extends Service {
     /** The service id. */
     public static final int ID = 4;
-    /** Bytes of the largest message. */
+    /** Maximum message size in bytes. */
     static final int SIZE_MAX = 1 << 20;
 
     private static final Logger LOGGER = LoggerFactory.getLogger("PLOAD");
@@ -41,7 +42,7 @@ public final class PloadService extends Service {
     private int delivered;
     private long firstNs;
 
-    /** Not started. */
+    /** Creates the service without starting it. */
     public PloadService() {
         super(ID, "pload", "corosync profile loading service", null);
         exec(this::onStart, this::onLoad);
@@ -88,7 +89,7 @@ public final class PloadService extends Service {
         context.onNextToken(this::send);
     }
 
-    /** As much as the ring takes now; the rest after the next token. */
+    /** Sends messages until the send queue is full, then continues after the next token visit. */
     private void send() {
         ExecHeader.put(head, 0, ID, PloadExec.LOAD, ExecHeader.LENGTH + size);
         do {
@@ -100,7 +101,7 @@ public final class PloadService extends Service {
             sent++;
         } while (Integer.compareUnsigned(sent, wanted) < 0);
         if (sent != wanted) {
-            // A count of 0 goes on until the number wraps, as in corosync.
+            // As in corosync, a count of 0 keeps sending until the counter wraps.
             context.onNextToken(this::send);
         }
     }

@@ -1,2 +1,2 @@
-/** The test load: all nodes multicast until a number of messages is there, and end. */
+/** The pload load generator: all nodes multicast until a given number of messages has been delivered, then exit. */
 package org.gatun.engine.service.pload;

@@ -21,7 +21,10 @@ import org.gatun.ipc.message.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The quorum service (service 3). On the services' thread. */
+/**
+ * The quorum service (id 3): reports the quorum provider's state and the membership to clients. Confined to the service
+ * thread.
+ */
 public final class QuorumService extends Service implements QuorumVerdict {
     /** The service id. */
     public static final int ID = 3;
@@ -36,7 +39,10 @@ public final class QuorumService extends Service implements QuorumVerdict {
     private boolean provided;
     private boolean quorate;
     private int[] view = NONE;
-    /** That the verdict is of. While nodes synchronise it is not yet {@link #ringId}, by which clients can tell. */
+    /**
+     * The ring that the quorum state refers to. It lags behind {@link #ringId} during synchronisation, which lets
+     * clients detect a stale state.
+     */
     private RingId viewRingId = RingId.NONE;
     private RingId ringId = RingId.NONE;
     private int[] members = NONE;
@@ -44,7 +50,7 @@ public final class QuorumService extends Service implements QuorumVerdict {
     private int[] joined = NONE;
     private int[] left = NONE;
 
-    /** Not started. */
+    /** Creates the service without starting it. */
     public QuorumService() {
         super(ID, "quorum", "corosync cluster quorum service v0.1", "quorum");
         library(

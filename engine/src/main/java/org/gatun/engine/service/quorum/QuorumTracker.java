@@ -2,7 +2,7 @@ package org.gatun.engine.service.quorum;
 
 import org.gatun.engine.service.ClientSession;
 
-/** What the quorum service keeps of a client. */
+/** Per-client state of the quorum service. */
 final class QuorumTracker {
     final ClientSession session;
     int model;

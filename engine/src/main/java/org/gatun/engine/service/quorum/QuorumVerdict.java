@@ -1,7 +1,10 @@
 package org.gatun.engine.service.quorum;
 
-/** Where a provider reports its verdict. On the services' thread. */
+/** Callback through which a quorum provider reports the quorum state. Called on the service thread. */
 public interface QuorumVerdict {
-    /** The verdict on the current members: after each synchronisation, and whenever it changes in between. */
+    /**
+     * Reports whether the current members are quorate. Called after each synchronisation and whenever the state changes
+     * in between.
+     */
     void onVerdict(boolean quorate, int[] members);
 }

@@ -1,5 +1,5 @@
 /**
- * The quorum service: tells clients whether this partition is quorate and who is in it. The verdict comes from a
- * provider.
+ * The quorum service: reports to clients whether this partition is quorate and which nodes it contains. A quorum
+ * provider makes the decision.
  */
 package org.gatun.engine.service.quorum;

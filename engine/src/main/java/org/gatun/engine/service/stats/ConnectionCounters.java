@@ -1,36 +1,36 @@
 package org.gatun.engine.service.stats;
 
-/** What the local server counts of one connection. Read on the services' thread. */
+/** The IPC server's counters for one client connection. Read on the service thread. */
 public interface ConnectionCounters {
-    /** Name of the client's command, at most 15 characters; empty if unknown. */
+    /** Returns the client's command name, at most 15 characters, or an empty string if it is unknown. */
     String processName();
 
-    /** Whether events wait in memory because the client's queue is full. */
+    /** Returns whether events are being buffered in memory because the client's queue is full. */
     boolean isQueueing();
 
-    /** Events that wait in memory. */
+    /** Returns the number of events buffered in memory. */
     int queued();
 
-    /** Events put into the client's queue. */
+    /** Returns the number of events written to the client's queue. */
     int sent();
 
     long requests();
 
     long responses();
 
-    /** Events accepted for the client. */
+    /** Returns the number of events accepted for the client. */
     long dispatched();
 
     long sendRetries();
 
     long receiveRetries();
 
-    /** The flow-control value that the client sees: 0, 1 or 2. */
+    /** Returns the flow control value that the client sees: 0, 1 or 2. */
     int flowControl();
 
-    /** Changes of that value. */
+    /** Returns how often the flow control value has changed. */
     long flowControlChanges();
 
-    /** All back to 0. */
+    /** Resets the counters to 0. */
     void clear();
 }

@@ -3,7 +3,8 @@ package org.gatun.engine.service.stats;
 import org.gatun.engine.config.Value;
 
 /**
- * Shows the counters of one connection under {@code stats.ipcs.service<id>.<pid>.<number>.} while it lives. One thread.
+ * Publishes the counters of one open client connection under {@code stats.ipcs.service<id>.<pid>.<number>.}. Not
+ * thread-safe.
  */
 public final class ConnectionStatistics {
     private static final String[] NAMES = {
@@ -19,9 +20,9 @@ public final class ConnectionStatistics {
     private long overloads;
 
     /**
-     * Adds the keys.
+     * Registers the connection's keys in the statistics map.
      *
-     * @param number tells connections of one process apart
+     * @param number distinguishes connections of the same process
      */
     public ConnectionStatistics(final StatisticsMap map, final int serviceId, final int pid, final long number,
         final ConnectionCounters counters) {
@@ -34,29 +35,29 @@ public final class ConnectionStatistics {
         }
     }
 
-    /** The service that the connection is to. */
+    /** Returns the id of the service that the client is connected to. */
     public int serviceId() {
         return serviceId;
     }
 
-    /** A request was refused as invalid. */
+    /** Counts a request that was rejected as invalid. */
     public void invalidRequest() {
         invalidRequests++;
     }
 
-    /** A request was refused for want of room or during a synchronisation. */
+    /** Counts a request that was rejected because the send queue was full or synchronisation was in progress. */
     public void overload() {
         overloads++;
     }
 
-    /** All back to 0. */
+    /** Resets the counters to 0. */
     public void clear() {
         counters.clear();
         invalidRequests = 0;
         overloads = 0;
     }
 
-    /** Removes the keys: the connection is gone. */
+    /** Removes the connection's keys after it has closed. */
     public void remove() {
         for (final String name : NAMES) {
             map.remove(prefix + name);

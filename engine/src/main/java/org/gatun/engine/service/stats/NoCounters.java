@@ -1,8 +1,8 @@
 package org.gatun.engine.service.stats;
 
-/** Counters of a connection of which nothing is counted. Immutable; any thread. */
+/** A no-op {@link ConnectionCounters} for connections that are not instrumented. Immutable and thread-safe. */
 public enum NoCounters implements ConnectionCounters {
-    /** All figures 0. */
+    /** The singleton, whose counters are all 0. */
     INSTANCE;
 
     @Override
@@ -62,6 +62,6 @@ public enum NoCounters implements ConnectionCounters {
 
     @Override
     public void clear() {
-        // nothing is counted
+        // Nothing to reset.
     }
 }

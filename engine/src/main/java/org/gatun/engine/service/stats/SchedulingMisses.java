@@ -3,8 +3,8 @@ package org.gatun.engine.service.stats;
 import org.gatun.engine.config.Value;
 
 /**
- * The last times when the engine did not run for too long, the newest first, as {@code stats.schedmiss.N.timestamp}
- * (u64, ms since 1970) and {@code .delay} (float, ms). The map's thread.
+ * Publishes the most recent scheduling stalls of the engine, newest first, as {@code stats.schedmiss.N.timestamp} (u64,
+ * ms since the epoch) and {@code .delay} (float, ms). Confined to the thread that owns the statistics map.
  */
 public final class SchedulingMisses {
     private static final int COUNT_MAX = 10;
@@ -14,13 +14,13 @@ public final class SchedulingMisses {
     private final float[] delayMs = new float[COUNT_MAX];
     private int count;
 
-    /** None yet; a client can clear them by {@code stats.clear.schedmiss}. */
+    /** Creates an empty record, which clients can reset through {@code stats.clear.schedmiss}. */
     public SchedulingMisses(final StatisticsMap map) {
         this.map = map;
         map.onClear("schedmiss", this::clear);
     }
 
-    /** Adds one; the oldest of more than ten is forgotten. */
+    /** Records a stall. Only the ten most recent are kept. */
     public void add(final long atMs, final float forMs) {
         System.arraycopy(timestampMs, 0, timestampMs, 1, COUNT_MAX - 1);
         System.arraycopy(delayMs, 0, delayMs, 1, COUNT_MAX - 1);

@@ -11,14 +11,15 @@ import org.gatun.engine.config.Value;
 import org.gatun.ipc.message.CsError;
 
 /**
- * Keys whose values are computed when they are asked for. The owners of the figures add and remove keys; clients read,
- * track and clear.
+ * A map of statistics whose values are computed on demand. Engine components add and remove keys, and clients read,
+ * track and clear them.
  *
- * <p>Added and removed keys are reported at once to trackers of a prefix; changes of a single key are found by {@link
- * #poll()}. One thread: values are asked for on it, so a figure of another thread must be safe to read from here.
+ * <p>Trackers are notified immediately of added and removed keys. Value changes are detected by {@link #poll()}, for
+ * single keys only. Not thread-safe. Suppliers run on the owning thread, so values maintained by another thread must be
+ * safe to read from it.
  */
 public final class StatisticsMap {
-    /** The key under which clients clear counters. */
+    /** Prefix of the keys that clients set to reset counters. */
     private static final String CLEAR = "stats.clear.";
     private static final String CLEAR_ALL = CLEAR + "all";
 
@@ -26,7 +27,7 @@ public final class StatisticsMap {
     private final TreeMap<String, Runnable> clearers = new TreeMap<>();
     private final List<Tracking> trackings = new ArrayList<>();
 
-    /** One tracking request; ends with {@link #close()}. */
+    /** A subscription to a key or prefix, cancelled by {@link #close()}. */
     public final class Tracking implements AutoCloseable {
         private final String key;
         private final int flags;
@@ -62,20 +63,20 @@ public final class StatisticsMap {
         }
     }
 
-    /** An empty map. */
+    /** Creates an empty map. */
     public StatisticsMap() {
         for (final String section : List.of("knet", "ipc", "totem", "schedmiss")) {
             clearers.put(CLEAR + section, () -> { });
         }
     }
 
-    /** Adds a key, or gives it another source. */
+    /** Adds a key or replaces its supplier. */
     public void add(final String key, final Supplier<Value> source) {
         entries.put(key, source);
         report(key, ConfigMap.TRACK_ADD, source);
     }
 
-    /** Removes a key, if it is there. */
+    /** Removes a key if it exists. */
     public void remove(final String key) {
         final Supplier<Value> source = entries.remove(key);
         if (source != null) {
@@ -83,32 +84,33 @@ public final class StatisticsMap {
         }
     }
 
-    /** As {@link #add}, for a key that comes unseen by trackers of a prefix. */
+    /** Like {@link #add}, but does not notify trackers. */
     public void addUntracked(final String key, final Supplier<Value> source) {
         entries.put(key, source);
     }
 
-    /** Removes a key that came unseen. */
+    /** Removes a key without notifying trackers. */
     public void removeUntracked(final String key) {
         entries.remove(key);
     }
 
     /**
-     * Says how the counters of one section are cleared: {@code knet}, {@code ipc}, {@code totem} or {@code schedmiss}.
+     * Registers the action that resets the counters of one section: {@code knet}, {@code ipc}, {@code totem} or
+     * {@code schedmiss}.
      */
     public void onClear(final String section, final Runnable action) {
         clearers.put(CLEAR + section, action);
     }
 
-    /** The value now, {@code null} if there is none. */
+    /** Returns the current value of a key, or {@code null} if it has none. */
     public Value get(final String key) {
         final Supplier<Value> source = entries.get(key);
         return source == null ? null : source.get();
     }
 
     /**
-     * Gives the keys that start with {@code prefix} one by one in the order of bytes, then {@code null}; the map may
-     * change meanwhile.
+     * Returns a supplier of the keys that start with {@code prefix}, in bytewise order, followed by {@code null}. The
+     * map may be modified during the iteration.
      */
     public Supplier<String> iterate(final String prefix) {
         return new Supplier<>() {
@@ -126,7 +128,10 @@ public final class StatisticsMap {
         };
     }
 
-    /** A client sets a key: only those under {@code stats.clear.} can be. */
+    /**
+     * Handles a client's request to set a key. Only keys under {@code stats.clear.} are writable, and setting one
+     * resets counters.
+     */
     public CsError set(final String key) {
         if (!key.startsWith(CLEAR)) {
             return CsError.ACCESS;
@@ -141,7 +146,7 @@ public final class StatisticsMap {
         return known ? CsError.OK : CsError.NOT_SUPPORTED;
     }
 
-    /** What a client's attempt to delete or adjust a key comes to. */
+    /** Returns the error for a client's attempt to delete or adjust a key. */
     public CsError refuseChange(final String key) {
         return key.startsWith(CLEAR) ? CsError.NOT_SUPPORTED : CsError.ACCESS;
     }
@@ -149,9 +154,9 @@ public final class StatisticsMap {
     /**
      * Tracks a key or a prefix.
      *
-     * @param flags the {@code TRACK_…} bits of {@link ConfigMap}; a prefix needs both ADD and DELETE, and gets no
-     *     changes of values
-     * @return {@code null} if that is not supported
+     * @param flags the {@code TRACK_*} bits of {@link ConfigMap}. A prefix requires both ADD and DELETE and is not
+     *     notified of value changes.
+     * @return the subscription, or {@code null} if the flags are not supported
      */
     public Tracking track(final String key, final int flags, final Tracker tracker) {
         final int both = ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE;
@@ -163,7 +168,9 @@ public final class StatisticsMap {
         return tracking;
     }
 
-    /** Reports the tracked values that differ from those reported before. To be called every 1.5 seconds. */
+    /**
+     * Notifies trackers of values that have changed since they were last reported. Should be called every 1.5 seconds.
+     */
     public void poll() {
         for (final Tracking tracking : List.copyOf(trackings)) {
             if (isPolled(tracking)) {

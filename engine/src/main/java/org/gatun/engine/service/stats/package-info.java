@@ -1,2 +1,2 @@
-/** The map of statistics: live values under keys, as the library shows them. On the services' thread. */
+/** The statistics map: live values that clients read through cmap. Confined to the service thread. */
 package org.gatun.engine.service.stats;

@@ -3,7 +3,10 @@ package org.gatun.engine.service.sync;
 import org.gatun.ipc.message.RingId;
 
 
-/** A service that only other members have: this node takes part in its round and does nothing in it. */
+/**
+ * A no-op placeholder for a service that only other members have loaded, so that this node can take part in its
+ * synchronisation round.
+ */
 record ForeignService(int id) implements SyncService {
     @Override
     public String fullName() {
@@ -12,7 +15,7 @@ record ForeignService(int id) implements SyncService {
 
     @Override
     public void syncInit(final int[] transitional, final int[] members, final RingId ringId) {
-        // nothing is kept
+        // No state.
     }
 
     @Override
@@ -22,11 +25,11 @@ record ForeignService(int id) implements SyncService {
 
     @Override
     public void syncActivate() {
-        // nothing is kept
+        // No state.
     }
 
     @Override
     public void syncAbort() {
-        // nothing is kept
+        // No state.
     }
 }

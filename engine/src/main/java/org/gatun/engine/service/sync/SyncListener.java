@@ -1,10 +1,12 @@
 package org.gatun.engine.service.sync;
 
-/** Told when a synchronisation begins and ends. One thread. */
+/** Notified when service synchronisation starts and completes. Called on the service thread. */
 public interface SyncListener {
-    /** A configuration change: clients must wait. May be called again before the end. */
+    /**
+     * Called on a configuration change, after which client requests must wait. May be called again before completion.
+     */
     void onSyncStarted();
 
-    /** All services of all members have been synchronised. */
+    /** Called when all services on all members have been synchronised. */
     void onSyncCompleted();
 }

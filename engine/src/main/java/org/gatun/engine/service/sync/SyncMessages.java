@@ -6,7 +6,7 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.RingId;
 
 /**
- * The messages of group {@code sync}: service build (id 1) and barrier (id 0).
+ * Wire format of the messages in group {@code sync}: service build (id 1) and barrier (id 0).
  * <pre>
  *  offset  size  field     type      meaning
  *       0    16  header              {@link RequestHeader}

@@ -3,40 +3,43 @@ package org.gatun.engine.service.sync;
 import org.gatun.ipc.message.RingId;
 
 
-/** A service as the synchronisation drives it. One thread. */
+/** The hooks through which a service synchronises its state after a membership change. Called on the service thread. */
 public interface SyncService {
-    /** The service id, which is also the order of the rounds. */
+    /** Returns the service id. Services are synchronised in ascending id order. */
     int id();
 
-    /** The name in the log. */
+    /** Returns the service name used in the log. */
     String fullName();
 
     /**
-     * A regular configuration has come. The arrays are shared: read only.
+     * Starts synchronisation for a new regular configuration. The arrays are shared and must not be modified.
      *
-     * @param transitional the members that came from the same old ring as this node, ascending
-     * @param members all members, ascending
+     * @param transitional the members that come from the same old ring as this node, in ascending order
+     * @param members all members, in ascending order
      */
     void syncInit(int[] transitional, int[] members, RingId ringId);
 
     /**
-     * Sends what the other members must know. Called after each token visit until it is done.
+     * Sends this node's state to the other members. Called after each token visit until it returns true.
      *
-     * @return {@code false} to be called again: the queue is full, or something must be waited for
+     * @return {@code false} to be called again, because the send queue is full or the service is waiting for something
      */
     boolean syncProcess();
 
     /**
-     * Whether {@link #syncProcess} can make no progress until something happens outside the ring. The token may then
-     * be held, and the service must request a token callback when the wait ends.
+     * Returns whether {@link #syncProcess} can make no progress until something happens outside the ring. The token may
+     * then be held, and the service must request a token callback when the wait ends.
      */
     default boolean isSyncSuspended() {
         return false;
     }
 
-    /** Every member has sent all its data, and all of it has been delivered. */
+    /** Called when the synchronisation data of all members has been delivered. */
     void syncActivate();
 
-    /** The round of this service broke off after {@link #syncProcess} had begun; another {@link #syncInit} follows. */
+    /**
+     * Called when a configuration change aborts this service's round during the {@link #syncProcess} phase. Another
+     * {@link #syncInit} follows.
+     */
     void syncAbort();
 }

@@ -14,22 +14,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the services of all members to one state after each configuration change, service by service.
+ * Synchronises the state of all services across the members after each configuration change, one service at a time.
  *
- * <p>Each member names its services (service build); the union of all lists, ascending, is worked off in rounds. In a
- * round each member sends the service's data, then a barrier; when the barriers of all members have come, the data of
- * all has been seen, since messages are totally ordered. A new configuration breaks the work off and starts it again.
+ * <p>Each member first lists its services in a service build message. The union of these lists is processed in
+ * ascending order, one round per service. In a round, each member sends the service's data followed by a barrier.
+ * Messages are totally ordered, so all data has been delivered once all barriers have arrived. A new configuration
+ * aborts the process and restarts it.
  * <pre>
  *  state    event                           next     action
- *  any      regular configuration           BUILD    init of each local service; service build is sent
- *  BUILD    last service build              PROCESS  the lists are united
- *  PROCESS  token visit, service done       BARRIER  barrier is sent
- *  BARRIER  last barrier                    PROCESS  activate; the next service, or
- *                                           IDLE     after the last one: completed
- *  PROCESS  configuration change            IDLE     abort of the current service
+ *  any      regular configuration           BUILD    init each local service; send service build
+ *  BUILD    last service build              PROCESS  merge the service lists
+ *  PROCESS  token visit, service done       BARRIER  send barrier
+ *  BARRIER  last barrier                    PROCESS  activate; go to the next service, or
+ *                                           IDLE     complete after the last one
+ *  PROCESS  configuration change            IDLE     abort the current service
  * </pre>
- * A barrier of another member may come while this one is still in PROCESS. Not thread-safe: one thread owns it.
- * Source: corosync exec/sync.c.
+ * Another member's barrier may arrive while this node is still in PROCESS. Not thread-safe. Source: corosync
+ * exec/sync.c.
  */
 public final class Synchroniser {
     private enum State { IDLE, BUILD, PROCESS, BARRIER }
@@ -53,24 +54,24 @@ public final class Synchroniser {
     private boolean buildUnsent;
     private boolean processed;
 
-    /** It is in progress from the start, until the first configuration has been synchronised. */
+    /** Creates a synchroniser, which counts as in progress until the first configuration has been synchronised. */
     public Synchroniser(final Groups groups, final SyncListener listener) {
         this.groups = groups;
         this.listener = listener;
     }
 
-    /** Adds a local service, from the next regular configuration on. */
+    /** Registers a local service, effective from the next regular configuration. */
     public void add(final SyncService service) {
         local.add(service);
         local.sort(Comparator.comparingInt(SyncService::id));
     }
 
-    /** Whether clients must wait. */
+    /** Returns whether synchronisation is in progress, in which case clients must wait. */
     public boolean inProgress() {
         return inProgress;
     }
 
-    /** A configuration change, as the ring reports it; the arrays are kept and not changed. */
+    /** Handles a configuration change reported by the ring. The member array is retained but not modified. */
     public void onConfigurationChange(final boolean isTransitional, final RingId newRingId, final int[] newMembers) {
         if (inProgress) {
             breakOff();
@@ -84,7 +85,7 @@ public final class Synchroniser {
         }
     }
 
-    /** A message of group {@code sync}; anything may be in it. */
+    /** Handles a message in group {@code sync}. The content is untrusted. */
     public void onMessage(final int nodeId, final MemorySegment segment, final long offset, final int length) {
         if (length < SyncMessages.BARRIER_LENGTH || !SyncMessages.hasRing(segment, offset, ringId)) {
             return;
@@ -96,7 +97,7 @@ public final class Synchroniser {
         }
     }
 
-    /** A token visit has ended. */
+    /** Continues the synchronisation after a token visit. */
     public void onTokenSent() {
         if (state == State.BUILD && buildUnsent) {
             sendServiceBuild();
@@ -171,7 +172,7 @@ public final class Synchroniser {
         if (state != State.PROCESS && state != State.BARRIER) {
             return;
         }
-        // A member sends its own barrier last of all in its round, so all barriers are there only in state BARRIER.
+        // This node sends its barrier last in its round, so the barrier set can only be complete in state BARRIER.
         if (allReceived(nodeId) && state == State.BARRIER) {
             final SyncService service = rounds.get(current);
             LOGGER.debug("Committing synchronization for {}", service.fullName());
@@ -208,7 +209,7 @@ public final class Synchroniser {
         return groups.multicast(GroupName.SYNC, message, 0, SyncMessages.BARRIER_LENGTH, message, 0, 0);
     }
 
-    /** Marks a sender; whether all members are marked now. A sender that is no member is ignored. */
+    /** Records a message from a member and returns whether all members have now sent one. Non-members are ignored. */
     private boolean allReceived(final int nodeId) {
         boolean all = true;
         for (int i = 0; i < members.length; i++) {

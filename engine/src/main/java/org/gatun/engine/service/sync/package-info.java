@@ -1,2 +1,2 @@
-/** The synchronisation of the services after each configuration change. Runs on the services' thread. */
+/** Synchronisation of service state after each configuration change. Confined to the service thread. */
 package org.gatun.engine.service.sync;

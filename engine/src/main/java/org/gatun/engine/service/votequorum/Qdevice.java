@@ -8,7 +8,7 @@ import org.gatun.ipc.message.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The quorum device of this node: its registration, its vote and its deadlines. On the services' thread. */
+/** The state of this node's quorum device: its registration, vote and timeouts. Confined to the service thread. */
 final class Qdevice {
     private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
     private static final long MS = 1_000_000L;
@@ -49,7 +49,7 @@ final class Qdevice {
         return !name.isEmpty();
     }
 
-    /** A synchronisation has begun: an active device must cast its vote for the new ring. */
+    /** Called when synchronisation starts. An active device must then vote for the new ring within the sync timeout. */
     void onSyncInit() {
         if (count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED) && count.us.is(VoteNode.FLAG_QDEVICE_ALIVE)) {
             awaited = true;
@@ -57,7 +57,7 @@ final class Qdevice {
         }
     }
 
-    /** Whether the synchronisation has to wait for the device. */
+    /** Returns whether synchronisation must wait for the device's vote. */
     boolean isAwaited() {
         return awaited;
     }
@@ -162,7 +162,11 @@ final class Qdevice {
         answers.status(session, result);
     }
 
-    /** {@code null} if the flag was set or cleared; else the refusal. */
+    /**
+     * Sets or clears the master-wins flag.
+     *
+     * @return {@code null} on success, otherwise the error for the client
+     */
     CsError masterWins(final String told, final boolean allow) {
         final CsError refusal = mayOperate ? check(told) : CsError.ACCESS;
         if (refusal == null) {

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The most expected votes ever seen, over restarts: file {@code ev_tracking} of the state directory, 4 bytes, unsigned,
- * in host byte order ({@code exec/votequorum.c}). Without such a directory, or where the file cannot be used, they are
- * in memory alone. On the services' thread.
+ * Persists the highest expected votes ever seen across restarts, in the file {@code ev_tracking} of the state
+ * directory: 4 bytes, unsigned, host byte order ({@code exec/votequorum.c}). If there is no state directory or the file
+ * is unusable, the value is kept in memory only. Confined to the service thread.
  */
 final class TrackingFile {
     private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
@@ -27,13 +27,20 @@ final class TrackingFile {
     private final Background background;
     private final Path file;
 
-    /** @param stateDirectory {@code null} = there is none */
+    /**
+     * Creates the store.
+     *
+     * @param stateDirectory the state directory, or {@code null} if there is none
+     */
     TrackingFile(final Path stateDirectory, final Background background) {
         this.background = background;
         file = stateDirectory == null ? null : stateDirectory.resolve("ev_tracking");
     }
 
-    /** The votes; 0 where there is no file or half of one, which is made then. At the start, while nobody waits. */
+    /**
+     * Reads the stored votes. If the file is missing, truncated or unreadable, writes and returns 0. Blocks, so it is
+     * only called at startup.
+     */
     int load() {
         if (file == null) {
             return 0;
@@ -50,7 +57,7 @@ final class TrackingFile {
         return 0;
     }
 
-    /** Has the votes written; returns at once. */
+    /** Writes the votes asynchronously. */
     void store(final int votes) {
         if (file != null) {
             background.execute(() -> {

@@ -8,7 +8,7 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
-/** The answers to votequorum's library requests. On the services' thread. */
+/** Encodes and sends the responses to votequorum client requests. Confined to the service thread. */
 final class VoteAnswers {
     private final MemorySegment answer = Arena.ofAuto().allocate(VoteQuorumMessages.INFO_LENGTH, 8);
 
@@ -17,7 +17,7 @@ final class VoteAnswers {
         session.respond(answer, 0, ResponseHeader.LENGTH);
     }
 
-    /** Answers what a node's count is; {@code node} is {@code null} for an unknown one. */
+    /** Sends the vote information of a node, or {@code NOT_EXIST} if {@code node} is {@code null}. */
     void info(final ClientSession session, final VoteCount count, final VoteNode node, final String deviceName) {
         final int length = VoteQuorumMessages.INFO_LENGTH;
         Marshal.clear(answer, 0, length);

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the {@code quorum} section into the vote count: once at the start, where a contradiction is fatal, and again
- * at run time, where it is logged and the safer reading taken. On the services' thread.
+ * Applies the {@code quorum} configuration section to the vote count. Conflicting settings are fatal at startup. At run
+ * time they are logged and the safer interpretation is used. Confined to the service thread.
  */
 final class VoteConfigurator {
     private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
@@ -29,7 +29,7 @@ final class VoteConfigurator {
         this.trackingFile = trackingFile;
     }
 
-    /** What stays as it is at run time, then everything else; contradictions are fatal. */
+    /** Applies the startup-only settings, then all others. Conflicting settings are fatal. */
     void start() {
         final VoteSettings s = VoteSettings.read(config);
         count.lastManStanding = s.lastManStanding();
@@ -56,12 +56,15 @@ final class VoteConfigurator {
         }
     }
 
-    /** Reads again what may change at run time. */
+    /** Reapplies the settings that can change at run time. */
     void reread() {
         apply(VoteSettings.read(config), false);
     }
 
-    /** How long after a loss the survivors become the whole cluster ({@code last_man_standing}). */
+    /**
+     * Returns the {@code last_man_standing} window: the delay after losing nodes before the survivors count as the
+     * whole cluster.
+     */
     int lastManStandingWindowMs() {
         return lastManStandingWindowMs;
     }
@@ -111,7 +114,7 @@ final class VoteConfigurator {
         if (!count.waitForAll && count.waitForAllStatus) {
             count.setWaitForAllStatus(false);
         }
-        // Without a device in the configuration one may register all the same; it has no votes.
+        // A device may register even if none is configured, but it then has no votes.
         qdevice.configure(operate || !s.device(), s.deviceTimeout(), s.deviceSyncTimeout());
         if (s.device()) {
             config.put("runtime.votequorum.qdevice_can_operate", Value.ofU8(operate ? 1 : 0));
@@ -141,7 +144,7 @@ final class VoteConfigurator {
     }
 
     private void setVotes(final VoteSettings s, final boolean operate) {
-        // Those that were tracked stand for the configured ones; the first time, the nodelist does.
+        // Tracked expected votes replace the configured ones. On first start there are none, and the nodelist applies.
         final int configured = count.expectedVotesTracking && s.nodes() > 0 ? count.trackingBarrier : s.expectedVotes();
         final VoteSettings.Votes votes = s.votes(operate, configured);
         count.device.votes = votes.ofDevice();

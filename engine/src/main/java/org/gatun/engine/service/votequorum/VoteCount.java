@@ -10,25 +10,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The arithmetic of the votes: which quorum is needed, whether it is there. No message is sent or received here. On the
- * services' thread.
+ * The votequorum arithmetic: computes the votes required for quorum and whether this partition has them. Sends and
+ * receives no messages. Confined to the service thread.
  */
 final class VoteCount {
     private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
-    /** The C engine keeps its quorum in a byte. */
+    /** C corosync stores the quorum in a single byte. */
     private static final int QUORUM_MASK = 0xff;
-    /** As many as a ring can have. */
+    /** Maximum number of nodes in a ring. */
     static final int NODES_MAX = 384;
 
-    /** What others must be told of a recount. */
+    /** Notified of changes caused by a recalculation. */
     interface Listener {
-        /** Our expected votes grew with the votes that are there. */
+        /** Called when this node's expected votes have been raised to match the votes present. */
         void onExpectedVotes(int expectedVotes);
 
-        /** The expected votes are more than was ever tracked. */
+        /** Called when the expected votes exceed the highest value tracked so far. */
         void onTrackingBarrier(int expectedVotes);
 
-        /** The verdict is not what it was. */
+        /** Called when this partition has gained or lost quorum. */
         void onVerdictChanged();
     }
 
@@ -73,10 +73,10 @@ final class VoteCount {
     }
 
     /**
-     * Puts a new node where the C engine has it: before the first of a greater id, else before the last of the list. If
-     * there are as many as may be, the first that is no member any more makes room.
+     * Inserts a new node at the position C corosync uses: before the first node with a greater id, otherwise before the
+     * last node. If the list is full, the first dead node is evicted.
      *
-     * @return {@code null} if all of those are members
+     * @return the node, or {@code null} if the list is full and has no dead node
      */
     VoteNode create(final int id) {
         if (nodes.size() == NODES_MAX && !removeDead()) {
@@ -100,11 +100,13 @@ final class VoteCount {
         return false;
     }
 
-    /** The result of a calculation. */
+    /** The votes required for quorum and the votes present. */
     record Figures(int quorum, int totalVotes) {
     }
 
-    /** What quorum the present members need. {@code maximum} above 0 stands for the highest expected votes. */
+    /**
+     * Calculates the quorum for the current members. A positive {@code maximum} overrides the highest expected votes.
+     */
     Figures calculate(final boolean allowDecrease, final int maximum) {
         int most = maximum;
         if (allowDownscale && allowDecrease && most > 0) {
@@ -137,7 +139,7 @@ final class VoteCount {
         return new Figures(needed, total);
     }
 
-    /** The highest expected votes among the members. */
+    /** Returns the highest expected votes among the members. */
     int highestExpected() {
         int highest = 0;
         for (final VoteNode node : nodes) {
@@ -148,7 +150,7 @@ final class VoteCount {
         return highest;
     }
 
-    /** The sum of the members' votes, without a device. */
+    /** Returns the sum of the members' votes, excluding the quorum device. */
     int votesOfMembers() {
         int total = 0;
         for (final VoteNode node : nodes) {
@@ -159,7 +161,7 @@ final class VoteCount {
         return total;
     }
 
-    /** Counts anew and decides. */
+    /** Recalculates the quorum and updates the quorate state. */
     void recalculate(final boolean allowDecrease, final boolean byCurrentNodes) {
         int total = 0;
         int count = 0;
@@ -267,7 +269,7 @@ final class VoteCount {
         config.put("runtime.votequorum.highest_node_id", Value.ofU32(Integer.toUnsignedLong(highestId)));
     }
 
-    /** Whether the lowest node of the last quorate membership is a member now. */
+    /** Returns whether the node with the lowest id in the last quorate membership is still a member. */
     boolean hasLowest() {
         return TieBreaker.contains(members, lowestId);
     }

@@ -4,36 +4,36 @@ import java.util.Set;
 import org.gatun.engine.config.ConfigMap;
 
 /**
- * What the votes of a partition come to with a configuration that is not in force.
+ * The predicted vote count of a partition under a configuration that is not in effect.
  *
- * @param quorum how many votes the partition needs
- * @param votes how many it has
+ * @param quorum the votes required for quorum
+ * @param votes the votes that the partition has
  */
 public record VoteForecast(int quorum, int votes) {
     private static final VoteCount.Listener NOBODY = new VoteCount.Listener() {
         @Override
         public void onExpectedVotes(final int expectedVotes) {
-            // There is nobody to be told.
+            // A forecast has no side effects.
         }
 
         @Override
         public void onTrackingBarrier(final int expectedVotes) {
-            // There is nobody to be told.
+            // A forecast has no side effects.
         }
 
         @Override
         public void onVerdictChanged() {
-            // There is nobody to be told.
+            // A forecast has no side effects.
         }
     };
 
     /**
-     * Counts the votes.
+     * Computes the forecast for a partition.
      *
-     * @param config      with a nodelist
-     * @param ownId       a node of the partition
-     * @param members     all of them; those that the nodelist does not have are left out
-     * @param deviceVotes whether a quorum device gives this partition its votes
+     * @param config a configuration that contains a nodelist
+     * @param ownId one node of the partition
+     * @param members all nodes of the partition. Nodes missing from the nodelist are ignored.
+     * @param deviceVotes whether a quorum device votes for this partition
      */
     public static VoteForecast of(final ConfigMap config, final int ownId, final Set<Integer> members,
         final boolean deviceVotes) {

@@ -8,16 +8,16 @@ import org.gatun.engine.service.ServiceContext;
 import org.gatun.ipc.message.Marshal;
 
 /**
- * The executive messages of votequorum and how they are sent.
+ * Encodes and sends the executive messages of votequorum.
  * <pre>
- *  fn  name               size  layout behind the 16-byte header
+ *  fn  name               size  layout after the 16-byte header
  *   0  node info            32  u32 nodeid @16, u32 votes @20, u32 expected votes @24, u32 flags @28
  *   1  reconfigure          32  u32 nodeid @16, u32 value @20,
  *                               u8 param @24 (1 expected votes, 2 votes, 3 cancel wait for all)
  *   2  qdevice (un)register 280 u32 operation @16 (1 register, 0 unregister), char[255] name @20
  *   3  qdevice rename       528 char[255] old @16, char[255] new @271
  * </pre>
- * Source: corosync {@code exec/votequorum.c}, 3.1.7. On the services' thread.
+ * Source: corosync {@code exec/votequorum.c}, 3.1.7. Confined to the service thread.
  */
 final class VoteMessages {
     static final int NODE_INFO = 0;
@@ -76,7 +76,7 @@ final class VoteMessages {
         return context.multicast(service, QDEVICE_RENAME, message, RENAME_LENGTH);
     }
 
-    /** A device's name at {@code o}. */
+    /** Reads a quorum device name at the given offset. */
     static String name(final MemorySegment m, final long o) {
         return Marshal.getText(m, o, NAME_CAPACITY);
     }

@@ -1,6 +1,6 @@
 package org.gatun.engine.service.votequorum;
 
-/** A node as the vote count knows it: every node ever seen since the start, or the quorum device (node id 0). */
+/** The votequorum state of a node seen since startup, or of the quorum device (node id 0). */
 final class VoteNode {
     static final int MEMBER = 1;
     static final int DEAD = 2;

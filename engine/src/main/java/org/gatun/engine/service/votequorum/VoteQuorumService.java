@@ -16,7 +16,9 @@ import org.gatun.ipc.message.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The vote quorum service (service 5), the provider of the quorum service's verdict. On the services' thread. */
+/**
+ * The votequorum service (id 5): the quorum provider that decides by counting votes. Confined to the service thread.
+ */
 public final class VoteQuorumService extends Service implements VoteCount.Listener {
     /** The service id. */
     public static final int ID = 5;
@@ -40,7 +42,7 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
     private boolean processed;
     private boolean registerSent;
 
-    /** Not started. */
+    /** Creates the service without starting it. */
     public VoteQuorumService(final QuorumVerdict verdict) {
         super(ID, "votequorum", "corosync vote quorum service v1.0", "votequorum");
         this.verdict = verdict;
@@ -104,7 +106,7 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
         qdevice.onDisconnect(session);
     }
 
-    // ---- configuration at run time
+    // ---- run-time configuration
 
     private void onKey(final String key, final Value now) {
         if (!key.equals("quorum.cancel_wait_for_all")) {
@@ -145,7 +147,7 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
         if (id == 0) {
             onDeviceInfo(from, votes);
         } else if (id != from) {
-            // It would be a member for ever, as no change of the membership takes it away.
+            // Accepting this would make the node a member forever, because no membership change would remove it.
             LOGGER.warn("Ignoring vote information that node {} sent for node {}: a node may report only its own votes", Integer.toUnsignedString(from),
                 Integer.toUnsignedString(id));
         } else {

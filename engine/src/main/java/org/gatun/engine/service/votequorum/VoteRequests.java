@@ -13,7 +13,7 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.RingId;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
-/** What clients ask of votequorum. On the services' thread. */
+/** Handles votequorum client requests. Confined to the service thread. */
 final class VoteRequests {
     private final VoteAnswers answers;
     private ConfigMap config;
@@ -27,7 +27,7 @@ final class VoteRequests {
         this.answers = answers;
     }
 
-    /** What the requests are about; before the first of them. */
+    /** Injects the service state. Must be called before the first request. */
     void start(final ConfigMap newConfig, final VoteCount newCount, final VoteMessages newMessages,
         final VoteTrackers newTrackers, final Qdevice newQdevice) {
         config = newConfig;
@@ -37,7 +37,7 @@ final class VoteRequests {
         qdevice = newQdevice;
     }
 
-    /** The ring of the last synchronisation: the one that a device must name. */
+    /** Sets the ring id of the latest synchronisation, which the quorum device must quote when it polls. */
     void ring(final RingId newRingId) {
         ringId = newRingId;
     }
@@ -46,7 +46,7 @@ final class VoteRequests {
         return ringId;
     }
 
-    /** All of them, in the order of their ids. */
+    /** Returns the request handlers, indexed by request id. */
     LibraryRequest[] all() {
         return new LibraryRequest[] {
             free(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, this::getInfo),

@@ -6,17 +6,17 @@ import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.KeyCursor;
 
 /**
- * The {@code quorum} section and the nodelist's votes, as they stand in the configuration map. Immutable; times in
+ * An immutable snapshot of the {@code quorum} section and the nodelist's votes in the configuration map. Times are in
  * milliseconds.
  *
- * @param nodes entries of the nodelist, 0 = none
- * @param nodelistVotes their votes
- * @param evenlyOne every node of the nodelist has one vote
- * @param ownVotes of this node
- * @param expectedVotes as configured, 0 = not
- * @param waitForAll {@code null} = not configured: follows two_node
- * @param device a quorum device is configured
- * @param deviceVotes {@code -1} = not configured
+ * @param nodes the number of nodelist entries, 0 if there is no nodelist
+ * @param nodelistVotes the total votes of the nodelist
+ * @param evenlyOne whether every node in the nodelist has exactly one vote
+ * @param ownVotes this node's votes
+ * @param expectedVotes the configured expected votes, or 0 if unset
+ * @param waitForAll the wait_for_all setting, or {@code null} if it is unset and follows two_node
+ * @param device whether a quorum device is configured
+ * @param deviceVotes the device's votes, or {@code -1} if unset
  */
 record VoteSettings(
     int nodes,
@@ -37,15 +37,15 @@ record VoteSettings(
     int deviceTimeout,
     int deviceSyncTimeout) {
 
-    /** Votes that are expected of nodes and device together, and those of the device. */
+    /** The expected votes of the nodes and quorum device together, and the device's share. */
     record Votes(int expected, int ofDevice) {
     }
 
     /**
-     * What the votes come to.
+     * Computes the expected votes and the device's votes.
      *
-     * @param operate    there is a device, and nothing speaks against it
-     * @param configured expected votes that stand for those of the nodelist, 0 = none
+     * @param operate whether a quorum device is configured and no other setting conflicts with it
+     * @param configured expected votes that override those of the nodelist, or 0 for none
      */
     Votes votes(final boolean operate, final int configured) {
         if (operate && deviceVotes < 0 && configured == 0) {
@@ -82,7 +82,7 @@ record VoteSettings(
             (int)config.getU32("quorum.device.sync_timeout", 30_000));
     }
 
-    /** The numbers of the nodelist's entries. */
+    /** Returns the indices of the nodelist entries. */
     static List<String> positions(final ConfigMap config) {
         final List<String> positions = new ArrayList<>();
         final KeyCursor keys = config.iterate("nodelist.node.");

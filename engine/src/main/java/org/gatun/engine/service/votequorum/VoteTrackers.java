@@ -10,7 +10,9 @@ import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.RingId;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
-/** The clients that track the vote count, and the events for them. On the services' thread. */
+/**
+ * The clients subscribed to votequorum notifications. Encodes and sends their events. Confined to the service thread.
+ */
 final class VoteTrackers {
     private record Tracker(ClientSession session, long context) {
     }
@@ -53,7 +55,10 @@ final class VoteTrackers {
         }
     }
 
-    /** All nodes ever seen with their states; the device behind them, without one, if it is registered here. */
+    /**
+     * Sends a quorum event listing every known node with its state. If the quorum device is registered on this node, it
+     * comes last, without a state.
+     */
     void sendQuorum(final ClientSession session, final long context) {
         final boolean device = count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED);
         final int pairs = count.nodes.size() + (device ? 1 : 0);

@@ -1,5 +1,5 @@
 /**
- * The vote quorum service: counts votes and gives the quorum service its verdict. All nodes tell each other their votes
- * in each synchronisation; the arithmetic is in {@link org.gatun.engine.service.votequorum.VoteCount}.
+ * The votequorum service: counts votes and reports the quorum state to the quorum service. Nodes exchange their votes
+ * in every synchronisation. The arithmetic is in {@link org.gatun.engine.service.votequorum.VoteCount}.
  */
 package org.gatun.engine.service.votequorum;

@@ -1,16 +1,19 @@
 package org.gatun.engine.service.wd;
 
-/** What the watchdog service does to the machine. On the services' thread. */
+/**
+ * The host operations used by the watchdog service: the watchdog device, reboot and power-off. Called on the service
+ * thread.
+ */
 interface Hardware {
-    /** An open watchdog device, which resets the machine when {@link #keepAlive} does not come in time. */
+    /** An open watchdog device, which resets the host unless {@link #keepAlive} is called in time. */
     interface Device {
-        /** What it calls itself, empty if it does not say. */
+        /** Returns the device's identity string, or an empty string if it is unavailable. */
         String identity();
 
-        /** Whether its time-out can be set. */
+        /** Returns whether the device's timeout can be set. */
         boolean hasTimeout();
 
-        /** Its time-out in seconds, {@code otherwise} if it does not say. */
+        /** Returns the device's timeout in seconds, or {@code otherwise} if it cannot be read. */
         int timeout(int otherwise);
 
         void setTimeout(int seconds);
@@ -19,18 +22,26 @@ interface Hardware {
 
         void keepAlive();
 
-        /** Says that this end is meant, so that closing the device stops it; 0 or the negated errno. */
+        /**
+         * Writes the magic close character, so that closing the device disarms it.
+         *
+         * @return a negative errno on failure
+         */
         int sayGoodbye();
     }
 
     boolean isWritable(String path);
 
-    /** {@code null} if the device cannot be opened. Starts the time. */
+    /**
+     * Opens a watchdog device, which starts its countdown.
+     *
+     * @return the device, or {@code null} if it cannot be opened
+     */
     Device open(String path);
 
-    /** Restarts the machine at once; returns only where that failed. */
+    /** Reboots the host immediately. Returns only on failure. */
     void reboot();
 
-    /** Switches the machine off at once; returns only where that failed. */
+    /** Powers off the host immediately. Returns only on failure. */
     void powerOff();
 }

@@ -13,7 +13,7 @@ import org.gatun.natives.linux.Watchdog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The machine that the engine runs on. */
+/** Accesses the real host's watchdog device and reboot system call. */
 final class SystemHardware implements Hardware {
     private static final Logger LOGGER = LoggerFactory.getLogger("WD");
 
@@ -46,7 +46,10 @@ final class SystemHardware implements Hardware {
         LOGGER.error("Could not {} the machine: {}", what, Errno.describe("reboot", Machine.reboot(command)));
     }
 
-    /** Lives as long as the process: a watchdog that is closed without a word resets the machine. */
+    /**
+     * A watchdog device file that stays open for the life of the process, because closing it without the magic
+     * character resets the host.
+     */
     private static final class FileDevice implements Device {
         private final int fd;
         private final MemorySegment argument = Arena.global().allocate(Watchdog.WATCHDOG_INFO_SIZE, 4);

@@ -5,7 +5,9 @@ import org.gatun.engine.service.Timers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the device, if there is one, from resetting the machine, twice in each time-out, until {@link #giveUp}. */
+/**
+ * Sends keep-alives to the watchdog device, if there is one, twice per timeout period, until {@link #giveUp} is called.
+ */
 final class Tickler {
     private static final Logger LOGGER = LoggerFactory.getLogger("WD");
     private static final long NANOS_PER_MS = 1_000_000;
@@ -23,19 +25,19 @@ final class Tickler {
         this.periodMs = timeoutS * MS_PER_S / 2;
     }
 
-    /** The time-out in force. */
+    /** Returns the effective timeout in seconds. */
     int timeoutS() {
         return timeoutS;
     }
 
-    /** Takes an open device on. */
+    /** Attaches an open device, sets its timeout and enables it. */
     void attach(final Hardware.Device open) {
         device = open;
         useTimeout(timeoutS);
         device.enable();
     }
 
-    /** Sets the device's time-out, if it has another, and tickles accordingly. */
+    /** Sets the device's timeout, if it differs, and adjusts the keep-alive period. */
     void useTimeout(final int seconds) {
         final int before = device == null ? 0 : device.timeout(0);
         if (seconds == before) {
@@ -58,12 +60,12 @@ final class Tickler {
         LOGGER.debug("The tickle timeout is {} ms", periodMs);
     }
 
-    /** Tickles no more: the device resets the machine when its time-out is over. */
+    /** Stops the keep-alives, so that the device resets the host when its timeout expires. */
     void giveUp() {
         inOrder = false;
     }
 
-    /** The engine ends in order. */
+    /** Stops the keep-alives and disarms the device on orderly engine shutdown. */
     void stop() {
         timer.cancel();
         if (device != null) {

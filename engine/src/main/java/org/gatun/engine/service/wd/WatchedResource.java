@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A resource under {@code resources.TYPE.NAME.}, from the moment when it has a key {@code state} until that is deleted.
- * It fails when the one who looks after it says so in {@code state}, or is more than half a period late with {@code
- * last_updated}.
+ * Supervises a resource under {@code resources.TYPE.NAME.} for as long as its {@code state} key exists. The resource
+ * fails if its owner reports failure in {@code state}, or is more than half a period late in updating
+ * {@code last_updated}.
  *
- * <p>A {@code poll_period} counts when the resource is made, and not later, as in corosync. On the services' thread.
+ * <p>As in corosync, {@code poll_period} is read only when the resource is created. Confined to the service thread.
  */
 final class WatchedResource {
     private static final Logger LOGGER = LoggerFactory.getLogger("WD");
@@ -39,8 +39,10 @@ final class WatchedResource {
     private String recovery;
 
     /**
-     * @param path with the dot at its end
-     * @param onFailure is given the recovery
+     * Creates a supervisor for one resource.
+     *
+     * @param path the resource's key prefix, including the trailing dot
+     * @param onFailure called with the value of the {@code recovery} key when the resource fails
      */
     WatchedResource(final ServiceContext context, final String path, final String name,
         final Consumer<String> onFailure) {
@@ -53,7 +55,11 @@ final class WatchedResource {
         this.state = new ResourceState(LOGGER, name);
     }
 
-    /** Begins to watch; {@code false} if that waits for more keys. */
+    /**
+     * Starts supervising the resource.
+     *
+     * @return false if required keys are still missing
+     */
     boolean start() {
         final Value period = config.get(path + "poll_period");
         if (period == null || period.type() != ValueType.U64) {
@@ -70,7 +76,7 @@ final class WatchedResource {
         if (!hasKeys()) {
             return false;
         }
-        // Whoever looks after it gets time to begin.
+        // Give the resource's owner a grace period to start.
         check.start(Math.max(2 * periodMs, PERIOD_DEFAULT_MS) * NANOS_PER_MS);
         state.enter(State.RUNNING, Event.CONFIG_CHANGED);
         return true;

@@ -12,9 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watchdog (service 7): the device, and the resources for which it is tickled. A resource's key {@code recovery}
- * says what its failure does: {@code watchdog} and {@code quit} end the tickling, {@code reboot} restarts the machine
- * at once, {@code shutdown} switches it off at once, any other word does nothing. On the services' thread.
+ * The watchdog service (id 7): keeps the watchdog device alive while the supervised resources are healthy. A resource's
+ * {@code recovery} key selects the action on failure: {@code watchdog} and {@code quit} stop the keep-alives,
+ * {@code reboot} reboots immediately, {@code shutdown} powers off immediately, and any other value does nothing.
+ * Confined to the service thread.
  */
 public final class WdService extends Service {
     /** The service id. */
@@ -32,7 +33,7 @@ public final class WdService extends Service {
     private ServiceContext context;
     private Tickler tickler;
 
-    /** Of this machine. */
+    /** Creates a service that controls the real host. */
     public WdService() {
         this(new SystemHardware());
     }
@@ -71,7 +72,7 @@ public final class WdService extends Service {
         context.config().track(TIMEOUT, ConfigMap.TRACK_MODIFY, (key, event, newValue, oldValue) -> timeoutChanged());
     }
 
-    /** Only a u32 is seen. */
+    /** Returns the configured timeout, or {@code null} if the key is missing or not a u32. */
     private Value timeout() {
         final Value value = context.config().get(TIMEOUT);
         return value != null && value.type() == ValueType.U32 ? value : null;
@@ -129,7 +130,11 @@ public final class WdService extends Service {
         }
     }
 
-    /** Watches the resource of a key, if this is its state; {@code false} if it is not, or other keys lack. */
+    /**
+     * Starts supervising a resource if the key is its {@code state} key.
+     *
+     * @return false if it is another key or required keys are missing
+     */
     private boolean watch(final String key) {
         final Matcher matcher = RESOURCE.matcher(key);
         return matcher.lookingAt() && matcher.group(3).equals("state")

@@ -1,5 +1,5 @@
 /**
- * The watchdog: tickles the machine's watchdog device while the resources with a recovery are in order, or restarts the
- * machine.
+ * The watchdog service: keeps the host's watchdog device alive while the supervised resources are healthy, and runs
+ * their recovery action, such as a reboot, when they fail.
  */
 package org.gatun.engine.service.wd;

@@ -3,12 +3,12 @@ package org.gatun.engine.totem.pg;
 import java.util.Arrays;
 
 /**
- * The reassemblies of each originator, one for each phase. Found without allocation; made on first use. Originators
- * that leave give their place back. One thread.
+ * A hash table of reassembly buffers, one per originating node and phase. Buffers are created on first use, and lookups
+ * do not allocate. The buffers of a node that leaves are reset. Not thread-safe.
  */
 final class AssemblyTable {
     private static final int PHASES = 2;
-    /** Twice the most processors, as a power of two: probing stays short. */
+    /** A power of two above twice the maximum number of nodes, which keeps probe sequences short. */
     private static final int PLACES = 1024;
     private static final int MASK = PLACES - 1;
     private static final int MOST = 512;
@@ -17,19 +17,19 @@ final class AssemblyTable {
     private final Reassembly[][] places = new Reassembly[PLACES][];
     private int size;
 
-    /** The unfinished message of a node in a phase, {@code null} if there is none. */
+    /** Returns a node's partially reassembled message in the given phase, or {@code null} if there is none. */
     Reassembly unfinished(final int nodeId, final int phase) {
         final Reassembly[] both = places[place(nodeId)];
         final Reassembly assembly = both == null ? null : both[phase];
         return assembly != null && assembly.isInUse() ? assembly : null;
     }
 
-    /** The reassembly of a node in a phase. */
+    /** Returns a node's reassembly buffer for the given phase, creating it if necessary. */
     Reassembly use(final int nodeId, final int phase) {
         int place = place(nodeId);
         if (places[place] == null) {
             if (size == MOST) {
-                // More originators than a ring can have: what strangers left behind goes.
+                // More originators than a ring can have: drop the stale entries of non-members by clearing the table.
                 clear();
                 place = place(nodeId);
             }
@@ -43,7 +43,7 @@ final class AssemblyTable {
         return places[place][phase];
     }
 
-    /** Gives up the unfinished messages of a node, in both phases. */
+    /** Discards a node's partial messages in both phases. */
     void discard(final int nodeId) {
         final Reassembly[] both = places[place(nodeId)];
         if (both != null) {

@@ -1,22 +1,22 @@
 package org.gatun.engine.totem.pg;
 
 /**
- * The figures of the keys {@code stats.pg.*}, and what was dropped. Written by the ring's
- * thread, what was dropped by that of the {@link Unpacker}.
+ * The counters behind {@code stats.pg.*}, plus drop counters. The drop counters are written by the {@link Unpacker}'s
+ * thread, and all others by the ring thread.
  */
 public final class GroupCounters {
-    /** Messages of this node that the ring was given to send. */
+    /** Messages that this node has queued for sending. */
     public long messagesQueued;
-    /** Units set aside, and one. */
+    /** Reserved send queue units, plus one. */
     public int msgReserved = 1;
-    /** Units free when last looked at. */
+    /** Free send queue units at the last check. */
     public int msgQueueAvail;
-    /** Packets and messages whose lengths do not add up. */
+    /** Packets and messages dropped because of inconsistent lengths. */
     public long packetsDropped;
-    /** Messages that grew beyond the largest size. */
+    /** Messages dropped because they exceeded the maximum size during reassembly. */
     public long messagesTooLong;
 
-    /** Nothing reserved, nothing dropped. */
+    /** Creates counters with no reservations and no drops. */
     public GroupCounters() {
     }
 }

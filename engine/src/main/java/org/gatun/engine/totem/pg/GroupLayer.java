@@ -15,13 +15,13 @@ import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.ipc.message.RingId;
 
 /**
- * Process groups over the ring: packing, fragmentation, reservation and queue levels; what is delivered goes on to be
- * taken apart by an {@link Unpacker}. One thread, that of the ring.
+ * The Totem process group layer: packs and fragments outgoing messages, and manages send queue reservations and levels.
+ * Delivered packets are passed on to an {@link Unpacker}. Confined to the ring thread.
  *
- * <p>Made before the ring, which takes it as its listener; {@link #bind} joins the two.
+ * <p>It is created before the ring, as the ring's listener, and then connected to it with {@link #bind}.
  */
 public final class GroupLayer implements Groups, RingListener {
-    /** What packing adds to each frame at most, as the reckoning of room has it. */
+    /** Maximum packing overhead per frame, in bytes, assumed when calculating queue capacity. */
     private static final int PACKING_OVERHEAD = 16;
 
     private final Arena arena;
@@ -38,16 +38,18 @@ public final class GroupLayer implements Groups, RingListener {
     private long largest;
     private QueueLevel level = QueueLevel.GOOD;
 
-    /** As the other one, with the messages given to a listener on the ring's thread. */
+    /** Creates a layer that unpacks delivered packets on the ring thread and passes the messages to a listener. */
     public GroupLayer(final Arena arena, final int localNodeId, final int netMtu, final GroupListener listener,
         final GroupCounters counters) {
         this(arena, localNodeId, netMtu, new Unpacker(listener, counters), counters);
     }
 
     /**
-     * @param arena owns the packing buffer
-     * @param netMtu frame size of the ring, see {@code TotemParameters.netMtu}
-     * @param packets takes what the ring delivers
+     * Creates a layer that passes delivered packets on without unpacking them.
+     *
+     * @param arena the arena that owns the packing buffer
+     * @param netMtu the ring's frame size, see {@code TotemParameters.netMtu}
+     * @param packets receives the packets that the ring delivers
      */
     public GroupLayer(final Arena arena, final int localNodeId, final int netMtu, final PacketListener packets,
         final GroupCounters counters) {
@@ -73,10 +75,10 @@ public final class GroupLayer implements Groups, RingListener {
     }
 
     /**
-     * Refuses a message that other nodes could not put together.
+     * Checks that a message is small enough for other nodes to reassemble.
      *
-     * @param length of both parts, in bytes
-     * @throws IllegalArgumentException if it is too long
+     * @param length the total length of both parts, in bytes
+     * @throws IllegalArgumentException if the message is too long
      */
     public static void checkLength(final GroupName group, final int length) {
         final int max = Reassembly.MAX - headerLength(group);
@@ -85,7 +87,7 @@ public final class GroupLayer implements Groups, RingListener {
         }
     }
 
-    /** Joins the layer to its ring, once. */
+    /** Connects this layer to its ring. Must be called exactly once. */
     public void bind(final SingleRing singleRing) {
         ring = singleRing;
         ring.setMessageRestart(interrupted);
@@ -93,27 +95,27 @@ public final class GroupLayer implements Groups, RingListener {
         largest = (long)(singleRing.available() - 1) * bytesPerUnit();
     }
 
-    /** Payload bytes that one unit of {@link #reserve} stands for. */
+    /** Returns the payload bytes per unit of {@link #reserve}. */
     public int bytesPerUnit() {
         return netMtu - Packet.HEADER_LENGTH - PACKING_OVERHEAD;
     }
 
-    /** A message of this size or more never fits. */
+    /** Returns the size, in bytes, at and above which a message can never fit into the send queue. */
     public long maximumBytes() {
         return largest;
     }
 
-    /** Units that the send queue holds. */
+    /** Returns the capacity of the send queue in units. */
     public int capacity() {
         return ring.queueCapacity();
     }
 
-    /** Units free and not set aside. */
+    /** Returns the number of send queue units that are free and not reserved. */
     public int room() {
         return Math.max(0, ring.available() - reserved);
     }
 
-    /** Whether the ring has a new configuration and waits for {@link #synchronisationComplete}. */
+    /** Returns whether the ring has a new configuration and is waiting for {@link #synchronisationComplete}. */
     public boolean isSynchronising() {
         return synchronising;
     }
@@ -128,7 +130,7 @@ public final class GroupLayer implements Groups, RingListener {
         final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
         final long bodyOffset, final int bodyLength) {
         checkLength(group, headLength + bodyLength);
-        // From here on nothing that a caller gives can be wrong.
+        // Validate the arguments first, so that any later exception indicates corrupt ring state.
         Objects.checkFromIndexSize(headOffset, headLength, head.byteSize());
         Objects.checkFromIndexSize(bodyOffset, bodyLength, body.byteSize());
         try {
@@ -145,8 +147,8 @@ public final class GroupLayer implements Groups, RingListener {
         final int headerLength = (int)groupHeader.byteSize();
         final int total = headerLength + headLength + bodyLength;
         ring.cancelHold();
-        // The C engine's reckoning of room falls short when both parts are large; the queue keeps one frame more than
-        // it reports, for the packet that stays in the packer.
+        // C corosync's capacity estimate is too low when both parts are large, so also count packets exactly. The queue
+        // holds one more frame than it reports, for the packet pending in the packer.
         final int available = ring.available();
         if ((total + packer.pendingLengths()) / bytesPerUnit() + 1 > available
             || packer.packetsFor(kind, headerLength, headLength, bodyLength) > available) {

@@ -25,7 +25,11 @@ final class InterruptedMessage implements MessageRestart {
     /** Bytes of {@link #sent} that were sent in the current ring, or {@link #RESET_PENDING}. */
     private int position;
 
-    /** @param packetMax bytes of the largest packet, its header included */
+    /**
+     * Creates an instance with no message in progress.
+     *
+     * @param packetMax the maximum packet size in bytes, including its header
+     */
     InterruptedMessage(final int packetMax) {
         pieceMax = packetMax - HEADER_LENGTH;
     }

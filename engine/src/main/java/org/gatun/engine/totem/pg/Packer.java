@@ -6,8 +6,8 @@ import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.srp.SingleRing;
 
 /**
- * Packs messages into packets: small ones together, large ones in pieces. What does not fill a packet waits for the
- * next token visit. One thread; allocates nothing.
+ * Packs messages into packets, batching small messages and fragmenting large ones. A partly filled packet waits for the
+ * next token visit. Does not allocate. Not thread-safe.
  */
 final class Packer {
     private static final int BYTES_OF_LENGTH = 2;
@@ -18,7 +18,7 @@ final class Packer {
     private final int[] lengths;
     private int count;
     private int used;
-    /** The packet that waits has some of a safe message. */
+    /** Whether the pending packet contains part of a safe message. */
     private boolean safe;
     private boolean messageIsSafe;
     private int open;
@@ -28,7 +28,11 @@ final class Packer {
     private int plannedUsed;
     private int plannedMax;
 
-    /** @param packetMax bytes of a packet behind its header */
+    /**
+     * Creates a packer for a ring.
+     *
+     * @param packetMax the maximum packet size in bytes, excluding its header
+     */
     Packer(final Arena arena, final SingleRing ring, final int packetMax) {
         this.ring = ring;
         this.packetMax = packetMax;
@@ -36,14 +40,13 @@ final class Packer {
         this.lengths = new int[packetMax / BYTES_OF_LENGTH];
     }
 
-    /** Bytes that pending pieces and their lengths take. */
+    /** Returns the bytes taken by the length fields of the pending pieces. */
     int pendingLengths() {
         return BYTES_OF_LENGTH * count;
     }
 
     /**
-     * The packets that a message of three blocks would fill, on top of what waits: exactly what {@link #append} will
-     * claim.
+     * Returns exactly how many packets {@link #append} will emit for a message of three blocks, given the pending data.
      */
     int packetsFor(final MessageKind kind, final int first, final int second, final int third) {
         final boolean sendsWaiting = kind == MessageKind.APART && count > 0;
@@ -76,15 +79,16 @@ final class Packer {
     }
 
     /**
-     * The C engine looks at the whole block, not at what is left of it: the end of a large block never shares a packet.
+     * Like C corosync, tests the length of the whole block rather than its remainder, so the tail of a large block
+     * never shares a packet.
      */
     private static boolean staysWhole(final int length, final int filled, final int max) {
         return length + filled < max - BYTES_OF_LENGTH;
     }
 
     /**
-     * Begins a message; one that is apart in a packet that goes on with none: what waits ends with a whole message, and
-     * is sent.
+     * Starts a message. For {@link MessageKind#APART}, first emits the pending packet, which ends with a complete
+     * message, so that this message starts a packet that is not a continuation.
      */
     void begin(final MessageKind kind) {
         open = 0;
@@ -95,7 +99,10 @@ final class Packer {
         safe |= messageIsSafe;
     }
 
-    /** Adds one block of the message; the last one ends it. Room was checked before: the send queue has it. */
+    /**
+     * Appends one block of the current message. {@code last} marks the final block. The caller must have checked that
+     * the send queue has capacity.
+     */
     void append(final MemorySegment s, final long offset, final int length, final boolean last) {
         int max = packetMax - BYTES_OF_LENGTH * (count + 1);
         int done = 0;
@@ -126,7 +133,7 @@ final class Packer {
         }
     }
 
-    /** Ends a message: what is left of it waits. */
+    /** Finishes the current message. Its unsent remainder stays in the pending packet. */
     void end() {
         messageIsSafe = false;
         if (open > 0) {
@@ -140,8 +147,9 @@ final class Packer {
     }
 
     /**
-     * Queues the pending packet. The queue that was current when its messages were accepted always has room for it, so
-     * an ordinary message never slips into the queue of a synchronisation: that begins on a token visit.
+     * Queues the pending packet. The queue that was current when its messages were accepted always has capacity for it.
+     * An ordinary message therefore never ends up in the synchronisation queue, which becomes current only on a token
+     * visit.
      */
     void flush() {
         if (count > 0 && ring.claim() >= 0) {
@@ -149,7 +157,9 @@ final class Packer {
         }
     }
 
-    /** Sends what waits and behind it {@code length} bytes that were not copied before. */
+    /**
+     * Queues a packet of the pending data followed by {@code length} bytes copied directly from the caller's segment.
+     */
     private void emit(final int fragmented, final MemorySegment more, final long offset, final int length) {
         final long payload = ring.claim();
         if (payload < 0) {

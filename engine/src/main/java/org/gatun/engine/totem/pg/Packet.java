@@ -5,20 +5,20 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * The payload of an ordinary mcast: several messages, or pieces of them.
+ * Wire format of the payload of a regular multicast, which holds several messages or fragments.
  * <pre>
  *  offset  size  field           type    meaning
  *       0     2  version         u16     0
  *       2     2  type            u16     0
- *       4     1  fragmented      u8      0, or the fragment number under which the last piece goes on in the
+ *       4     1  fragmented      u8      0, or the fragment number under which the last piece continues in the
  *                                        next packet
- *       5     1  continuation    u8      0, or "fragmented" of the sender's packet before
+ *       5     1  continuation    u8      0, or "fragmented" of the sender's previous packet
  *       6     2  msg_count       u16     n ≥ 1
  *       8   2*n  lengths         u16     of the pieces
- *    8+2n     …  pieces                  without gaps; the sum of all is exact
+ *    8+2n     …  pieces                  contiguous; they fill the packet exactly
  * </pre>
- * Each message begins with its groups: u16 count, u16 length of each name, the names; then its body.
- * Source: corosync exec/totempg.c, struct totempg_mcast and the group header.
+ * Each message starts with its groups (u16 count, u16 length of each name, the names), followed by its body. Source:
+ * corosync exec/totempg.c, struct totempg_mcast and the group header.
  */
 final class Packet {
     static final int HEADER_LENGTH = 8;
@@ -53,7 +53,7 @@ final class Packet {
         return getShort(s, o + HEADER_LENGTH + 2L * index, big);
     }
 
-    /** Whether count, lengths and total length agree. */
+    /** Returns whether the piece count and piece lengths are consistent with the packet length. */
     static boolean isValid(final MemorySegment s, final long o, final int length, final boolean big) {
         if (length < HEADER_LENGTH) {
             return false;

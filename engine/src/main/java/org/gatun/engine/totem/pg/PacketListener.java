@@ -4,19 +4,19 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.message.RingId;
 
 /**
- * What the group layer hands on of the ring's reports, in their order. Called on the ring's thread, or behind a seam on
- * that of the services.
+ * Receives packets and ring events from the process group layer, in ring order. Called on the ring thread, or through a
+ * queue on the service thread.
  */
 public interface PacketListener {
-    /** One packet, as it came. Valid during the call. */
+    /** Delivers one packet, still packed. The bytes are valid only during the call. */
     void onPacket(int nodeId, MemorySegment packet, long offset, int length, boolean foreignOrder);
 
-    /** A configuration change; the arrays are the receiver's to keep. */
+    /** Reports a configuration change. The listener may retain the arrays. */
     void onConfigurationChange(boolean transitional, RingId ringId, int[] members, int[] left, int[] joined);
 
-    /** From here on packets belong to the synchronisation, or no longer. */
+    /** Reports that the following packets belong to service synchronisation (true) or to regular traffic (false). */
     void onSynchronisation(boolean begins);
 
-    /** The token has left, after it was asked for. */
+    /** Reports that the token has been forwarded after a token callback was requested. */
     void onTokenSent();
 }

@@ -4,11 +4,11 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The unfinished message of one originator in one phase. The buffer grows with the message, up to {@link #MAX}, and is
- * kept. One thread.
+ * The reassembly buffer for one originator's fragmented message in one phase. The buffer grows as needed, up to
+ * {@link #MAX}, and is reused. Not thread-safe.
  */
 final class Reassembly {
-    /** The largest message, group header included. */
+    /** Maximum message size in bytes, including the group header. */
     static final int MAX = (1 << 20) + (1 << 16);
 
     private MemorySegment buffer = MemorySegment.NULL;
@@ -40,7 +40,11 @@ final class Reassembly {
         throwAway = away;
     }
 
-    /** Adds a piece; {@code false} if the message would become too long. */
+    /**
+     * Appends a fragment.
+     *
+     * @return false if the message would exceed the maximum size
+     */
     boolean append(final MemorySegment s, final long offset, final int bytes) {
         if (length + bytes > MAX) {
             return false;
@@ -56,12 +60,12 @@ final class Reassembly {
         return true;
     }
 
-    /** The stored message was delivered, or is given up. */
+    /** Clears the buffered bytes after the message has been delivered or abandoned. */
     void empty() {
         length = 0;
     }
 
-    /** Whether something is kept over to the next packet. */
+    /** Returns whether any state carries over to the next packet. */
     boolean isInUse() {
         return length > 0 || lastFragment != 0 || throwAway;
     }

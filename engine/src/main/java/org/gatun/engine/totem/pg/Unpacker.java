@@ -7,9 +7,9 @@ import org.gatun.engine.totem.GroupName;
 import org.gatun.ipc.message.RingId;
 
 /**
- * Takes packets apart and puts fragmented messages together. A sender's chains of the synchronisation and those of its
- * ordinary messages are two, and which of them a packet goes on with follows from its place in the order: so the end of
- * a synchronisation must be told before the next packet comes. One thread, that of the services.
+ * Splits packets into messages and reassembles fragmented ones. Each sender has two fragment chains, one for
+ * synchronisation and one for regular traffic. A packet's position in the total order determines its chain, so the end
+ * of synchronisation must be reported before the next packet. Confined to the service thread.
  */
 public final class Unpacker implements PacketListener {
     private final GroupListener listener;
@@ -19,7 +19,7 @@ public final class Unpacker implements PacketListener {
     private int phase = 1;
     private int[] departed = {};
 
-    /** Gives whole messages to a listener, and to nobody what was dropped, which is counted. */
+    /** Creates an unpacker that passes complete messages to a listener and counts the dropped ones. */
     public Unpacker(final GroupListener listener, final GroupCounters counters) {
         this.listener = listener;
         this.counters = counters;
@@ -31,7 +31,7 @@ public final class Unpacker implements PacketListener {
         if (transitional) {
             departed = left;
         } else {
-            // Not before: safe messages of theirs are delivered in the transitional configuration.
+            // Discard only now: safe messages of departed nodes are still delivered in the transitional configuration.
             for (final int id : departed) {
                 assemblies.discard(id);
             }
@@ -116,9 +116,9 @@ public final class Unpacker implements PacketListener {
     }
 
     /**
-     * Nothing of this packet is delivered. A packet that begins a chain ends the throwing away, but the number of the
-     * last fragment stays what it was, as in the C engine: so the chain is mostly thrown away too, up to and with the
-     * first unfragmented packet.
+     * Discards a packet of a broken fragment chain. A packet that starts a new chain ends the discarding but, as in C
+     * corosync, leaves the last fragment number unchanged. The new chain is therefore usually discarded too, up to and
+     * including the first unfragmented packet.
      */
     private static void throwAway(final Reassembly assembly, final MemorySegment s,
         final long offset, final long pieces, final int fragmented, final int count, final boolean big) {
@@ -170,7 +170,8 @@ public final class Unpacker implements PacketListener {
     }
 
     /**
-     * Whether one of the groups of a message has this name; a message that names it several times is delivered once.
+     * Returns whether a message is addressed to the given group. A message that lists the group several times is
+     * delivered only once.
      */
     private static boolean isAddressed(final GroupName name, final MemorySegment s, final long offset, final int groups,
         final long names, final boolean big) {

@@ -1,4 +1,2 @@
-/**
- * Process groups over the ring: packing, fragmentation, reassembly, queue levels.
- */
+/** The Totem process group layer: packing, fragmentation, reassembly and send queue levels. */
 package org.gatun.engine.totem.pg;

@@ -17,8 +17,10 @@ final class CliqueSearch {
     private BitSet best;
 
     /**
-     * @param adjacent the neighbours of each vertex, including itself; symmetric
-     * @param weight orders sets of vertices; a set must weigh more than each of its proper subsets
+     * Creates a search over an undirected graph.
+     *
+     * @param adjacent the neighbours of each vertex, including itself. Must be symmetric.
+     * @param weight orders sets of vertices. A set must weigh more than each of its proper subsets.
      */
     CliqueSearch(final BitSet[] adjacent, final Comparator<BitSet> weight) {
         this.adjacent = adjacent;
@@ -61,7 +63,10 @@ final class CliqueSearch {
         return best(common);
     }
 
-    /** Branches on the first vertex that lacks a neighbour. Those below {@code from} lack none. */
+    /**
+     * Branches on the first vertex that is not adjacent to all others. Vertices below {@code from} are known to be
+     * adjacent to all.
+     */
     private void search(final BitSet vertices, final int from) {
         if (best != null && (++steps > STEPS_MAX || weight.compare(vertices, best) <= 0)) {
             return;

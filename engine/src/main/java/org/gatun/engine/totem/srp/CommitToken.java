@@ -45,8 +45,10 @@ final class CommitToken {
     final byte[] commitments = new byte[ExitNotice.COMMITMENT_LENGTH * NodeSet.MAX];
 
     /**
-     * Reads a token; {@code false} if counts, order, length or representative are wrong: the contents are undefined
-     * then.
+     * Decodes a commit token into this object.
+     *
+     * @return {@code false} if a count, the member order, the length or the representative is invalid. The contents are
+     *     then undefined.
      */
     boolean decode(final MemorySegment s, final long o, final int length, final boolean big) {
         if (length < LENGTH) {
@@ -90,7 +92,7 @@ final class CommitToken {
         return true;
     }
 
-    /** Becomes a fresh token for a new ring of the given members. */
+    /** Reinitialises this object as the commit token of a new ring with the given members. */
     void create(final int rep, final long seq, final NodeSet candidates) {
         tokenSeq = 0;
         ringRep = rep;
@@ -107,7 +109,7 @@ final class CommitToken {
         Arrays.fill(commitments, (byte)0);
     }
 
-    /** Writes the token; its length. */
+    /** Encodes the token and returns its length in bytes. */
     int encode(final MemorySegment s, final int nodeId) {
         final int count = members.size();
         TotemHeader.write(s, 0, TotemHeader.COMMIT_TOKEN, 0, nodeId);
@@ -132,7 +134,7 @@ final class CommitToken {
         return end + commitmentsLength;
     }
 
-    /** Whether member {@code i} comes from the ring with this id. */
+    /** Returns whether member {@code i} comes from the old ring with the given id. */
     boolean comesFrom(final int i, final int rep, final long seq) {
         return oldRep[i] == rep && oldSeq[i] == seq;
     }

@@ -40,13 +40,13 @@ final class ConnectivityGraph {
     }
 
     private final TotemParameters parameters;
-    /** Ascending. The index of a node here is its vertex. */
+    /** Node ids in ascending order. A node's index is its vertex number. */
     private final NodeSet nodes = new NodeSet();
     private final NodeSet candidates = new NodeSet();
     private final List<LinkStateAdvertisement> recent;
     private final int me;
     private final long[] votes;
-    /** By vertex; null for a node without a recent advertisement. */
+    /** Advertisements by vertex, null for a node without a recent one. */
     private final LinkStateAdvertisement[] advertisements;
     private final PeerStatus[][] status;
     /**
@@ -58,8 +58,11 @@ final class ConnectivityGraph {
     private final BitSet mergeable;
 
     /**
+     * Builds the graph and computes the partitions.
+     *
      * @param candidates the nodes that take part in the current gather, including this one
-     * @param recent at most one advertisement for each origin, including this node's; not changed afterwards
+     * @param recent at most one advertisement per origin, including this node's. The list must not be modified
+     *     afterwards.
      */
     ConnectivityGraph(final TotemParameters parameters, final NodeSet candidates,
         final List<LinkStateAdvertisement> recent) {
@@ -83,7 +86,7 @@ final class ConnectivityGraph {
         }
         final BitSet gathering = new BitSet(count);
         for (int a = 0; a < count; a++) {
-            // A node that nobody hears cannot form a ring, however many votes it has.
+            // A node whose advertisements do not arrive cannot form a ring, however many votes it has.
             votes[a] = advertisements[a] == null ? 0 : parameters.votesOf(nodes.get(a));
             gathering.set(a, a == me || candidates.contains(nodes.get(a)));
             ringOf[a] = new BitSet(count);
@@ -128,7 +131,9 @@ final class ConnectivityGraph {
     }
 
     /**
-     * @param keepsRings true to partition for a merge: an installed ring counts as a clique whatever links it lacks,
+     * Partitions the vertices into cliques.
+     *
+     * @param keepsRings true to partition for a merge: an installed ring counts as a clique even if it lacks links,
      *     wins a tie, and is never split if it has a majority
      */
     private Partition partition(final BitSet vertices, final boolean keepsRings) {
@@ -187,7 +192,10 @@ final class ConnectivityGraph {
         return sum;
     }
 
-    /** The clique that gives up first must be the one that loses quorum. */
+    /**
+     * Returns the highest tie-breaker precedence in the set. In a tie, the clique that yields first must be the one
+     * that loses quorum.
+     */
     private long tieBreakerPrecedence(final BitSet vertices) {
         return vertices.stream().mapToLong(a -> parameters.tieBreaker().precedenceOf(nodes.get(a))).max().orElse(0);
     }

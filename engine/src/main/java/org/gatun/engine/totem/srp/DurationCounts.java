@@ -3,43 +3,44 @@ package org.gatun.engine.totem.srp;
 import java.util.Arrays;
 
 /**
- * How many lengths of time were below each power of two of microseconds, from 16 us to 16 s. Written by one thread;
- * others may read slightly old values.
+ * A latency histogram with power-of-two buckets from 16 us to 16 s. Written by a single thread. Other threads may read
+ * slightly stale values.
  */
 public final class DurationCounts {
-    /** What has fewer bits of microseconds, or as many, is counted together. */
+    /** The first bucket counts all durations below 2 to this power, in microseconds. */
     public static final int SHORTEST_BITS = 4;
-    /** What has more bits of microseconds is counted together. */
+    /** The overflow bucket counts all durations of at least 2 to this power, in microseconds. */
     public static final int LONGEST_BITS = 24;
     private static final int NANOS_PER_US = 1000;
     private static final int STEP = 64;
 
-    /** By the number of bits that the microseconds have; what is shorter or longer stands at the ends. */
+    /** Bucket counts, indexed by the bit length of the duration in microseconds, clamped at both ends. */
     private final long[] counts = new long[LONGEST_BITS + 2];
     private long sumNs;
 
-    /** None yet. */
+    /** Creates an empty histogram. */
     public DurationCounts() {
-        // only for its comment
+        // Declared only to carry the Javadoc.
     }
 
-    /** Counts one. Allocates nothing. */
+    /** Records a duration in nanoseconds. Does not allocate. */
     public void add(final long ns) {
         final int bits = Long.SIZE - Long.numberOfLeadingZeros(ns / NANOS_PER_US);
         counts[Math.clamp(bits, SHORTEST_BITS, LONGEST_BITS + 1)]++;
         sumNs += ns;
     }
 
-    /** All back to 0. */
+    /** Resets the histogram. */
     public void clear() {
         Arrays.fill(counts, 0);
         sumNs = 0;
     }
 
     /**
-     * The counts as a key has them: {@code 16:52 32:7 longer:1 sum:17000412}, of those below 16 us, of the others below
-     * 32 us, and so on, and all of them together in microseconds. What never occurred is left out. Spaces fill it up to
-     * the next 64 characters: libcmap asks for a value's length first, and fails where it has grown since.
+     * Formats the histogram as a cmap value, such as {@code 16:52 32:7 longer:1 sum:17000412}. Each entry is an
+     * exclusive upper bound in microseconds and its count, and {@code sum} is the total in microseconds. Empty buckets
+     * are omitted. The text is padded with spaces to a multiple of 64 characters, because libcmap queries a value's
+     * length first and fails if the value has grown since.
      */
     @Override
     public String toString() {

@@ -45,7 +45,7 @@ final class Envelope {
     private Envelope() {
     }
 
-    /** Writes the carrier and header of a frame of its own; the body follows at {@link #BODY}. */
+    /** Writes the carrier and header of a standalone envelope frame. The body follows at {@link #BODY}. */
     static void beginFrame(final MemorySegment s, final int nodeId, final int type) {
         writeHeader(s, HoldCancel.encode(s, nodeId, 0, 0), type);
     }

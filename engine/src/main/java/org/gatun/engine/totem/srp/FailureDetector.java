@@ -33,7 +33,7 @@ import org.gatun.engine.totem.ExitNotice;
  * of the transport do not. Confined to the ring thread.
  */
 final class FailureDetector {
-    /** Probes in the window. That many are sent in one consensus timeout. */
+    /** Size of the probe window, which is also the number of probes sent per consensus timeout. */
     static final int WINDOW = Integer.SIZE;
 
     private static final int SILENT_INTERVALS = WINDOW / 4;
@@ -64,7 +64,7 @@ final class FailureDetector {
     private final Ring ring;
     private final Map<Integer, Peer> peers = new TreeMap<>();
     private final NodeSet departed = new NodeSet();
-    /** Of the installed ring's members, in their order. */
+    /** Exit notice commitments of the installed ring's members, in member order. */
     private byte[] commitments = {};
     private long timeoutsStartNs;
     /** True once a pause has deferred the running timeouts. */
@@ -119,7 +119,7 @@ final class FailureDetector {
 
     private long skipPause(final Peer peer, final long lastGoodNs, final long startNs, final long nowNs) {
         final long ageNs = startNs - lastGoodNs;
-        // A time after the last probe has already skipped an earlier pause.
+        // A timestamp later than the last probe has already been advanced over an earlier pause.
         return ageNs < silenceNs() && peer.heardNs - lastGoodNs >= 0 ? nowNs - Math.max(0, ageNs) : lastGoodNs;
     }
 
@@ -234,7 +234,10 @@ final class FailureDetector {
         return peer != null && capability.isIn(peer.capabilities);
     }
 
-    /** Returns null if the table is full, which only forged node ids cause. */
+    /**
+     * Returns the state of a peer, creating it if necessary. Returns null for this node, or if the table is full, which
+     * only forged node ids can cause.
+     */
     private Peer peer(final int nodeId, final long nowNs) {
         Peer peer = peers.get(nodeId);
         if (peer == null && peers.size() == NodeSet.MAX) {

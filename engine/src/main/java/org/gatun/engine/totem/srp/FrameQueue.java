@@ -1,6 +1,6 @@
 package org.gatun.engine.totem.srp;
 
-/** A bounded first-in-first-out queue of frames. It is full with one entry less than its capacity. Not thread-safe. */
+/** A bounded FIFO queue of frame handles. It reports being full one entry before its capacity. Not thread-safe. */
 final class FrameQueue {
     private final int[] handles;
     private int head;
@@ -38,7 +38,7 @@ final class FrameQueue {
         size++;
     }
 
-    /** The next to be removed; there must be one. */
+    /** Returns the head of the queue without removing it. The queue must not be empty. */
     int first() {
         return handles[head];
     }

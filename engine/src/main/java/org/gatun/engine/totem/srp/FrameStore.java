@@ -5,20 +5,20 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
- * Native memory for the frames that queues hold, in two sizes; a frame is a small int (its handle). Memory is taken in
- * blocks as the queues grow, up to the limits of the queues, and kept: once warm nothing is allocated. Not thread-safe;
- * the arena owns the memory.
+ * A native memory pool for queued frames, with two slot sizes. A frame is identified by an int handle. The pool grows
+ * in blocks up to a fixed limit and never shrinks, so it does not allocate after warm-up. The arena owns the memory.
+ * Not thread-safe.
  */
 final class FrameStore {
-    /** No frame. */
+    /** The null handle. */
     static final int NONE = -1;
-    /** The largest frame of any transport. */
+    /** Maximum frame size of any transport, in bytes. */
     static final int FRAME_MAX = 65_536;
     private static final int SMALL_SLOT = 1536;
     private static final int LARGE_SLOT = FRAME_MAX + 64;
     private static final int SMALL_LIMIT = 1 << 16;
     private static final int LARGE_LIMIT = 1 << 11;
-    /** Large slots left to the frames that everything else waits for: without them a full store would never empty. */
+    /** Large slots reserved for the next frames to be delivered. Without them, a full pool could never drain. */
     private static final int LARGE_RESERVE = 64;
     private static final int LARGE = 1 << 20;
 
@@ -30,12 +30,16 @@ final class FrameStore {
         large = new SlotClass(arena, LARGE_SLOT, LARGE_LIMIT, 16);
     }
 
-    /** A frame of {@code length} bytes, contents undefined; {@link #NONE} when it is too long or the limit is near. */
+    /**
+     * Allocates an uninitialised frame of {@code length} bytes.
+     *
+     * @return the handle, or {@link #NONE} if the frame is too long or no unreserved slot is free
+     */
     int allocate(final int length) {
         return length > SMALL_SLOT && large.remaining() <= LARGE_RESERVE ? NONE : allocateUrgent(length);
     }
 
-    /** The same up to the very limit, for the next message to be delivered. */
+    /** Like {@link #allocate}, but may use the reserved slots. Intended for the next message to be delivered. */
     int allocateUrgent(final int length) {
         if (length <= SMALL_SLOT) {
             return small.allocate(length);
@@ -47,7 +51,7 @@ final class FrameStore {
         return slot == NONE ? NONE : slot | LARGE;
     }
 
-    /** How many frames of {@code length} bytes {@link #allocate} would give. */
+    /** Returns how many more frames of {@code length} bytes {@link #allocate} can provide. */
     int remaining(final int length) {
         return length <= SMALL_SLOT ? small.remaining() : Math.max(0, large.remaining() - LARGE_RESERVE);
     }
@@ -72,7 +76,11 @@ final class FrameStore {
         of(handle).lengths[handle & ~LARGE] = length;
     }
 
-    /** A frame that sits in a large slot and would fit a small one moves there; the handle to use from now on. */
+    /**
+     * Moves a frame from a large slot to a small one if it fits.
+     *
+     * @return the handle to use from now on
+     */
     int compact(final int handle) {
         if ((handle & LARGE) == 0 || length(handle) > SMALL_SLOT) {
             return handle;

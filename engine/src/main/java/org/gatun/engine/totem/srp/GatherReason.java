@@ -1,6 +1,6 @@
 package org.gatun.engine.totem.srp;
 
-/** Why a node entered gather; the ordinal is the number that the log prints. */
+/** The reason for entering the gather state. The ordinal is the number printed in the log. */
 public enum GatherReason {
     CONSENSUS_TIMEOUT("consensus timeout"),
     UNUSED("unused"),
@@ -18,9 +18,9 @@ public enum GatherReason {
     JOIN_IN_COMMIT("join during commit state"),
     JOIN_IN_RECOVERY("join during recovery"),
     INTERFACE_CHANGE("interface change"),
-    /** Not in C corosync. */
+    /** A member's exit notice arrived. Does not exist in C corosync. */
     MEMBER_EXITED("exit notice of a member"),
-    /** Not in C corosync. */
+    /** The advertised link state changed. Does not exist in C corosync. */
     LINK_STATE_CHANGE("link state change");
 
     private final String text;
@@ -29,7 +29,7 @@ public enum GatherReason {
         this.text = text;
     }
 
-    /** The reason in the words of the log. */
+    /** Returns the description used in the log. */
     public String text() {
         return text;
     }

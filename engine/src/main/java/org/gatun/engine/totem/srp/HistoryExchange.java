@@ -22,7 +22,7 @@ public final class HistoryExchange {
     private boolean replied;
     private long lastReplyNs;
 
-    /** Called on the ring thread. */
+    /** Supplies and receives membership histories. Called on the ring thread. */
     public interface Listener {
         /** Returns this node's history, at most {@link #MAX_LENGTH} bytes. */
         byte[] localHistory();

@@ -3,7 +3,7 @@ package org.gatun.engine.totem.srp;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Asks whoever holds the token to pass it on.
+ * Wire format of the hold-cancel message, which requests that the node holding the token forward it.
  * <pre>
  *  offset  size  field    type    meaning
  *       0    13  header   struct  {@link TotemHeader}
@@ -19,7 +19,7 @@ final class HoldCancel {
     private HoldCancel() {
     }
 
-    /** Writes a message at the start of a segment; its length. */
+    /** Encodes a message at the start of the segment and returns its length. */
     static int encode(final MemorySegment s, final int nodeId, final int rep, final long ringSeq) {
         TotemHeader.write(s, 0, TotemHeader.HOLD_CANCEL, 0, nodeId);
         Wire.putInt(s, RING_REP, rep);

@@ -3,7 +3,7 @@ package org.gatun.engine.totem.srp;
 import java.lang.foreign.MemorySegment;
 
 /**
- * A join, or a leave when the header's nodeid is 0.
+ * Wire format of the join message. A node id of 0 in the header makes it a leave message.
  * <pre>
  *  offset  size  field                type    meaning
  *       0    13  header               struct  {@link TotemHeader}
@@ -26,11 +26,18 @@ final class Join {
     long ringSeq;
     final NodeSet proc = new NodeSet();
     final NodeSet failed = new NodeSet();
-    /** The last element of the failed list as sent, 0 when it is empty: in a leave, the node that leaves. */
+    /**
+     * The last entry of the failed list as sent, or 0 if the list is empty. In a leave message, this is the leaving
+     * node.
+     */
     int lastFailed;
     int capabilities;
 
-    /** Reads a message; {@code false} if its counts and its length do not agree. */
+    /**
+     * Decodes a message into this object.
+     *
+     * @return {@code false} if its entry counts are inconsistent with its length
+     */
     boolean decode(final MemorySegment s, final long o, final int length, final boolean big) {
         if (length < LENGTH) {
             return false;
@@ -52,7 +59,7 @@ final class Join {
         return true;
     }
 
-    /** Writes a message; its length. */
+    /** Encodes a message and returns its length. */
     static int encode(final MemorySegment s, final boolean leave, final int nodeId,
         final long ringSeq, final NodeSet proc, final NodeSet failed) {
         TotemHeader.write(s, 0, TotemHeader.JOIN, 0, leave ? 0 : nodeId);

@@ -18,7 +18,7 @@ final class LinkStateDatabase {
     private static final class Entry {
         private LinkStateAdvertisement latest;
         private long receivedNs;
-        /** The last advertisement of the incarnation before, or null. */
+        /** The last advertisement of the previous incarnation, or null. */
         private LinkStateAdvertisement previous;
         private int incarnationChanges;
         private long changedNs;
@@ -47,7 +47,7 @@ final class LinkStateDatabase {
             entries.put(received.origin(), entry);
         } else if (nowNs - entry.receivedNs < ring.detector.timeoutNs()
             && (supersedes(entry.latest, received) || supersedes(entry.previous, received))) {
-            // The limit lets a node that was restored from a snapshot advertise again.
+            // Stale. The time limit above lets a node that was restored from a snapshot advertise again.
             return false;
         } else if (entry.latest.incarnation() != received.incarnation()) {
             onIncarnationChange(entry, received, nowNs);

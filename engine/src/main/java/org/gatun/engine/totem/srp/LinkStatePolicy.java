@@ -7,21 +7,20 @@ import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.totem.Capability;
 
 /**
- * Decides whom a ring of Gatun nodes excludes and admits. It replaces the failed lists of Totem's gather, which only
- * grow and which nodes copy from each other, so that two nodes with one bad link can exclude a third.
+ * Decides which nodes a ring of Gatun nodes excludes and admits, based on link state. It replaces the failed lists of
+ * Totem's gather. Those only grow and are copied between nodes, so two nodes with one bad link between them can exclude
+ * a third.
  *
- * <p>A node of the gather is excluded while one of these holds:
- * <ol>
- * <li>It has left or exited.
- * <li>It belongs in another clique, and a timeout has expired; see {@link ConnectivityGraph#isSeparated}.
- * <li>It is a member, has installed a later ring without this node, and is not about to merge again.
- * <li>It is not a member, does not belong in the next ring, and the gather has waited a consensus timeout for it.
- * </ol>
- * The set is recomputed, never accumulated. A node outside the gather is admitted only if the merged ring would be
+ * <p>A node of the gather is excluded while one of these holds: <ol> <li>It has left or exited. <li>It belongs in
+ * another clique, and a timeout has expired; see {@link ConnectivityGraph#isSeparated}. <li>It is a member, has
+ * installed a later ring without this node, and is not about to merge again. <li>It is not a member, does not belong in
+ * the next ring, and the gather has waited a consensus timeout for it. </ol>
+ *
+ * <p>The set is recomputed, never accumulated. A node outside the gather is admitted only if the merged ring would be
  * stable, or if nothing is known about its links. See docs/GUARANTEES.md. Confined to the ring thread.
  */
 final class LinkStatePolicy {
-    /** A change is advertised and evaluated after this fraction of the probe interval at the earliest. */
+    /** Rate limit for advertising and evaluating changes: at most this many ticks per probe interval. */
     private static final int TICKS_PER_INTERVAL = 8;
     private static final long NANOS_PER_MS = 1_000_000;
 
@@ -30,12 +29,12 @@ final class LinkStatePolicy {
     private final Prober prober;
     private final NodeSet candidates = new NodeSet();
     private final NodeSet excluded = new NodeSet();
-    /** Null while this node does not probe. */
+    /** The current connectivity graph, or null while this node is not probing. */
     private ConnectivityGraph graph;
     private long lastTickNs;
     private long nextTickNs;
     private long gatherGrewNs;
-    /** The last tick at which no member had installed a ring without this node. */
+    /** Time of the last tick at which no member had installed a ring without this node. */
     private long notEvictedNs;
     private String missingLinks = "";
     private long missingSinceNs;
@@ -52,7 +51,10 @@ final class LinkStatePolicy {
         lastTickNs = nowNs;
     }
 
-    /** The ring has left the operational state. A gather that ends within one join interval sends no probe. */
+    /**
+     * Called when the ring leaves the operational state. Probing starts immediately after a token loss, and otherwise
+     * only if the gather outlasts one join interval.
+     */
     void onGatherStart(final boolean tokenLost, final long nowNs) {
         gatherGrewNs = nowNs;
         tickWithin(ring.parameters().join() * NANOS_PER_MS, nowNs);
@@ -66,12 +68,16 @@ final class LinkStatePolicy {
         tickWithin(minimumDelayNs(nowNs), nowNs);
     }
 
-    /** Another node takes part in the gather. */
+    /** Called when another node has been added to the gather. */
     void onGatherGrown(final long nowNs) {
         gatherGrewNs = nowNs;
     }
 
-    /** A ring was installed without the given members of the ring before, which had not departed. */
+    /**
+     * Called when a ring has been installed.
+     *
+     * @param evicted the members of the previous ring that were excluded although they had not departed
+     */
     void onInstall(final NodeSet evicted, final long nowNs) {
         prober.onInstall(evicted, nowNs);
         candidates.clear();
@@ -105,7 +111,7 @@ final class LinkStatePolicy {
     }
 
     /**
-     * Probes and reevaluates.
+     * Sends a probe if one is due and re-evaluates the exclusions.
      *
      * @param known the nodes of the current ring or gather
      */

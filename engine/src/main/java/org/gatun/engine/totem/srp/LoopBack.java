@@ -2,10 +2,7 @@ package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
 
-/**
- * The node's own control messages and tokens on their way back to itself, in the order they were sent. Bounded; not
- * thread-safe.
- */
+/** A bounded FIFO queue for the control messages and tokens that a node sends to itself. Not thread-safe. */
 final class LoopBack {
     private static final int CAPACITY = 256;
 
@@ -16,7 +13,10 @@ final class LoopBack {
         this.frames = frames;
     }
 
-    /** Copies a frame into the queue. A full queue loses it, as a network may: the protocol repeats itself. */
+    /**
+     * Copies a frame into the queue. If the queue is full, the frame is dropped as on a network, and the protocol
+     * retransmits it.
+     */
     void add(final MemorySegment bytes, final long offset, final int length) {
         if (queue.isFull()) {
             return;
@@ -32,7 +32,7 @@ final class LoopBack {
         return queue.isEmpty();
     }
 
-    /** The oldest frame, to be freed by the caller. */
+    /** Removes the oldest frame and returns its handle, which the caller must free. */
     int remove() {
         return queue.remove();
     }

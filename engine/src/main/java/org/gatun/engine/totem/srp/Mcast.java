@@ -3,7 +3,7 @@ package org.gatun.engine.totem.srp;
 import java.lang.foreign.MemorySegment;
 
 /**
- * A sequenced message of a ring.
+ * Wire format of a sequenced multicast message on the ring.
  * <pre>
  *  offset  size  field        type    meaning
  *       0    13  header       struct  {@link TotemHeader}, nodeid = originator
@@ -15,9 +15,9 @@ import java.lang.foreign.MemorySegment;
  *      41     4  guarantee    u32     2 safe, 4 owed, see below; C nodes have 0 and 1 here and ignore it
  *      45     …  payload              a totempg packet, or a whole older mcast when encapsulated
  * </pre>
- * A safe message is delivered when all members have it. It is sent in rings only whose members all do so. One of an old
- * ring is owed when others may have delivered it: it is delivered even if something before it is missing, and its
- * sender does not come along.
+ * A <em>safe</em> message is delivered only once all members have received it, and is sent only in rings whose members
+ * all support that. A message of an old ring is <em>owed</em> if other nodes may have delivered it. It must then be
+ * delivered even if an earlier message is missing and its sender is not in the transitional configuration.
  *
  * <p>Source: corosync exec/totemsrp.c, struct mcast.
  */
@@ -30,7 +30,10 @@ final class Mcast {
     private static final int RING_SEQ = 29;
     private static final int NODE_ID = 37;
     private static final int GUARANTEE = 41;
-    /** A guarantee, and those of {@link #isSafe} and {@link #isOwed} messages. */
+    /**
+     * Guarantee value for agreed delivery. The next two constants are the flags tested by {@link #isSafe} and
+     * {@link #isOwed}.
+     */
     static final int AGREED = 0;
     static final int SAFE = 2;
     private static final int OWED = 4;
@@ -53,7 +56,7 @@ final class Mcast {
         return (Wire.getInt(s, o + GUARANTEE, big) & SAFE) != 0;
     }
 
-    /** It is delivered in agreed order, whatever was asked for. */
+    /** Downgrades a message to agreed delivery, regardless of the requested guarantee. */
     static void setAgreed(final MemorySegment s, final long o) {
         Wire.putInt(s, o + GUARANTEE, AGREED);
     }

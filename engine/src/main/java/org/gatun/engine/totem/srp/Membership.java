@@ -6,32 +6,34 @@ import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
 
 /**
- * Gather and commit: joins, consensus and the commit token.
+ * The gather and commit phases of the Totem membership protocol: joins, consensus and the commit token.
  *
- * <p>While all nodes of a gather support {@link Capability#LINK_STATE}, the failed list is whatever {@link
- * LinkStatePolicy} excludes at the moment. The first join without that capability switches the gather to C corosync's
- * rules: the list only grows, by the consensus timeout and by the joins of other members. Confined to the ring thread.
+ * <p>While all nodes of a gather support {@link Capability#LINK_STATE}, the failed list is whatever
+ * {@link LinkStatePolicy} excludes at the moment. The first join without that capability switches the gather to C
+ * corosync's rules: the list only grows, by the consensus timeout and by the joins of other members. Confined to the
+ * ring thread.
  */
 final class Membership {
     /**
-     * Ring sequences from here on are believed by nodes only that are near them: no wrong frame uses the numbers up.
+     * Ring sequence numbers from this value up are accepted only if they are close to the node's own, so that one
+     * corrupt frame cannot exhaust the number space.
      */
     private static final long RING_SEQ_HIGH = 1L << 62;
     private static final long RING_SEQ_NEAR = 1L << 40;
     private static final long RING_SEQ_HIGHEST = RING_SEQ_HIGH + (RING_SEQ_HIGH >> 1);
     /**
-     * How many numbers a lot may skip. One is drawn after most crashes of a node, and DLM up to 4.0 waits for ever
-     * once a ring's number is above 2^32.
+     * Upper bound of the random increment used when the next ring sequence number is not yet on disk, as after most
+     * crashes. Keep it small: DLM 4.0 and older hang once the number exceeds 2^32.
      */
     private static final int LOTS = 1 << 20;
     /**
-     * All nodes that are heard of for so long are news in one join. With a join for each of them, n nodes that start at
-     * once would send n² joins to all.
+     * Minimum interval between joins. Nodes discovered within it are batched into one join. Otherwise n nodes that
+     * start together would multicast n² joins.
      */
     private static final int JOIN_PAUSE_MS = 1;
     /**
-     * A gather that link state has not ended after so many times token + consensus continues by C corosync's rules.
-     * Nodes whose nodelists give different votes, for example, may never choose the same ring.
+     * A gather that link state has not resolved within this multiple of token + consensus falls back to C corosync's
+     * rules. For example, nodes whose nodelists assign different votes may never choose the same ring.
      */
     private static final int LINK_STATE_TIMEOUTS = 2;
 
@@ -47,13 +49,13 @@ final class Membership {
     private final Join join = new Join();
     private final CommitToken incoming = new CommitToken();
     private final CommitToken token = new CommitToken();
-    /** Whom this node knows of. */
+    /** The nodes that this node knows of in the current gather. */
     private final NodeSet procList = new NodeSet();
-    /** With whom it wants no ring. */
+    /** The nodes that this node excludes from the next ring. */
     private final NodeSet failedList = new NodeSet();
-    /** Who has the same two lists. */
+    /** The nodes whose last join had the same proc and failed lists as this node. */
     private final NodeSet consensus = new NodeSet();
-    /** Who has said since the last ring that it leaves. */
+    /** The nodes that have sent a leave message since the last ring was installed. */
     private final NodeSet leaving = new NodeSet();
     private final NodeSet candidates = new NodeSet();
     private final NodeSet excluded = new NodeSet();
@@ -61,16 +63,19 @@ final class Membership {
     private int capabilities;
     /** When this node entered gather from another state, or resumed after a pause. */
     private long gatherStartNs;
-    /** The last sequence that was not believed, 0 = none. */
+    /** The last ring sequence number rejected as implausible, or 0 if none was. */
     private long doubtedRingSeq;
     private boolean failedToReceive;
     private long lastJoinNs;
     /** True for one join interval from {@link #resumedNs}, while the backlog of a pause is read. */
     private boolean ignoresJoins;
     private long resumedNs;
-    /** The lists were full: until a ring is installed they take in nobody whom only others name. */
+    /**
+     * Set after the lists overflowed. Until a ring is installed, nodes that are only mentioned in other nodes' joins
+     * are not added.
+     */
     private boolean listsClosed;
-    /** This node, the representative, has made the ring's first token. */
+    /** Whether this node, as the representative, has originated the new ring's first ORF token. */
     private boolean originatedOrfToken;
 
     Membership(final Ring ring, final Reception reception, final Recovery recovery) {
@@ -142,7 +147,10 @@ final class Membership {
         }
     }
 
-    /** Sends a join now, shortly after another one, or after a random pause where {@code send_join} asks for one. */
+    /**
+     * Sends a join immediately, after a short batching delay if one was just sent, or after a random delay if
+     * {@code send_join} is set.
+     */
     private void sendJoin(final long nowNs) {
         final int pause = ring.parameters().sendJoin();
         if (pause == 0 && (ring.state() == RingState.OPERATIONAL || nowNs - lastJoinNs >= JOIN_PAUSE_MS * 1_000_000L)) {
@@ -201,7 +209,8 @@ final class Membership {
             ring.timers.cancel(RingTimers.TOKEN_RETRANSMIT);
             return;
         }
-        // A member that is cut off still follows the rules of the installed ring.
+        // Spare members until the link-state timeout: a member that is cut off still follows the rules of the installed
+        // ring.
         final boolean sparesMembers =
             ring.supports(Capability.LINK_STATE) && !failedToReceive && !detector.hasTimeoutElapsed(nowNs);
         for (int i = 0; i < procList.size(); i++) {
@@ -242,7 +251,7 @@ final class Membership {
         }
     }
 
-    /** Whether a new ring is agreed on, and not yet installed. */
+    /** Returns whether a new ring has been agreed but not yet installed. */
     private boolean isForming() {
         return ring.state() == RingState.COMMIT || ring.state() == RingState.RECOVERY;
     }
@@ -250,7 +259,7 @@ final class Membership {
     void failedToReceive(final long nowNs) {
         ring.trace.failedToReceive();
         failedToReceive = true;
-        // Probes are short and may pass where messages do not.
+        // Link state cannot detect this fault: short probes may pass where large messages do not.
         fallBackToRulesOfC(nowNs);
         failedList.add(ring.myId);
         enterGather(GatherReason.FAILED_TO_RECEIVE, nowNs);
@@ -326,7 +335,7 @@ final class Membership {
             return;
         }
         if (usesLinkState() && ring.members().contains(systemFrom)) {
-            // The member has moved on, or a second host uses its id.
+            // The member has installed another ring, or a second host uses its id.
             linkState.startProbing(nowNs);
         }
         if (procList.add(systemFrom) || ring.state() == RingState.OPERATIONAL) {
@@ -344,7 +353,7 @@ final class Membership {
             ring.counters.rxMsgDropped++;
             return;
         }
-        // Who was taken out of the list may still leave the ring that he is in.
+        // A node that was removed from the nodelist may still send a leave for its current ring.
         if (!(join.leave && ring.members().contains(join.systemFrom)) && isStranger(join.systemFrom)) {
             return;
         }
@@ -386,8 +395,9 @@ final class Membership {
     }
 
     /**
-     * Whether the sender of a frame, which is dropped then, is not in the nodelist: nobody can send it a token, so no
-     * ring with it would ever come about. It still runs where it was taken out of the list, or got another id.
+     * Returns whether a frame's sender is missing from the nodelist, and if so counts the frame as dropped. No token
+     * can be sent to such a node, so a ring with it could never form. This happens when a node keeps running after it
+     * was removed from the list or given another id.
      */
     private boolean isStranger(final int nodeId) {
         final boolean isStranger = !ring.network.isConfigured(nodeId);
@@ -398,16 +408,16 @@ final class Membership {
     }
 
     /**
-     * Whether a ring can have this sequence. Below {@link #RING_SEQ_HIGH} every node believes every number, so that all
-     * of them go on from the same, also from one that a wrong frame has raised.
+     * Returns whether a ring sequence number is plausible. Every node accepts every number below
+     * {@link #RING_SEQ_HIGH}, so that all continue from the same one, even if a corrupt frame has raised it.
      */
     private boolean isCredible(final long ringSeq) {
         return ringSeq >= 0 && (ringSeq < RING_SEQ_HIGH || ringSeq - ring.tokenRingSeq() <= RING_SEQ_NEAR);
     }
 
     /**
-     * Whether a join's sequence is credible, or was heard before: a node that comes with an empty state directory must
-     * get into a ring whose numbers are high.
+     * Returns whether a join's ring sequence number is plausible or close to the one last rejected. The latter lets a
+     * node with an empty state directory join a ring with very high numbers.
      */
     private boolean isCredibleInJoin(final long ringSeq) {
         if (isCredible(ringSeq)) {
@@ -424,10 +434,11 @@ final class Membership {
     }
 
     /**
-     * Whether a member of the ring being formed has installed it: it agreed on the same lists, and only the
-     * installation empties them. This node's begin anew then, too. (corosync keeps them: where a ring is interrupted
-     * while some have installed it, the others fail again whom the ring lacks. Two rings that both do so interrupt each
-     * other for ever.)
+     * Returns whether the join shows that its sender has already installed the ring being formed: it agreed on the same
+     * failed list, and only installation clears that list. This node then resets its lists too.
+     *
+     * <p>C corosync keeps them. If a ring is interrupted after some members have installed it, the others again fail
+     * the nodes outside it, and two rings that both do so can interrupt each other forever.
      */
     private boolean tellsOfInstallation() {
         return join.ringSeq == ring.seq() && !failedList.isSubsetOf(join.failed);
@@ -472,7 +483,7 @@ final class Membership {
             }
         } else if (!(join.proc.isSubsetOf(procList) && join.failed.isSubsetOf(failedList))
             && !failedList.contains(from) && from != ring.myId) {
-            // (This node's own joins bring no news; a forged one must not make it fail itself.)
+            // This node's own joins carry nothing new, and a forged one must not make it fail itself.
             if (listsClosed) {
                 join.proc.retain(procList);
                 join.failed.retain(procList);
@@ -482,13 +493,14 @@ final class Membership {
             if (!join.proc.isSubsetOf(procList) || failedList.isFull()) {
                 shedStrangers();
             }
-            // corosync gathers anew without news, too: two nodes that each ignore the other's failed list then answer
-            // each other's joins for ever, and neither's consensus timer runs out.
+            // C corosync re-enters gather even if the lists are unchanged. Two nodes that ignore each other's failed
+            // list then respond to each other's joins forever, and neither consensus timer expires.
             if (news) {
                 final boolean forms = isForming();
                 enterGather(GatherReason.MERGE_DURING_JOIN, nowNs);
                 if (!mayCome && !forms && hasSameLists()) {
-                    // Only members have failed. The sender need not say again that it agrees.
+                    // Only the failed list changed, and it now matches the sender's, so count its agreement without
+                    // another join.
                     agree(nowNs);
                 }
                 return;
@@ -499,7 +511,10 @@ final class Membership {
         }
     }
 
-    /** A join adds nodes to the gather and can agree with it. Whom its sender has failed excludes nobody here. */
+    /**
+     * Processes a join under link-state rules. It can add nodes to the gather and count towards consensus, but its
+     * failed list excludes no node here.
+     */
     private void processByLinkState(final int from, final long nowNs) {
         if (join.leave) {
             if (from != ring.myId && procList.contains(from) && detector.onDeparture(from)) {
@@ -529,7 +544,12 @@ final class Membership {
         return join.proc.isEqualTo(procList) && join.failed.isEqualTo(failedList);
     }
 
-    /** The sender of a join has the same lists; whether this node forms its ring alone now. */
+    /**
+     * Records that the join's sender has the same lists, and creates the ring if consensus is reached and this node is
+     * the representative.
+     *
+     * @return true if this node forms a singleton ring because it failed to receive
+     */
     private boolean agree(final long nowNs) {
         if (!join.leave) {
             consensus.add(join.systemFrom);
@@ -563,10 +583,9 @@ final class Membership {
     }
 
     /**
-     * The lists have no room left, which real nodes do not bring about: forged joins filled them, and with full lists
-     * nobody ever agrees. This node begins again with the last ring's members, and takes in no others before it has
-     * installed a ring, which may be its own: else nodes that have shed the strangers and nodes that have not would
-     * bring each other news without end.
+     * Recovers from full lists, which only forged joins can cause and which prevent consensus. Resets the lists to the
+     * last ring's members and ignores nodes mentioned only by others until a ring, possibly a singleton, is installed.
+     * Otherwise nodes that have reset and nodes that have not would keep changing each other's lists forever.
      */
     private void shedStrangers() {
         listsClosed = true;
@@ -597,8 +616,8 @@ final class Membership {
         candidates.setDifference(procList, failedList);
         long ringSeq = ring.tokenRingSeq() + 4;
         if (!ring.store.reserve(ringSeq)) {
-            // The disk does not take it, or not yet. Nobody waits for that: a number drawn by lot does not come back
-            // either.
+            // The number is not on disk, or not yet. Instead of blocking, skip ahead at random, which also makes reuse
+            // unlikely.
             ringSeq += ring.options.random().applyAsInt(LOTS);
         }
         token.create(ring.myId, ringSeq, candidates);
@@ -659,8 +678,8 @@ final class Membership {
     }
 
     /**
-     * Whether the token that comes back has this node's entry as it left: with another the node would not come along
-     * with itself.
+     * Returns whether the returning commit token still has this node's entry unchanged. Otherwise the node would be
+     * missing from its own transitional configuration.
      */
     private boolean saysWhereThisNodeComesFrom() {
         final int mine = incoming.members.indexOf(ring.myId);
@@ -702,7 +721,7 @@ final class Membership {
         }
     }
 
-    /** The ring that was formed becomes this node's, and the lists begin anew. */
+    /** Installs the newly formed ring and resets the membership lists. */
     void install(final long nowNs) {
         excluded.setDifference(ring.members(), ring.newMembers());
         excluded.setDifference(excluded, detector.departed());

@@ -3,7 +3,7 @@ package org.gatun.engine.totem.srp;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Tells nodes outside that a ring exists.
+ * Wire format of the merge detect message, which announces a ring to nodes outside it.
  * <pre>
  *  offset  size  field        type    meaning
  *       0    13  header       struct  {@link TotemHeader}
@@ -22,7 +22,7 @@ final class MergeDetect {
     private MergeDetect() {
     }
 
-    /** Writes a message at the start of a segment; its length. */
+    /** Encodes a message at the start of the segment and returns its length. */
     static int encode(final MemorySegment s, final int nodeId, final int rep, final long ringSeq) {
         TotemHeader.write(s, 0, TotemHeader.MERGE_DETECT, 0, nodeId);
         Wire.putInt(s, SYSTEM_FROM, nodeId);

@@ -8,7 +8,7 @@ import java.lang.foreign.MemorySegment;
  * valid only during the call.
  */
 public interface MessageRestart {
-    /** For a ring without a group layer, whose packets are not fragments. */
+    /** A no-op implementation for a ring without a group layer, whose packets are never fragments. */
     MessageRestart NONE = new MessageRestart() {
         @Override
         public void onDequeued(final MemorySegment packet, final long offset) {

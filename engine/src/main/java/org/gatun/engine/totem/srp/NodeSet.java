@@ -3,15 +3,14 @@ package org.gatun.engine.totem.srp;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
-/** A set of node ids in the order of insertion, at most {@link #MAX}. */
+/** An insertion-ordered set of at most {@link #MAX} node ids. Not thread-safe. */
 final class NodeSet {
-    /** The most processors a ring can have. */
+    /** Maximum number of nodes in a ring. */
     static final int MAX = 384;
 
     private final int[] ids = new int[MAX];
     /**
-     * The same, ascending, to be searched: each frame asks whether its sender is a member, and each join compares whole
-     * sets.
+     * The same ids in ascending order, for the membership test on every frame and the set comparisons on every join.
      */
     private final int[] sorted = new int[MAX];
     private int size;
@@ -28,7 +27,11 @@ final class NodeSet {
         return Arrays.binarySearch(sorted, 0, size, id) >= 0;
     }
 
-    /** Adds an id that is missing; {@code false} if it was there or the set is full. */
+    /**
+     * Adds an id.
+     *
+     * @return {@code false} if it was already present or the set is full
+     */
     boolean add(final int id) {
         final int at = Arrays.binarySearch(sorted, 0, size, id);
         if (size == MAX || at >= 0) {
@@ -73,14 +76,20 @@ final class NodeSet {
         size = other.size;
     }
 
-    /** Becomes {@code full}, which may be this set, without the elements of {@code less}. */
+    /**
+     * Replaces the contents with the elements of {@code full} that are not in {@code less}. The first argument may be
+     * this set.
+     */
     void setDifference(final NodeSet full, final NodeSet less) {
         final int before = full.size;
         copyIf(full.ids, before, ids, less, false);
         size = copyIf(full.sorted, before, sorted, less, false);
     }
 
-    /** Copies, in their order, the ids that another set has, or those that it has not; their number. */
+    /**
+     * Copies, in order, the ids whose presence in {@code other} equals {@code contained}, and returns how many were
+     * copied.
+     */
     private static int copyIf(final int[] from, final int length, final int[] to, final NodeSet other,
         final boolean contained) {
         int copied = 0;
@@ -92,7 +101,11 @@ final class NodeSet {
         return copied;
     }
 
-    /** Adds the elements of {@code other} that are missing; whether there were any. */
+    /**
+     * Adds all elements of {@code other}.
+     *
+     * @return true if this set changed
+     */
     boolean merge(final NodeSet other) {
         final int before = size;
         for (int i = 0; i < other.size; i++) {
@@ -101,7 +114,7 @@ final class NodeSet {
         return size != before;
     }
 
-    /** Drops the elements that are not in {@code other}. */
+    /** Removes the elements that are not in {@code other}. */
     void retain(final NodeSet other) {
         copyIf(ids, size, ids, other, true);
         size = copyIf(sorted, size, sorted, other, true);
@@ -123,7 +136,7 @@ final class NodeSet {
         return Arrays.equals(sorted, 0, size, other.sorted, 0, other.size);
     }
 
-    /** Sorts by unsigned value, as the members of a ring are. */
+    /** Sorts the ids as unsigned values, which is the order of ring members. */
     void sort() {
         for (int i = 0; i < size; i++) {
             ids[i] ^= Integer.MIN_VALUE;
@@ -143,7 +156,7 @@ final class NodeSet {
         return -1;
     }
 
-    /** Becomes what a frame has from an offset on, so many ids of 4 bytes. */
+    /** Replaces the contents with {@code count} 4-byte ids read from a frame. */
     void read(final MemorySegment s, final long o, final int count, final boolean big) {
         clear();
         for (int i = 0; i < count; i++) {
@@ -151,7 +164,7 @@ final class NodeSet {
         }
     }
 
-    /** Writes the ids into a frame; the offset behind them. */
+    /** Writes the ids into a frame and returns the offset after them. */
     long write(final MemorySegment s, final long o) {
         for (int i = 0; i < size; i++) {
             Wire.putInt(s, o + 4L * i, ids[i]);

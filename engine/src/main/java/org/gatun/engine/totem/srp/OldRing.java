@@ -1,8 +1,8 @@
 package org.gatun.engine.totem.srp;
 
 /**
- * What this node had of its last ring when it agreed on another, until one is installed: all attempts begin with that.
- * One thread.
+ * The saved state of the last installed ring, kept from the first commit until a new ring is installed. Every attempt
+ * to form a ring starts from it. Confined to the ring thread.
  */
 final class OldRing {
     private boolean saved;
@@ -11,7 +11,7 @@ final class OldRing {
     private int aru;
     private int highSeq;
 
-    /** Takes in the ring that stood; without effect when it did so before. */
+    /** Saves the state of the installed ring. Does nothing if a state is already saved. */
     void save(final int ringRep, final long ringSeq, final int myAru, final int highSeqReceived) {
         if (saved) {
             return;
@@ -23,19 +23,19 @@ final class OldRing {
         highSeq = highSeqReceived;
     }
 
-    /** A ring is installed. */
+    /** Discards the saved state once a new ring is installed. */
     void forget() {
         saved = false;
     }
 
-    /** The recovery has brought a message with this number. */
+    /** Raises the highest sequence number, if necessary, after recovery has supplied the given message. */
     void raise(final int messageSeq) {
         if (SequenceNumbers.less(highSeq, messageSeq)) {
             highSeq = messageSeq;
         }
     }
 
-    /** All messages up to this one are here now. */
+    /** Sets the aru: all messages up to this number have now been received. */
     void advance(final int newAru) {
         aru = newAru;
     }
@@ -48,7 +48,7 @@ final class OldRing {
         return ringRep == rep && ringSeq == seq;
     }
 
-    /** Whether member {@code i} of a commit token comes from this ring, too. */
+    /** Returns whether member {@code i} of a commit token comes from this same ring. */
     boolean isOriginOf(final CommitToken token, final int i) {
         return token.comesFrom(i, rep, seq);
     }

@@ -51,12 +51,20 @@ final class OrfToken {
     final long[] entryRing = new long[ENTRIES_MAX];
     final int[] entrySeq = new int[ENTRIES_MAX];
 
-    /** @param bytes at least {@link #LENGTH_MAX} bytes, where {@link #encode} writes */
+    /**
+     * Creates a token.
+     *
+     * @param bytes the buffer that {@link #encode} writes to, of at least {@link #LENGTH_MAX} bytes
+     */
     OrfToken(final MemorySegment bytes) {
         this.bytes = bytes;
     }
 
-    /** Reads a token from the wire; {@code false} if its lengths are wrong: nothing has changed then. */
+    /**
+     * Decodes a token into this object.
+     *
+     * @return {@code false} if its lengths are invalid, in which case this object is unchanged
+     */
     boolean decode(final MemorySegment s, final long o, final int length, final boolean big) {
         if (length < LENGTH) {
             return false;
@@ -84,7 +92,7 @@ final class OrfToken {
         return true;
     }
 
-    /** Writes the token into {@link #bytes}; its length. */
+    /** Encodes the token into {@link #bytes} and returns its length. */
     int encode(final int nodeId) {
         final MemorySegment s = bytes;
         TotemHeader.write(s, 0, TotemHeader.ORF_TOKEN, 0, nodeId);

@@ -74,7 +74,7 @@ final class Prober {
         return ring.parameters().consensus() * NANOS_PER_MS;
     }
 
-    /** Records the ring that was just installed, and the members of the ring before that it evicted. */
+    /** Records the ring that was just installed and the previous members that it evicted. */
     void onInstall(final NodeSet evictedMembers, final long nowNs) {
         installedSeq = ring.seq();
         installedNs = nowNs;
@@ -141,7 +141,10 @@ final class Prober {
         return recent;
     }
 
-    /** As in C corosync, the wait ends for all members when it ends for the one with the earliest last token. */
+    /**
+     * Returns whether another member of this ring reports a timeout for any member. As in C corosync, the wait ends for
+     * all members when it ends for the one with the earliest last token.
+     */
     private boolean hasTimedOutAMember(final LinkStateAdvertisement other) {
         return other.ringSeq() == installedSeq && other.has(ring.myId, MEMBER) && other.links().keySet().stream()
             .anyMatch(nodeId -> other.has(nodeId, MEMBER) && other.has(nodeId, SILENCE_TIMEOUT | LOSS_TIMEOUT));
@@ -172,7 +175,10 @@ final class Prober {
             links);
     }
 
-    /** Timeouts run only for the nodes of a gather. Those that ended the last ring are repeated for a while. */
+    /**
+     * Returns the timeout flags to advertise for a node. Timeouts run only for nodes in a gather. Those that ended the
+     * last ring are repeated for a while.
+     */
     private int timeouts(final int nodeId, final NodeSet known, final long nowNs) {
         if (detector.departed().contains(nodeId)) {
             return DEPARTED;
@@ -190,7 +196,7 @@ final class Prober {
         Envelope.beginFrame(bytes, ring.myId, Envelope.PROBE);
         Wire.putInt(bytes, Envelope.BODY, Math.clamp((activeUntilNs - nowNs) / NANOS_PER_MS, 0, Integer.MAX_VALUE));
         int length = own.encode(bytes, ADVERTISEMENTS);
-        // If not all fit, they take turns.
+        // Rotate at random, so that all advertisements are relayed eventually even if they do not fit into one probe.
         Collections.rotate(others, others.isEmpty() ? 0 : ring.options.random().applyAsInt(others.size()));
         for (final LinkStateAdvertisement other : others) {
             if (length + other.length() <= RELAY_LIMIT) {

@@ -3,8 +3,9 @@ package org.gatun.engine.totem.srp;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The messages of the ring that are here, received or sent by this node itself: up to where there is no gap, what to
- * ask for, delivery, and what may be freed. One thread; allocates nothing once warm.
+ * The receive window of the ring: stores received and locally originated messages, tracks the aru, requests
+ * retransmissions, delivers messages in order and frees those that all members have. Does not allocate after warm-up.
+ * Confined to the ring thread.
  */
 final class Reception {
     private final Ring ring;
@@ -13,11 +14,11 @@ final class Reception {
     private final RecoveryFrames recoveryFrames;
     private SortQueue regular;
     private SortQueue recovery;
-    /** All messages up to this one are here. */
+    /** All received up to: the highest sequence number with no gap before it. */
     private int myAru;
     private int highSeqReceived;
     private int highDelivered;
-    /** All members are known to have the messages up to this one. */
+    /** The sequence number up to which all members are known to have every message. */
     private int safeEnd;
     private int lastReleased;
 
@@ -41,8 +42,8 @@ final class Reception {
             }
             queue = recovery;
         } else {
-            // An ordinary frame of a ring that is not installed here belongs to a queue that does not exist yet; the
-            // retransmit list brings it again. (corosync mixes it with the old ring's messages.)
+            // Drop a regular frame of a ring that is not installed here yet. Its queue does not exist, and it will be
+            // retransmitted. C corosync mixes it with the old ring's messages.
             if (oldRing.isSaved() || ring.members().size() == 0) {
                 return;
             }
@@ -69,7 +70,10 @@ final class Reception {
         }
     }
 
-    /** This node gives a message the next number of the ring, for which there {@link #hasRoom}. */
+    /**
+     * Stores a message that this node originates under the ring's next sequence number. The caller must have checked
+     * {@link #hasRoom}.
+     */
     void addOwn(final int seq, final int handle) {
         if (ring.state() == RingState.RECOVERY) {
             recoveryFrames.sent(seq, handle);
@@ -85,8 +89,8 @@ final class Reception {
     }
 
     /**
-     * The frame with a number of the ring, to be sent once more; {@link FrameStore#NONE} when it is not here, or no
-     * room now.
+     * Returns the frame with the given sequence number for retransmission, or {@link FrameStore#NONE} if it is missing
+     * or no buffer is available.
      */
     int frame(final int seq) {
         return ring.state() == RingState.RECOVERY ? recoveryFrames.frame(seq) : regular.get(seq);
@@ -100,7 +104,7 @@ final class Reception {
         return highDelivered;
     }
 
-    /** All up to this number are freed. */
+    /** Returns the sequence number up to which messages have been freed. */
     int lastReleased() {
         return lastReleased;
     }
@@ -118,7 +122,9 @@ final class Reception {
         myAru = aru;
     }
 
-    /** Asks for messages that were missed often enough. */
+    /**
+     * Adds retransmit requests to the token for messages that have been missed at least {@code miss_count_const} times.
+     */
     void extendRetransmitList(final OrfToken token) {
         final SortQueue queue = current();
         final int range = token.seq - myAru;
@@ -133,24 +139,25 @@ final class Reception {
         }
     }
 
-    /** Hands on what is there up to the next gap, or to a safe message that a member may lack. */
+    /** Delivers messages up to the next gap, or up to a safe message that some member may not have yet. */
     void deliver() {
         deliver(highSeqReceived, safeEnd, null);
     }
 
     /**
-     * Whether {@link #deliver()} has left a safe message that a member may lack, and what is behind it. Own messages
-     * count before that, too.
+     * Returns whether {@link #deliver()} is blocked on a safe message that some member may not have yet. Also true if
+     * this node's own messages have not been passed to it yet.
      */
     boolean isHeldBack() {
         return ring.state() == RingState.OPERATIONAL && SequenceNumbers.less(highDelivered, myAru);
     }
 
     /**
-     * Hands messages on up to {@code end}: to the next gap, or, over gaps, those of {@code senders} and those owed,
-     * unless that is null.
+     * Delivers messages up to {@code end}.
      *
-     * @param heldAfter safe messages above this one are held back, and everything behind them
+     * @param heldAfter delivery stops at the first safe message above this sequence number
+     * @param senders null to stop at the first gap. Otherwise gaps are skipped, and only owed messages and those from
+     *     these nodes are delivered.
      */
     void deliver(final int end, final int heldAfter, final NodeSet senders) {
         int count = end - highDelivered;
@@ -186,14 +193,14 @@ final class Reception {
     }
 
     /**
-     * The token has been round: all members have what is below both arus. Who has less lowers the token's, and nobody
-     * else raises it before it has been here.
+     * Updates the safe delivery point after a full rotation: all members have the messages up to the lower of the two
+     * arus. A member with a lower aru lowers the token's, and no other member raises it before the token returns here.
      */
     void allHave(final int tokenAru, final int passedAru) {
         safeEnd = SequenceNumbers.less(tokenAru, passedAru) ? tokenAru : passedAru;
     }
 
-    /** Frees what all members have, by two successive arus of the token. */
+    /** Frees the delivered messages that all members have, according to the token's aru on two successive visits. */
     void freeMessages(final int tokenAru, final int lastAru) {
         int releaseTo = tokenAru;
         if (SequenceNumbers.less(lastAru, releaseTo)) {
@@ -209,7 +216,7 @@ final class Reception {
         lastReleased = releaseTo;
     }
 
-    // ---- the change to another ring
+    // ---- membership changes
 
     private void beginNumbers() {
         myAru = ring.firstSeq;
@@ -218,12 +225,12 @@ final class Reception {
         lastReleased = ring.firstSeq;
     }
 
-    /** This node has agreed on another ring. */
+    /** Saves the old ring's state when this node commits to a new ring. */
     void saveOld() {
         oldRing.save(ring.rep(), ring.seq(), myAru, highSeqReceived);
     }
 
-    /** A failed attempt at a ring gives back what the last one had reached. */
+    /** Restores the old ring's state after a failed attempt to form a ring. */
     void restoreOld() {
         if (oldRing.isSaved()) {
             myAru = oldRing.aru();
@@ -243,11 +250,11 @@ final class Reception {
     }
 
     /**
-     * Keeps what a recovery has brought, though it ends without a ring here. All members had it, so some may have
-     * installed the ring, and have delivered it. A safe message must then be delivered here, too, and what its sender
-     * sent before it: they are owed, whoever comes along.
+     * Keeps the messages of a recovery that was aborted after all members had received them. Some members may have
+     * installed the ring and delivered them. Safe messages, and those that precede them, are therefore marked as owed,
+     * so that they are delivered here whatever the next transitional configuration is.
      *
-     * @param senders who came along then
+     * @param senders the transitional members of the aborted recovery
      */
     void keepRecovered(final NodeSet senders) {
         unpackRecovered();

@@ -3,18 +3,24 @@ package org.gatun.engine.totem.srp;
 import org.gatun.engine.totem.Capability;
 import org.gatun.ipc.message.RingId;
 
-/** Recovery of the old ring's messages on the new one, and the step to operational. One thread. */
+/**
+ * The recovery phase of Totem: retransmits the old ring's messages on the new ring, then installs the new ring and
+ * enters the operational state. Confined to the ring thread.
+ */
 final class Recovery {
     private final Ring ring;
     private final Reception reception;
     private final Sending sending;
     private final OldRing oldRing;
-    /** Members of the old ring that come along. */
+    /** The transitional members: those that move from this node's old ring to the new one. */
     private final NodeSet transMembers = new NodeSet();
     private final NodeSet left = new NodeSet();
     private final NodeSet joined = new NodeSet();
     private final NodeSet silent = new NodeSet();
-    /** The last message of the old ring that one of them has delivered: if it was a safe one, all had it. */
+    /**
+     * The highest old-ring sequence number that any transitional member has delivered. All old members had received the
+     * safe messages up to it.
+     */
     private int highDelivered;
     private int capabilities;
     private int installSeq;
@@ -75,7 +81,7 @@ final class Recovery {
         ring.enter(RingState.RECOVERY, null);
     }
 
-    /** The rep's first token of the ring says whether the rep has messages to send again. */
+    /** Returns the retransmission flag for the representative's first token on the new ring. */
     boolean announceRetransmission() {
         setRetransFlg = flagVisits > 0 || sending.hasToSendAgain();
         flagVisits = 0;
@@ -83,9 +89,10 @@ final class Recovery {
     }
 
     /**
-     * The rules that end recovery, at each token visit: whether the ring becomes operational with this visit.
+     * Applies the termination rules of recovery on a token visit.
      *
-     * @param holds whether this node would hold the token now, as nothing was sent for long
+     * @param holds whether the ring has been idle for so long that this node would hold the token
+     * @return true if the ring becomes operational with this visit
      */
     boolean onTokenVisit(final OrfToken token, final boolean holds) {
         if (flagVisits > 0 || sending.hasToSendAgain()) {
@@ -96,9 +103,9 @@ final class Recovery {
                 setRetransFlg = true;
             }
         } else if (token.retransFlg != 0 && (setRetransFlg || holds)) {
-            // Where this node has not set the flag, it seems that nobody has, but a frame that was changed on its way:
-            // the recovery would not end. Whoever does have messages to send again sets it at its next visit, and it
-            // stays for as long again: a flag that is missed in a single rotation ends nothing.
+            // Also clear a flag that this node did not set if the ring is idle. It probably comes from a corrupted
+            // token, and recovery would never end. A node that does have messages to retransmit sets it again on its
+            // next visit, and one rotation without the flag does not end recovery.
             token.retransFlg = 0;
             setRetransFlg = false;
         }
@@ -115,8 +122,8 @@ final class Recovery {
     }
 
     /**
-     * The node leaves this state without the ring. Agreed delivery asks for nothing then: what the recovery brought is
-     * dropped, as by C nodes.
+     * Aborts recovery without installing the ring. Recovered messages are kept only if safe delivery requires it.
+     * Otherwise they are dropped, as in C corosync.
      */
     void breakOff() {
         if (ring.supports(Capability.SAFE_DELIVERY) && retransFlgCount >= 2
@@ -126,10 +133,10 @@ final class Recovery {
     }
 
     /**
-     * Delivers the rest of the old ring, reports the transitional and the regular configuration and begins the new
-     * ring.
+     * Delivers the remaining messages of the old ring, reports the transitional and regular configurations, and starts
+     * the new ring.
      *
-     * @param leaving who has said that it leaves
+     * @param leaving the nodes that have sent a leave message
      */
     void enterOperational(final NodeSet leaving) {
         reception.unpackRecovered();
@@ -141,7 +148,7 @@ final class Recovery {
         final RingId id = ring.id();
         ring.listener.onConfigurationChange(true, id, transMembers.toArray(), left.toArray(), new int[0]);
         sending.synchronising();
-        // All who come along have what is left, but it is not known of the others.
+        // All transitional members have the remaining messages, but the departed members may not.
         reception.deliver(oldRing.highSeq(), oldRing.highSeq(), null);
         reception.deliver(oldRing.highSeq(), oldRing.highSeq(), transMembers);
         ring.listener.onWaitingTransAck(true);

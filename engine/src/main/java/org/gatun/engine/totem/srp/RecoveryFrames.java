@@ -4,28 +4,34 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
- * The frames that carry the old ring's messages over the ring that is being recovered. Nothing is freed before that has
- * ended, so a message that this node has is not held twice: of the frame round it only the header is kept, and the
- * whole is put together to be sent. One thread; allocates nothing.
+ * Manages the encapsulating frames that carry the old ring's messages during recovery. Nothing is freed until recovery
+ * ends, so to avoid storing a message twice, only the outer header is kept and the full frame is rebuilt for sending.
+ * Does not allocate. Confined to the ring thread.
  */
 final class RecoveryFrames {
     private static final int MASK = SortQueue.SIZE - 1;
-    /** Whole frames of one token visit. */
+    /** Maximum number of rebuilt frames per token visit. */
     private static final int LENT_CAPACITY = 256;
 
     private final Ring ring;
     private final FrameStore frames;
     private final OldRing oldRing;
-    /** Of the ring that is being recovered. */
+    /** The sort queue of the new ring. */
     private SortQueue recovery;
-    /** Of the old ring. */
+    /** The sort queue of the old ring. */
     private SortQueue old;
-    /** Old numbers by number of the new ring, each modulo the window, where only the header of the frame is kept. */
+    /**
+     * For header-only entries, the old sequence number of the encapsulated message, indexed by new sequence number
+     * modulo the window size.
+     */
     private final int[] carried = new int[SortQueue.SIZE];
     private final boolean[] isHeader = new boolean[SortQueue.SIZE];
-    /** By old number modulo the window: messages that another member has sent again. */
+    /**
+     * Whether another member has already retransmitted a message, indexed by old sequence number modulo the window
+     * size.
+     */
     private final boolean[] sentAgain = new boolean[SortQueue.SIZE];
-    /** Whole frames that the transport reads until it is flushed. */
+    /** Rebuilt frames that the transport may read until the next flush. */
     private final FrameQueue lent = new FrameQueue(LENT_CAPACITY);
     private int next;
     private int left;
@@ -46,10 +52,11 @@ final class RecoveryFrames {
     }
 
     /**
-     * Is to send again what is here of the old ring from {@code low} + 1 to {@code high}; the number of messages.
+     * Schedules the retransmission of the locally held old-ring messages from {@code low} + 1 to {@code high}.
      *
-     * @param skipResent whether to skip messages that another member has resent. C corosync does not. If a mixed ring
-     *     did, it would overload a slow link again, and evict the node behind it, sooner than a C ring
+     * @param skipResent whether to skip messages that another member has retransmitted. C corosync does not. If a mixed
+     *     ring did, it would overload a slow link again, and evict the node behind it, sooner than a C ring.
+     * @return the number of messages scheduled
      */
     int originate(final int low, final int high, final boolean skipResent) {
         skipsResent = skipResent;
@@ -60,12 +67,15 @@ final class RecoveryFrames {
         return left;
     }
 
-    /** Messages still to be sent again. */
+    /** Returns the number of messages still to be retransmitted. */
     int left() {
         return left;
     }
 
-    /** Passes over what another member has sent again: that reaches all, or the recovery fails. */
+    /**
+     * Skips messages that another member has already retransmitted. That copy reaches all members, or the recovery
+     * fails.
+     */
     void passSentAgain() {
         while (left > 0 && (!old.contains(next) || skipsResent && sentAgain[next & MASK])) {
             left -= old.contains(next) ? 1 : 0;
@@ -74,8 +84,9 @@ final class RecoveryFrames {
     }
 
     /**
-     * The whole frame of the next message, whose header is to be stamped; {@link FrameStore#NONE} when there is none,
-     * or no room now.
+     * Encapsulates the next message to retransmit. The caller must stamp the header.
+     *
+     * @return the frame, or {@link FrameStore#NONE} if no message is left or no buffer is available
      */
     int wrapNext() {
         passSentAgain();
@@ -86,7 +97,7 @@ final class RecoveryFrames {
         return frame;
     }
 
-    /** The frame of {@link #wrapNext} goes out under a number. */
+    /** Records that the frame from {@link #wrapNext} was sent under the given sequence number. */
     void sent(final int seq, final int frame) {
         keepHeader(seq, frames.segment(frame), frames.offset(frame), next);
         next++;
@@ -94,7 +105,9 @@ final class RecoveryFrames {
     }
 
     /**
-     * Takes a frame of the new ring that carries a message of the old ring that is here; {@code false} for any other.
+     * Stores only the header of a recovery frame if this node already has the encapsulated message.
+     *
+     * @return {@code false} for any other frame, which is not stored
      */
     boolean takeKnown(final int seq, final MemorySegment s, final long o, final int length) {
         if (!carriesOld(s, o, length) || !old.contains(innerSeq(s, o))) {
@@ -107,8 +120,9 @@ final class RecoveryFrames {
     }
 
     /**
-     * Takes from a copy of a message that is here that it is owed; whether the copy says all that this node knows of
-     * that.
+     * Copies the owed flag from a received copy of a message to the local one.
+     *
+     * @return false if only the local copy is marked as owed
      */
     private boolean takeOwed(final MemorySegment s, final long o, final int seq) {
         final int handle = old.get(seq);
@@ -123,8 +137,8 @@ final class RecoveryFrames {
     }
 
     /**
-     * The frame with a number of the new ring, to be sent once more; {@link FrameStore#NONE} when it is not here, or no
-     * room now.
+     * Returns the recovery frame with the given sequence number for retransmission, or {@link FrameStore#NONE} if it is
+     * missing or no buffer is available.
      */
     int frame(final int seq) {
         final int kept = recovery.get(seq);
@@ -139,12 +153,12 @@ final class RecoveryFrames {
         return frame;
     }
 
-    /** The transport has read what it was given. */
+    /** Frees the rebuilt frames after the transport has been flushed. */
     void flushed() {
         lent.clear(frames);
     }
 
-    /** Moves the messages of the old ring that came, up to the aru, into their own queue. */
+    /** Moves the recovered old-ring messages, up to the given aru, into the old ring's queue. */
     void unpack(final int aru) {
         for (int seq = ring.firstSeq + 1; seq - 1 != aru && recovery.inRange(seq); seq++) {
             final int handle = recovery.get(seq);
@@ -174,7 +188,7 @@ final class RecoveryFrames {
         oldRing.raise(inner);
     }
 
-    /** A frame with room for a header and a copy of a message, which is lent until {@link #flushed}. */
+    /** Copies a message into a new frame with space for an outer header. The frame is valid until {@link #flushed}. */
     private int whole(final int message) {
         final int length = Mcast.LENGTH + frames.length(message);
         final int frame = lent.isFull() ? FrameStore.NONE : frames.allocateUrgent(length);
@@ -186,7 +200,10 @@ final class RecoveryFrames {
         return frame;
     }
 
-    /** Small frames have room for all numbers of both windows. */
+    /**
+     * Stores only the outer header of a recovery frame. Allocation cannot fail, because there are enough small slots
+     * for both windows.
+     */
     private void keepHeader(final int seq, final MemorySegment s, final long o, final int inner) {
         final int header = frames.allocate(Mcast.LENGTH);
         MemorySegment.copy(s, o, frames.segment(header), frames.offset(header), Mcast.LENGTH);
@@ -195,7 +212,7 @@ final class RecoveryFrames {
         carried[seq & MASK] = inner;
     }
 
-    /** Whether a recovery frame carries a message of the old ring that its queue has room for. */
+    /** Returns whether a recovery frame encapsulates an old-ring message within the old queue's window. */
     private boolean carriesOld(final MemorySegment s, final long frame, final int frameLength) {
         final long o = frame + Mcast.LENGTH;
         final int length = frameLength - Mcast.LENGTH;

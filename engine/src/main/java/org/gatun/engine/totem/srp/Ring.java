@@ -9,8 +9,8 @@ import org.gatun.engine.totem.TotemTransport;
 import org.gatun.ipc.message.RingId;
 
 /**
- * What the parts of the protocol share: parameters, ports, timers, and the node's variables (named as in the
- * literature). One thread.
+ * The state shared by the components of the Totem single ring protocol: parameters, I/O interfaces, timers and the
+ * node's protocol variables, named as in the Totem papers. Confined to the ring thread.
  */
 final class Ring {
     final TotemTransport transport;
@@ -74,32 +74,32 @@ final class Ring {
         return state;
     }
 
-    /** The current ring, or the one being formed. */
+    /** Returns the id of the current ring, or of the ring being formed. */
     RingId id() {
         return new RingId(ringRep, ringSeq);
     }
 
-    /** The representative in {@link #id}. */
+    /** Returns the representative in {@link #id}. */
     int rep() {
         return ringRep;
     }
 
-    /** The sequence in {@link #id}. */
+    /** Returns the sequence number in {@link #id}. */
     long seq() {
         return ringSeq;
     }
 
-    /** The members of the last ring that was installed; to be read only. */
+    /** Returns the members of the last installed ring. The caller must not modify the set. */
     NodeSet members() {
         return members;
     }
 
-    /** The members of {@link #id}, once it was agreed on; to be read only. */
+    /** Returns the agreed members of the ring {@link #id}. The caller must not modify the set. */
     NodeSet newMembers() {
         return newMembers;
     }
 
-    /** The sequence that new rings are above. */
+    /** Returns the ring sequence number that any new ring must exceed. */
     long tokenRingSeq() {
         return tokenRingSeq;
     }
@@ -136,19 +136,19 @@ final class Ring {
         return rep == ringRep && seq == ringSeq;
     }
 
-    /** The member of the new ring that gets the token from this one. */
+    /** Returns the member of the new ring to which this node forwards the token. */
     int successor() {
         return newMembers.get((newMembers.indexOf(myId) + 1) % newMembers.size());
     }
 
-    /** The node is alone, in a ring that it had in no life before. */
+    /** Initialises a singleton ring id that no earlier incarnation of this node has used. */
     void begin() {
         ringRep = myId;
         ringSeq = store.load() + 1;
         noteRingSeq(ringSeq);
     }
 
-    /** The node has agreed on a ring. */
+    /** Records the id and members of the ring to which this node has committed. */
     void form(final int rep, final long seq, final NodeSet agreed) {
         ringRep = rep;
         ringSeq = seq;
@@ -156,31 +156,37 @@ final class Ring {
         noteRingSeq(seq);
     }
 
-    /** The ring that was being formed stands. */
+    /** Installs the ring that was being formed. */
     void install(final int agreedCapabilities) {
         members.set(newMembers);
         capabilities = agreedCapabilities;
     }
 
-    /** Takes note of the sequence that a ring has: new ones are above it, in this life of the node and the next. */
+    /** Records and persists a ring sequence number, so that later rings exceed it, even after a restart. */
     void noteRingSeq(final long seq) {
         tokenRingSeq = seq;
         store.reserve(seq);
     }
 
-    /** Sends a control message to all, this node included. */
+    /** Multicasts a control message to all nodes, including this one. */
     void multicastControl(final MemorySegment bytes, final int length) {
         transport.multicast(bytes, 0, length);
         transport.flush();
         loopBack.add(bytes, 0, length);
     }
 
-    /** Half of the token timeout: from there on a pause counts, and a token is doubted. */
+    /**
+     * Returns half the token timeout: the threshold for detecting a process pause and for considering a token overdue.
+     */
     long halfTokenNs() {
         return parameters.token() * 500_000L;
     }
 
-    /** The only place where the state changes: checked, counted and traced. {@code reason} is null but for gather. */
+    /**
+     * Performs a state transition, which is validated, counted and traced. All state changes go through this method.
+     *
+     * @param reason the reason for entering gather, or null for any other state
+     */
     void enter(final RingState next, final GatherReason reason) {
         if (!state.leadsTo(next)) {
             throw new IllegalStateException("illegal state transition: from=" + state + ", to=" + next);

@@ -3,7 +3,8 @@ package org.gatun.engine.totem.srp;
 import java.util.function.LongSupplier;
 
 /**
- * The figures of the keys {@code stats.srp.*}. Written by the ring's thread only; others may read slightly old values.
+ * The counters behind {@code stats.srp.*}. Written only by the ring thread. Other threads may read slightly stale
+ * values.
  */
 public final class RingCounters {
     private static final int TOKENS = 100;
@@ -34,7 +35,7 @@ public final class RingCounters {
     public int continuousGather;
     /** Clock value of the last token received, in nanoseconds; 0 before the first. */
     public long lastTokenRxNs;
-    /** Times from one token to the next, also where the ring changed between them. */
+    /** Histogram of token rotation times, including intervals that span a membership change. */
     public final DurationCounts tokenRotations = new DurationCounts();
 
     private final LongSupplier clock;
@@ -45,10 +46,9 @@ public final class RingCounters {
     private int recorded;
 
     /**
-     * All zero.
+     * Creates zeroed counters.
      *
-     * @param clock in nanoseconds, that of the times which the ring is told; looked at for each token, when it is sent
-     *     on
+     * @param clock the nanosecond clock that also drives the ring, read each time the token is forwarded
      */
     public RingCounters(final LongSupplier clock) {
         this.clock = clock;
@@ -70,7 +70,7 @@ public final class RingCounters {
         txNs[latest] = clock.getAsLong();
     }
 
-    /** Mean time between token receptions over the last hundred, in milliseconds ({@code mtt_rx_token}). */
+    /** Returns the mean interval between the last 100 received tokens, in milliseconds ({@code mtt_rx_token}). */
     public int meanTokenIntervalMs() {
         if (recorded < 2) {
             return 0;
@@ -79,7 +79,7 @@ public final class RingCounters {
         return (int)((rxNs[latest] - rxNs[oldest]) / (recorded - 1) / 1_000_000);
     }
 
-    /** Mean time from reception to sending of a token, in milliseconds ({@code avg_token_workload}). */
+    /** Returns the mean time from receiving to forwarding a token, in milliseconds ({@code avg_token_workload}). */
     public int meanTokenWorkloadMs() {
         long sum = 0;
         for (int i = 0; i < recorded; i++) {
@@ -88,7 +88,7 @@ public final class RingCounters {
         return recorded == 0 ? 0 : (int)(sum / recorded / 1_000_000);
     }
 
-    /** Mean backlog over the last hundred tokens, in messages ({@code avg_backlog_calc}). */
+    /** Returns the mean backlog over the last 100 tokens, in messages ({@code avg_backlog_calc}). */
     public int meanBacklog() {
         long sum = 0;
         for (int i = 0; i < recorded; i++) {

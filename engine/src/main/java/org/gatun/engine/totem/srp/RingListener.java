@@ -3,20 +3,23 @@ package org.gatun.engine.totem.srp;
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.message.RingId;
 
-/** What the ring reports to the group layer, on the ring's thread. */
+/** Receives the ring's packets and events on behalf of the process group layer. Called on the ring thread. */
 public interface RingListener {
-    /** One packet in agreed order: what stands behind the mcast header. Valid during the call. */
+    /**
+     * Delivers one packet, the payload after the multicast header, in agreed order. The bytes are valid only during the
+     * call.
+     */
     void onDeliver(int nodeId, MemorySegment packet, long offset, int length, boolean foreignOrder);
 
-    /** A configuration change; the arrays are the receiver's to keep. */
+    /** Reports a configuration change. The listener may retain the arrays. */
     void onConfigurationChange(boolean transitional, RingId ringId, int[] members, int[] left, int[] joined);
 
-    /** From here on packets belong to the synchronisation phase ({@code true}), or no longer. */
+    /** Reports that the following packets belong to service synchronisation ({@code true}) or to regular traffic. */
     void onWaitingTransAck(boolean waiting);
 
-    /** A token was accepted: what should leave with this visit must be committed now. */
+    /** Called when a token has been accepted. Packets to be sent during this visit must be committed now. */
     void onTokenReceived();
 
-    /** The token has left, after {@link SingleRing#requestTokenCallback}. */
+    /** Called when the token has been forwarded after {@link SingleRing#requestTokenCallback}. */
     void onTokenSent();
 }

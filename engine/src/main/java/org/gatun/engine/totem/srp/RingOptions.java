@@ -9,18 +9,18 @@ import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.TotemNetwork;
 
 /**
- * What a ring takes besides its parameters.
+ * The dependencies and options of a ring, apart from its Totem parameters.
  *
- * @param arena owns the ring's native memory; closed after the ring's last use
- * @param random gives a number from 0 to its argument, for the pause before joins, the incarnation number, and ring
- *     sequences that cannot be stored
- * @param firstSeq the sequence number before the first message of each ring; 0 on the wire that corosync speaks, other
- *     values let tests begin near the wrap and must be the same on all nodes
- * @param network looks after the links
- * @param capabilities the extensions that this node offers; with none, its frames are those of C corosync
+ * @param arena owns the ring's native memory and must be closed only after the ring's last use
+ * @param random returns a number from 0 to its argument. Used for the delay before joins, the incarnation number, and
+ *     ring sequence numbers that cannot be persisted.
+ * @param firstSeq the sequence number before each ring's first message. Must be 0 for compatibility with corosync.
+ *     Tests use other values, the same on all nodes, to start near the wrap-around.
+ * @param network the management side of the transport
+ * @param capabilities the extensions that this node offers. With none, its frames are those of C corosync.
  * @param exitNotice the notice that will be sent when this engine has exited, or {@code null} if none will be
- * @param onHeadStart called when messages have been delivered ahead of what the ring has to send, which takes long: the
- *     clients may use the time
+ * @param onHeadStart called when messages have been delivered before the ring's slower network sends, so that clients
+ *     can be woken early
  */
 public record RingOptions(Arena arena, IntUnaryOperator random, int firstSeq, TotemNetwork network,
     Set<Capability> capabilities, ExitNotice exitNotice, Runnable onHeadStart) {

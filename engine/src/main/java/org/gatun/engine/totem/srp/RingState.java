@@ -1,17 +1,17 @@
 package org.gatun.engine.totem.srp;
 
-/** The states of the single ring protocol. */
+/** The states of the Totem single ring protocol. */
 public enum RingState {
-    /** A ring is installed (or, before the first, none is being formed). */
+    /** A ring is installed. Also the initial state, before the first gather. */
     OPERATIONAL,
-    /** Nodes look for each other with join messages. */
+    /** Nodes exchange join messages to agree on a membership. */
     GATHER,
     /** The commit token makes its first rotation. */
     COMMIT,
-    /** Messages of the old rings are exchanged on the new one. */
+    /** Messages of the old rings are retransmitted on the new ring. */
     RECOVERY;
 
-    /** Whether the protocol can go from this state to another; the table is in {@link SingleRing}. */
+    /** Returns whether a transition to the given state is legal. See the table in {@link SingleRing}. */
     boolean leadsTo(final RingState next) {
         return switch (next) {
             case GATHER, COMMIT -> true;

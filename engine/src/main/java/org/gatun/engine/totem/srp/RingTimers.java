@@ -1,6 +1,6 @@
 package org.gatun.engine.totem.srp;
 
-/** The one-shot timers of the ring, on the clock that is passed in. Not thread-safe. */
+/** The ring's one-shot protocol timers, driven by timestamps that the caller passes in. Not thread-safe. */
 final class RingTimers {
     static final int TOKEN = 0;
     static final int TOKEN_WARNING = 1;
@@ -36,7 +36,7 @@ final class RingTimers {
         return (armed & 1 << timer) != 0;
     }
 
-    /** The timer that is due and ran out first, disarmed; -1 if none is due. */
+    /** Disarms and returns the timer that expired first, or returns -1 if none has expired. */
     int takeDue(final long nowNs) {
         final int timer = earliest();
         if (timer < 0 || deadlines[timer] - nowNs > 0) {
@@ -46,7 +46,7 @@ final class RingTimers {
         return timer;
     }
 
-    /** The earliest deadline, or {@code otherwise} when nothing is armed. */
+    /** Returns the earliest deadline, or {@code otherwise} if no timer is armed. */
     long next(final long otherwise) {
         final int timer = earliest();
         return timer < 0 ? otherwise : deadlines[timer];

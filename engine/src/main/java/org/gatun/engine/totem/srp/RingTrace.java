@@ -3,67 +3,75 @@ package org.gatun.engine.totem.srp;
 import org.gatun.engine.totem.IdConflict;
 import org.gatun.ipc.message.RingId;
 
-/** What happens on the ring, for the log. Called on the ring's thread; must not call back. */
+/**
+ * Receives protocol events for logging. Called on the ring thread. Implementations must not call back into the ring.
+ */
 public interface RingTrace {
-    /** The ring id was loaded at the first interface report. */
+    /** Reports the initial ring id, loaded when the interface state is first reported. */
     void ringIdLoaded(RingId ringId);
 
-    /** The protocol changed its state; {@code reason} is {@code null} unless the new state is gather. */
+    /** Reports a state transition. The {@code reason} is {@code null} unless the new state is gather. */
     void stateEntered(RingState state, GatherReason reason, RingId ringId);
 
     /**
-     * A regular configuration was installed. The arrays are the receiver's to keep; the last one has those who left
-     * without a word.
+     * Reports that a regular configuration was installed. The listener may retain the arrays. The last one lists the
+     * nodes that left without a leave message.
      */
     void membershipFormed(RingId ringId, int[] members, int[] joined, int[] left, int[] failedToAnnounce);
 
-    /** No token for the share of the token timeout that {@code token_warning} names; times in milliseconds. */
+    /**
+     * Reports that no token has arrived for the percentage of the token timeout set by {@code token_warning}. Times are
+     * in milliseconds.
+     */
     void tokenWarning(long sinceLastTokenMs, int tokenTimeoutMs);
 
-    /** The token timeout ran out in a state. */
+    /** Reports that the token timeout expired in the given state. */
     void tokenLost(RingState state);
 
     /**
-     * The process stood still for longer than half the token timeout, and a join met that: what waited is thrown away.
+     * Reports that a join was read after a process pause of more than half the token timeout. Frames queued during the
+     * pause are discarded.
      */
     void pauseDetected(long pauseMs);
 
-    /** This node misses messages that the others have, for too many token visits. */
+    /** Reports that this node has been missing messages that the others have for too many token visits. */
     void failedToReceive();
 
-    /** Messages to be sent again, asked for in a token that is processed; the array is valid during the call only. */
+    /** Reports the retransmit requests in the token being processed. The array is valid only during the call. */
     void retransmitList(int[] sequences, int count);
 
-    /** Recovery starts with this many messages of this node's old ring to send again. */
+    /** Reports how many old-ring messages this node has to retransmit at the start of recovery. */
     void recoveryOriginates(int messages);
 
     /**
-     * A frame could not be understood. Anybody may send such frames at any rate: the receiver must limit what it logs.
+     * Reports a malformed frame. Any host can send these at any rate, so the implementation must rate-limit its
+     * logging.
      */
     void badFrame(int length);
 
-    /** A valid exit notice arrived: the member is excluded without waiting for any timeout. */
+    /** Reports a valid exit notice. The member is excluded without waiting for any timeout. */
     default void memberExited(final int nodeId) {
     }
 
     /**
-     * The set of dead or lossy links between running nodes has changed, and has been stable for a while.
+     * Reports that the set of dead or lossy links between running nodes has changed and has since been stable for a
+     * while.
      *
-     * @param pairs the links, as {@code 1-3 2-4}; empty when there are none any more
+     * @param pairs the links, such as {@code 1-3 2-4}, or an empty string if none remain
      * @param companions the nodes of this node's clique
      */
     default void linksMissing(final String pairs, final String companions) {
     }
 
-    /** Two running hosts send probes with the same node id. */
+    /** Reports that two running hosts send probes with the same node id. */
     default void duplicateNode(final int nodeId) {
     }
 
-    /** The transport has observed, and logged, a conflict over a node id. */
+    /** Reports a node id conflict that the transport has observed and logged. */
     default void idConflict(final IdConflict kind, final int nodeId) {
     }
 
-    /** Says nothing. */
+    /** A trace that ignores all events. */
     RingTrace NONE = new RingTrace() {
         @Override
         public void ringIdLoaded(final RingId ringId) {

@@ -5,16 +5,18 @@ import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.totem.Capability;
 
 /**
- * What this node multicasts on a visit of the token: messages that wait in the send queues, those that others ask for,
- * in a recovery those of the old ring; and how many, by the flow control. One thread; allocates nothing once warm.
+ * Multicasts this node's messages during a token visit, within the limits of flow control: queued messages, requested
+ * retransmissions and, during recovery, messages of the old ring. Does not allocate after warm-up. Confined to the ring
+ * thread.
  */
 final class Sending {
     private static final int SEND_BYTES = 4_194_304;
     /**
-     * Visits without anything new of others after which they count as silent: one in a conversation may only be late.
+     * Consecutive visits without new messages from other nodes after which they count as idle. A single such visit may
+     * just mean that a reply is late.
      */
     private static final int SILENT = 4;
-    /** Room beside the packet: the header of the frame, and that of a recovery frame that carries it. */
+    /** Bytes reserved in addition to the packet: the frame header and that of an encapsulating recovery frame. */
     private static final int FRAME_OVERHEAD = 2 * Mcast.LENGTH;
 
     private final Ring ring;
@@ -24,11 +26,14 @@ final class Sending {
     private final FrameQueue fresh;
     private final FrameQueue freshTrans;
     private final VisitBudget budget;
-    /** The services synchronise: only what they send themselves goes out. */
+    /** True during service synchronisation, when only the synchronisation queue is sent. */
     private boolean waitingTransAck = true;
     private MessageRestart restart = MessageRestart.NONE;
     private int claimed = FrameStore.NONE;
-    /** What the members would send again together exceeds the numbers that a recovery has. */
+    /**
+     * True if the members' retransmissions together would overflow the recovery window, so that this node yields to
+     * other senders.
+     */
     private boolean sparing;
     /** The token's seq at the end of the last visit. */
     private int seqAtLastVisit;
@@ -50,7 +55,7 @@ final class Sending {
         this.freshTrans = new FrameQueue(capacity);
     }
 
-    // ---- what the group layer sends
+    // ---- send queue, used by the group layer
 
     void setMessageRestart(final MessageRestart messageRestart) {
         restart = messageRestart;
@@ -66,7 +71,11 @@ final class Sending {
         return Math.max(0, Math.min(inQueue, inStore));
     }
 
-    /** Takes a frame for the next message; {@code false} when the queue is full. */
+    /**
+     * Claims a frame for the next packet.
+     *
+     * @return {@code false} if the queue is full or no frame is available
+     */
     boolean claim() {
         if (sendQueue().isFull()) {
             return false;
@@ -109,12 +118,12 @@ final class Sending {
         waitingTransAck = false;
     }
 
-    // ---- a visit of the token, in this order
+    // ---- the steps of a token visit, in call order
 
     /**
-     * The token has come. Its number grows by one from node to node.
+     * Starts a token visit. The token sequence number grows by one per hop, which gives the rotation count.
      *
-     * @param waited whether it may have been held since the last visit
+     * @param waited whether the token may have been held since the last visit
      */
     void beginVisit(final OrfToken token, final boolean waited, final long nowNs) {
         budget.begin(ring.parameters().maxMessages(), ring.network.room(),
@@ -122,7 +131,7 @@ final class Sending {
         silentVisits = token.seq == seqAtLastVisit ? Math.min(SILENT, silentVisits + 1) : 0;
     }
 
-    /** How many messages this visit allows, before retransmissions are subtracted. */
+    /** Returns how many messages flow control allows on this visit, including retransmissions. */
     int allowed(final OrfToken token) {
         final TotemParameters p = ring.parameters();
         int allowed = p.maxMessages();
@@ -145,7 +154,7 @@ final class Sending {
         return allowed;
     }
 
-    /** Sends again what the token asks for, at most {@code allowed} frames; their number. */
+    /** Retransmits at most {@code allowed} of the frames that the token requests, and returns how many were sent. */
     int serveRetransmitList(final OrfToken token, final int allowed) {
         recoveryFrames.flushed();
         int served = 0;
@@ -172,15 +181,15 @@ final class Sending {
     }
 
     /**
-     * Multicasts at most {@code allowed} waiting messages and brings fcc and backlog of the token up to date.
+     * Multicasts at most {@code allowed} queued messages and updates the token's fcc and backlog.
      *
-     * @param before messages that went on the same visit
+     * @param before the number of messages already sent during this visit
      */
     void sendMessages(final OrfToken token, final int allowed, final int before, final long nowNs) {
         int left = allowed;
         final boolean recovering = ring.state() == RingState.RECOVERY;
-        // What is to be recovered may be all that a ring's window held, and nothing of it is freed before it is there:
-        // it may use all numbers.
+        // Recovery may use the whole sort queue: it may have to carry a full window of old messages, and nothing is
+        // freed until it completes.
         final int edge =
             reception.lastReleased() + SortQueue.SIZE - left - (recovering ? 0 : ring.parameters().windowSize());
         if (SequenceNumbers.less(edge, token.seq)) {
@@ -237,7 +246,10 @@ final class Sending {
         return handle;
     }
 
-    /** The packet is agreed even if its message is safe: the last fragment holds up the delivery. */
+    /**
+     * Builds the next packet of a restarted message. It is sent as agreed even if the message is safe, because the last
+     * fragment delays the delivery.
+     */
     private int nextOfRestart() {
         final int length = Mcast.LENGTH + restart.nextLength();
         final int handle = budget.take(length) ? frames.allocate(length) : FrameStore.NONE;
@@ -250,31 +262,32 @@ final class Sending {
         return handle;
     }
 
-    /** Whether no other node has sent anything for some rotations. */
+    /** Returns whether no other node has sent anything for several rotations. */
     boolean areOthersSilent() {
         return silentVisits >= SILENT;
     }
 
-    /** Messages of the last visit, those sent again included. */
+    /** Returns the number of messages sent during the last visit, including retransmissions. */
     int sentOnVisit() {
         return trc;
     }
 
     /**
-     * Whether no message of any node waits for the next visit, as far as the token tells; after {@link #sendMessages}.
+     * Returns whether, according to the token, no node has messages queued for its next visit. Valid after
+     * {@link #sendMessages}.
      */
     boolean nobodyWaits(final OrfToken token) {
         return token.backlog == pbl && sendQueue().isEmpty();
     }
 
-    /** Whether new messages left on the last visit of the token. */
+    /** Returns whether new messages were sent during the last token visit. */
     boolean hasSentNew() {
         return sentNew;
     }
 
     // ---- recovery
 
-    /** The tokens of another ring come from now on. */
+    /** Resets the flow control state for the tokens of a new ring. */
     void beginRecovery() {
         sparing = false;
         seqAtLastVisit = ring.firstSeq - 1;
@@ -284,13 +297,15 @@ final class Sending {
     }
 
     /**
-     * Sends again each message of the old ring from {@code low} + 1 to {@code high} that is here; their number. Each
-     * member does so, but nothing is freed in a recovery: when all of them together would need more numbers than the
-     * window has, this one lets the others send, and sends what is missing when they have nothing more. (Two nodes of
-     * corosync with more than half the window each never end.)
+     * Schedules the retransmission of the locally held old-ring messages from {@code low} + 1 to {@code high}.
      *
-     * @param senders number of these members
-     * @param mixed   whether the ring has a C member; see {@link RecoveryFrames#originate}
+     * <p>Every transitional member does this, and nothing is freed during recovery. If together they would overflow the
+     * window, this node lets the others send first and then sends only what is still missing. In C corosync, two nodes
+     * with more than half a window each never finish recovery.
+     *
+     * @param senders the number of transitional members
+     * @param mixed whether the ring has a C member, see {@link RecoveryFrames#originate}
+     * @return the number of messages scheduled
      */
     int originate(final int low, final int high, final int senders, final boolean mixed) {
         final int range = high - low;
@@ -300,7 +315,7 @@ final class Sending {
             : recoveryFrames.originate(low, high, sparing || !mixed);
     }
 
-    /** Whether old messages are still to be sent again by this node. */
+    /** Returns whether this node still has old-ring messages to retransmit. */
     boolean hasToSendAgain() {
         return recoveryFrames.left() > 0;
     }

@@ -1,11 +1,11 @@
 package org.gatun.engine.totem.srp;
 
 /**
- * The order of message sequence numbers, token sequence numbers and arus: unsigned 32-bit values that wrap.
+ * Compares message sequence numbers, token sequence numbers and arus, which are unsigned 32-bit values that wrap.
  *
- * <p>This is corosync's rule and not serial-number arithmetic: when either value lies above {@code 0x80000000}, both
- * are moved down by {@code 0x10000} before an unsigned comparison. It is right as long as two compared values are less
- * than 65,536 apart around the wrap; every node of a ring must use the same rule. Stateless, any thread.
+ * <p>This is corosync's rule, not serial number arithmetic: if either value is above {@code 0x80000000}, both are
+ * reduced by {@code 0x10000} before an unsigned comparison. It is correct as long as the two values are less than
+ * 65,536 apart around the wrap. Every node of a ring must use the same rule. Stateless and thread-safe.
  */
 public final class SequenceNumbers {
     private static final int THRESHOLD = 0x8000_0000;
@@ -14,12 +14,12 @@ public final class SequenceNumbers {
     private SequenceNumbers() {
     }
 
-    /** Tells whether {@code a} comes before {@code b}. */
+    /** Returns whether {@code a} precedes {@code b}. */
     public static boolean less(final int a, final int b) {
         return compare(a, b) < 0;
     }
 
-    /** Tells whether {@code a} comes before {@code b} or is the same. */
+    /** Returns whether {@code a} precedes or equals {@code b}. */
     public static boolean lessOrEqual(final int a, final int b) {
         return compare(a, b) <= 0;
     }

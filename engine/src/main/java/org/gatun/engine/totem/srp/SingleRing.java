@@ -11,9 +11,8 @@ import org.gatun.engine.totem.TotemTransport;
 import org.gatun.ipc.message.RingId;
 
 /**
- * The single ring protocol: a state machine of one thread that never blocks and has no clock, socket or file of its
- * own.
- *
+ * The Totem single ring protocol, as a non-blocking state machine without a clock, socket or file of its own. Confined
+ * to the ring thread.
  * <pre>
  *  from         to           cause
  *  (start)      gather       interface
@@ -43,7 +42,7 @@ public final class SingleRing implements TokenHolder {
     private boolean started;
     private boolean gatherForced;
 
-    /** Nothing happens before {@link #start} and the first interface report. */
+    /** Creates a ring, which stays inactive until {@link #start} and the first interface report. */
     public SingleRing(final TotemParameters parameters, final TotemTransport transport, final RingIdStore store,
         final RingListener listener, final RingCounters counters, final RingTrace trace, final RingOptions options) {
         this.ring = new Ring(parameters, transport, store, listener, counters, trace, options);
@@ -55,7 +54,7 @@ public final class SingleRing implements TokenHolder {
         this.tokenPass = new TokenPass(ring, reception, sending, membership, recovery);
     }
 
-    /** Starts the clockwork; the ring itself begins with the first interface report. */
+    /** Starts the background timers. The protocol itself starts with the first interface report. */
     public void start(final long nowNs) {
         ring.standstill.start(nowNs);
         ring.onPeerHeard(nowNs);
@@ -126,7 +125,7 @@ public final class SingleRing implements TokenHolder {
                     case Envelope.PROBE -> membership.onProbe(s, o, length, big, nowNs);
                     case Envelope.TOKEN_RELAY -> tokenPass.onRelay(s, o, length, big, nowNs);
                     default -> {
-                        // A beacon, which only had to be heard, or an extension of a later version.
+                        // Either a beacon, which needs no further processing, or an extension of a later version.
                     }
                 }
             }
@@ -137,7 +136,7 @@ public final class SingleRing implements TokenHolder {
         }
     }
 
-    /** Whether a received frame says that it is an ORF token. */
+    /** Returns whether a received frame has the header of an ORF token. */
     public static boolean isToken(final MemorySegment s, final long o, final int length) {
         return TotemHeader.isValid(s, o, length) && TotemHeader.type(s, o) == TotemHeader.ORF_TOKEN;
     }
@@ -175,7 +174,8 @@ public final class SingleRing implements TokenHolder {
         }
         final int from = Mcast.systemFrom(s, o, big);
         final boolean isOurs = ring.isMyRing(Mcast.ringRep(s, o, big), Mcast.ringSeq(s, o, big));
-        // Services would take a stranger in our ring for a member, which no change of the membership takes out again.
+        // Drop frames from non-members that carry our ring id. Services would treat the sender as a member that no
+        // membership change ever removes.
         if (isOurs ? !ring.members().contains(from) && !ring.newMembers().contains(from) : from == 0) {
             ring.counters.rxMsgDropped++;
         } else if (isOurs) {
@@ -186,7 +186,11 @@ public final class SingleRing implements TokenHolder {
         }
     }
 
-    /** Processes the node's own frames that come back, and the timers that are due; the number of both. */
+    /**
+     * Processes looped-back frames and expired timers.
+     *
+     * @return the number of work items processed
+     */
     public int doWork(final long nowNs) {
         int work = 0;
         while (work < LOOPED_AT_ONCE && !ring.loopBack.isEmpty()) {
@@ -228,28 +232,30 @@ public final class SingleRing implements TokenHolder {
         }
     }
 
-    /** The earliest timer, or {@code nowNs} while own frames wait. */
+    /** Returns the earliest timer deadline, or {@code nowNs} if work is already pending. */
     public long nextDeadlineNs(final long nowNs) {
         return ring.loopBack.isEmpty() && !gatherForced && !tokenPass.isResuming()
             ? ring.timers.next(nowNs + 3_600_000_000_000L) : nowNs;
     }
 
     /**
-     * Takes the next free frame of the send queue: the offset of its payload in {@link #sendSegment}, or -1 when the
-     * queue is full.
+     * Claims the next free frame of the send queue.
+     *
+     * @return the offset of its payload in {@link #sendSegment}, or -1 if the queue is full
      */
     public long claim() {
         return sending.claim() ? sending.claimedPayload() : -1;
     }
 
-    /** The memory that {@link #claim} spoke of last. */
+    /** Returns the segment that contains the frame from the last {@link #claim}. */
     public MemorySegment sendSegment() {
         return sending.claimedSegment();
     }
 
     /**
-     * Queues the claimed frame, to be delivered when all members have it if it is {@code safe}; {@link
-     * IllegalStateException} without a claim.
+     * Queues the claimed frame. If {@code safe} is set, it is delivered only once all members have received it.
+     *
+     * @throws IllegalStateException if no frame has been claimed
      */
     public void commitFrame(final int payloadLength, final boolean safe) {
         sending.commit(payloadLength, safe);
@@ -266,17 +272,17 @@ public final class SingleRing implements TokenHolder {
         return history;
     }
 
-    /** Frames that can still be queued now. */
+    /** Returns how many more frames can be queued now. */
     public int available() {
         return sending.available();
     }
 
-    /** Capacity of the send queue in frames. */
+    /** Returns the capacity of the send queue in frames. */
     public int queueCapacity() {
         return sending.queueCapacity();
     }
 
-    /** To be called before something is queued: wakes a ring that holds its token. */
+    /** Cancels any token hold. Must be called before a message is queued. */
     public void cancelHold() {
         tokenPass.cancelHold();
     }
@@ -296,23 +302,23 @@ public final class SingleRing implements TokenHolder {
         tokenPass.endLinger(keepsAgain, nowNs);
     }
 
-    /** Synchronisation has ended: ordinary messages flow again. */
+    /** Reports that service synchronisation has completed, so that ordinary messages flow again. */
     public void synchronisationComplete() {
         sending.synchronised();
         ring.listener.onWaitingTransAck(false);
     }
 
-    /** Asks for one {@link RingListener#onTokenSent} at the next token visit. */
+    /** Requests one {@link RingListener#onTokenSent} call at the next token visit. */
     public void requestTokenCallback() {
         tokenPass.requestCallback();
     }
 
-    /** Treats the token as lost, at the next {@link #doWork}. */
+    /** Makes the next {@link #doWork} treat the token as lost. */
     public void forceGather() {
         gatherForced = started;
     }
 
-    /** Tells the others that this node leaves; nothing is to be handed in afterwards. */
+    /** Multicasts a leave message and stops the ring. No input may be passed in afterwards. */
     public void leave() {
         if (started) {
             membership.sendLeave();
@@ -322,12 +328,12 @@ public final class SingleRing implements TokenHolder {
         }
     }
 
-    /** The tunables in use. */
+    /** Returns the Totem parameters in effect. */
     public TotemParameters parameters() {
         return ring.parameters();
     }
 
-    /** Takes new tunables; each timer uses them when it is next armed. */
+    /** Replaces the Totem parameters. Each timer uses the new values when it is next armed. */
     public void updateParameters(final TotemParameters parameters) {
         ring.updateParameters(parameters);
     }
@@ -357,12 +363,12 @@ public final class SingleRing implements TokenHolder {
         return ring.state();
     }
 
-    /** Members of the last operational ring, ascending; a copy, empty before the first ring. */
+    /** Returns a copy of the members of the last installed ring, in ascending order. Empty before the first ring. */
     public int[] members() {
         return ring.members().toArray();
     }
 
-    /** The current ring, or the one being formed. */
+    /** Returns the id of the current ring, or of the ring being formed. */
     public RingId ringId() {
         return ring.id();
     }

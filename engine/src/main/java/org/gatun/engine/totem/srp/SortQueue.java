@@ -3,11 +3,11 @@ package org.gatun.engine.totem.srp;
 import java.util.Arrays;
 
 /**
- * A window of 16,384 consecutive message sequence numbers; each slot is empty or holds a frame, and counts how often
- * its message was missed. Not thread-safe. Owns the frames in it.
+ * A sliding window of 16,384 consecutive message sequence numbers. Each slot is empty or holds a frame, and counts how
+ * often its message was missed. Owns the frames that it holds. Not thread-safe.
  */
 final class SortQueue {
-    /** Sequence numbers in the window. */
+    /** Window size in sequence numbers. */
     static final int SIZE = 16_384;
     private static final int MASK = SIZE - 1;
 
@@ -26,7 +26,9 @@ final class SortQueue {
         return Integer.compareUnsigned(seq - head, SIZE) < 0;
     }
 
-    /** The frame of a number in range, {@link FrameStore#NONE} if there is none. */
+    /**
+     * Returns the frame with the given sequence number, or {@link FrameStore#NONE} if it is missing or out of range.
+     */
     int get(final int seq) {
         return inRange(seq) ? handles[seq & MASK] : FrameStore.NONE;
     }
@@ -36,25 +38,25 @@ final class SortQueue {
     }
 
     /**
-     * Puts a frame into the slot of a number in range, in place of one that was there: nobody but the token's owner may
-     * number it.
+     * Stores a frame under a sequence number in range. Any previous frame is freed: only the token's owner may assign
+     * that number.
      */
     void put(final int seq, final int handle) {
         drop(seq);
         handles[seq & MASK] = handle;
     }
 
-    /** Empties the slot of a number in range; its frame is the caller's from now on. */
+    /** Empties the slot of a sequence number in range and transfers ownership of its frame to the caller. */
     void take(final int seq) {
         handles[seq & MASK] = FrameStore.NONE;
     }
 
-    /** One more miss of a number in range; their count. */
+    /** Increments and returns the miss count of a sequence number in range. */
     int miss(final int seq) {
         return ++misses[seq & MASK];
     }
 
-    /** Forgets everything up to {@code seq}, a number in range. */
+    /** Frees all frames up to and including {@code seq}, which must be in range, and advances the window. */
     void release(final int seq) {
         while (inRange(seq)) {
             drop(head);

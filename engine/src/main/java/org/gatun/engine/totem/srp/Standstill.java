@@ -1,16 +1,16 @@
 package org.gatun.engine.totem.srp;
 
 /**
- * Whether joins that the ring reads now are out of date, as its thread did not run for more than half a token timeout:
- * a tick comes late then, or what is read before it. One thread.
+ * Detects that the ring thread was paused for more than half the token timeout, in which case join messages read now
+ * are stale. A pause shows as an overdue periodic tick. Confined to the ring thread.
  */
 final class Standstill {
-    /** Ticks in a token timeout. */
+    /** Number of ticks per token timeout. */
     private static final int TICKS = 5;
 
     private final Ring ring;
     private long tickNs;
-    /** Length of a pause that the last tick has found, 0 if it was in time. */
+    /** Length of the pause detected by the last tick, or 0 if that tick was on time. */
     private long lateNs;
 
     Standstill(final Ring ring) {
@@ -23,15 +23,15 @@ final class Standstill {
     }
 
     /**
-     * A tick that comes late would hide the pause from the joins that are read after it, so it is remembered for one
-     * period.
+     * Handles the periodic tick. A detected pause is remembered for one period, so that joins read after the tick still
+     * see it.
      */
     void onTick(final long nowNs) {
         lateNs = ifLong(nowNs - tickNs);
         start(nowNs);
     }
 
-    /** How long the process stood still just now; 0 if that does not matter. */
+    /** Returns the length of the pause that has just ended, or 0 if there was none above the threshold. */
     long lengthNs(final long nowNs) {
         return ifLong(Math.max(nowNs - tickNs, lateNs));
     }
@@ -40,12 +40,12 @@ final class Standstill {
         return ns > ring.halfTokenNs() ? ns : 0;
     }
 
-    /** Time until now is no pause, unless a tick has found one. */
+    /** Restarts the measurement from now. A pause that a tick has already detected is kept. */
     void passOver(final long nowNs) {
         tickNs = nowNs;
     }
 
-    /** Nor is any longer what a tick has found. */
+    /** Clears the detected pause, so that later join messages are no longer treated as stale. */
     void forget(final long nowNs) {
         passOver(nowNs);
         lateNs = 0;

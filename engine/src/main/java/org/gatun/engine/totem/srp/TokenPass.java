@@ -20,26 +20,26 @@ final class TokenPass {
     private final NodeSet noHandOff = new NodeSet();
     private final OrfToken token;
     private final MemorySegment control;
-    /** The number that the token had here last. */
+    /** The sequence number of the last token that this node accepted. */
     private int myTokenSeq = -1;
     private int lastSeq;
     /**
-     * A message that was lost is asked for again after some visits, and one more shows that it came. All of them take
-     * no longer than it has been away.
+     * Number of visits in which a lost message is requested, retransmitted and confirmed. Token holds are limited so
+     * that these visits together take no longer than the message has already been missing.
      */
     private static final int VISITS_TO_MEND = 16;
 
-    /** Visits in succession that brought no new message. */
+    /** Consecutive visits on which the token's seq was unchanged. */
     private int seqUnchanged;
-    /** The aru that the token had when it came last, and when it left. */
+    /** The token's aru when it last arrived. The next field is its aru when it last left. */
     private int lastAru;
     private int passedAru;
-    /** Visits in succession with the same aru, below the token's seq. */
+    /** Consecutive visits on which the aru was unchanged and below the token's seq. */
     private int aruCount;
-    /** Since when that is so. */
+    /** Time since which the aru has been stalled. */
     private long aruSinceNs;
     private boolean callbackRequested;
-    /** When the token left. */
+    /** Time at which the token was last forwarded. */
     private long passedNs;
     /** Whether some member probably holds the token or soon will, so that a sender must cancel the hold. */
     private boolean holdExpected;
@@ -47,7 +47,7 @@ final class TokenPass {
     private boolean wokeLast;
     /** Whether this node held the token of this ring and missed the multicast of a hold cancel. */
     private boolean missedHoldCancel;
-    /** The caller's permission to linger; the next visit consumes it. */
+    /** The caller's permission to linger, consumed by the next visit. */
     private boolean lingerAllowed;
 
     TokenPass(final Ring ring, final Reception reception, final Sending sending, final Membership membership,
@@ -68,7 +68,7 @@ final class TokenPass {
         callbackRequested = true;
     }
 
-    /** The tokens of another ring come from now on. */
+    /** Resets the token state for a new ring. */
     void beginRing() {
         myTokenSeq = -1;
         seqUnchanged = 0;
@@ -83,7 +83,7 @@ final class TokenPass {
         return aruCount <= ring.parameters().seqnoUnchangedConst();
     }
 
-    /** The first token of a ring, made by its representative. */
+    /** Creates and sends the first token of a new ring. Called on the representative. */
     void originate(final long nowNs) {
         token.seq = ring.firstSeq;
         token.tokenSeq = 0;
@@ -122,7 +122,7 @@ final class TokenPass {
         if (SequenceNumbers.lessOrEqual(token.tokenSeq, myTokenSeq)) {
             return;
         }
-        // A token from outside these 16,384 numbers is none of this ring's; nothing may be computed from it.
+        // Drop a token whose seq is outside the sort queue window. It cannot be valid for this ring.
         if (Integer.compareUnsigned(token.seq - reception.aru(), SortQueue.SIZE) >= 0) {
             ring.counters.rxMsgDropped++;
             return;
@@ -162,7 +162,7 @@ final class TokenPass {
             }
             seqUnchanged++;
         } else {
-            // Who wakes the ring knows that it does not rest.
+            // If this node woke the ring, it has already cleared the expected hold. Otherwise another node woke it.
             wokeLast &= !holdExpected;
             ring.timers.cancel(RingTimers.MERGE_DETECT);
             ring.timers.cancel(RingTimers.HOLD_RETRANSMIT);
@@ -171,7 +171,11 @@ final class TokenPass {
         lastSeq = token.seq;
     }
 
-    /** @param isHolder whether the ring is idle, and this node is the one to hold its token */
+    /**
+     * Performs the visit of an accepted token.
+     *
+     * @param isHolder whether the ring is idle and this node should hold the token
+     */
     private void accept(final boolean isHolder, final long nowNs) {
         lastToken.enter(TokenState.VISITING);
         ring.timers.cancel(RingTimers.TOKEN_RELAY);
@@ -207,12 +211,11 @@ final class TokenPass {
         myTokenSeq = token.tokenSeq;
         token.tokenSeq++;
         final boolean installs = ring.state() == RingState.RECOVERY && endsRecovery(isHolder && holdExpected);
-        // A member that lacks a message may get it with the next visits. Where it does not, they need not follow each
-        // other so fast.
+        // A member that lacks a message may get it within the next few visits. If it does not, the token may slow down.
         final boolean isProgress = isAruAdvancing();
         if (sending.hasSentNew() || (ring.isRep() || isHolder) && isProgress && reception.isHeldBack()) {
-            // What else waits, here or elsewhere, must not wait for the end of the hold; nor what a member lacks, when
-            // all wait for that.
+            // Do not hold the token: more messages may be queued here or elsewhere, or safe delivery may be waiting for
+            // a retransmission.
             holdExpected = false;
         }
         final boolean idleHold = isHolder && holdExpected;
@@ -231,22 +234,23 @@ final class TokenPass {
             ring.timers.arm(RingTimers.HOLD_RETRANSMIT, holdMs, nowNs);
         }
         if (installs) {
-            // Only now: what is delivered to the application must not keep the token waiting.
+            // Install only after the token has been passed on, so that delivery to the application does not delay it.
             membership.install(nowNs);
             lastAru = ring.firstSeq;
         }
         deliverAndReport();
         if (isProgress && reception.isHeldBack() && !sending.hasSentNew()) {
-            // It may be the representative that lacks the message: it does not know that all wait.
+            // The representative may be the node that lacks the message, and then does not know that delivery is
+            // blocked.
             cancelHold();
         }
         heartbeat(!hold, nowNs);
     }
 
     /**
-     * While a member lacks a message, for which others may wait, the token is held for a part only of the time that
-     * this has lasted. So the message comes soon after the network lets it through, and the visits that {@code
-     * fail_recv_const} counts are not used up before.
+     * Returns the token hold time in milliseconds. While a member lacks a message, the hold is a fraction of the time
+     * for which it has been missing. The message is then retransmitted soon after the network recovers, without
+     * exhausting the {@code fail_recv_const} visits first.
      */
     private int holdMs(final long nowNs) {
         final int hold = ring.parameters().hold();
@@ -281,8 +285,8 @@ final class TokenPass {
     }
 
     /**
-     * The own messages go to the application behind the token, which others wait for. When no node has any that wait,
-     * they go first: the way through the host's network takes longer than that to the clients.
+     * Delivers this node's own messages before forwarding the token if no node has a backlog, because the network send
+     * is slower than local delivery. Otherwise the token goes first, since other nodes are waiting for it.
      */
     private void deliverIfNobodyWaits() {
         if (ring.state() == RingState.OPERATIONAL && sending.nobodyWaits(token)) {
@@ -301,7 +305,7 @@ final class TokenPass {
         }
     }
 
-    /** Stores the token, and then sends it, holds it or lingers, as {@code next} says. */
+    /** Stores the token, and then forwards it, holds it or lingers, according to {@code next}. */
     private void endVisit(final TokenState next, final long nowNs) {
         lingerAllowed = false;
         lastToken.remember(ring.successor(), token.bytes, token.encode(ring.myId));
@@ -373,8 +377,8 @@ final class TokenPass {
     }
 
     private void updateAru() {
-        // Only who lowered the aru raises it. An address that is no member's comes of a token that was changed: nobody
-        // would.
+        // Only the node that lowered the aru may raise it. If aru_addr is not a member, the token was corrupted and no
+        // node would ever raise it.
         if (SequenceNumbers.less(reception.aru(), token.aru) || token.aruAddr == ring.myId || token.aruAddr == 0
             || !ring.newMembers().contains(token.aruAddr)) {
             token.aru = reception.aru();
@@ -414,7 +418,10 @@ final class TokenPass {
         ring.multicastControl(control, HoldCancel.encode(control, ring.myId, ring.rep(), ring.seq()));
     }
 
-    /** Another node has sent a message: it has woken the ring, and the token comes without being asked for. */
+    /**
+     * Notes a new message from another node. That node has woken the ring, so the token will arrive without a hold
+     * cancel.
+     */
     void onMessage(final int seq) {
         if (holdExpected && SequenceNumbers.less(lastSeq, seq)) {
             holdExpected = false;
@@ -490,7 +497,10 @@ final class TokenPass {
         }
     }
 
-    /** Handles a {@link TokenRelay} frame. Only its target takes a token; every member acts on a hold cancel. */
+    /**
+     * Handles a {@link TokenRelay} frame. Only the target accepts a relayed token, but every member acts on a relayed
+     * hold cancel.
+     */
     void onRelay(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
         if (!isInRing() || !relay.isValid(s, o, length, big)) {
             return;

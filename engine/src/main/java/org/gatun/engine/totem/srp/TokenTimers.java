@@ -1,6 +1,9 @@
 package org.gatun.engine.totem.srp;
 
-/** The timers that run while the token is away. One thread. */
+/**
+ * Manages the timers that run while this node waits for the token: timeout, warning and retransmission. Confined to the
+ * ring thread.
+ */
 final class TokenTimers {
     private final Ring ring;
     private long armedNs;
@@ -10,7 +13,7 @@ final class TokenTimers {
         this.ring = ring;
     }
 
-    /** A token leaves, or is waited for from now on. */
+    /** Arms the timers when the token is forwarded or this node starts waiting for it. */
     void arm(final long nowNs) {
         armedNs = nowNs;
         doubted = false;
@@ -31,7 +34,7 @@ final class TokenTimers {
         armWarning(nowNs);
     }
 
-    /** Whether the token has been away for half of the time after which it is lost; true once for each. */
+    /** Returns true, once per token, when the token has been missing for half the token timeout. */
     boolean becomesDoubtful(final long nowNs) {
         if (doubted || nowNs - armedNs < ring.halfTokenNs()) {
             return false;

@@ -3,7 +3,7 @@ package org.gatun.engine.totem.srp;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The header of every Totem message.
+ * Wire format of the header of every Totem message.
  * <pre>
  *  offset  size  field          type  meaning
  *       0     2  magic          u16   0xC070 in the sender's byte order
@@ -14,7 +14,8 @@ import java.lang.foreign.MemorySegment;
  *       5     4  nodeid         u32   sender of this hop; originator of an mcast; 0 = leave
  *       9     4  target_nodeid  u32   read on knet only; sent as 0
  * </pre>
- * Packed, so every later field is unaligned. Source: corosync exec/totemsrp.c, struct totem_message_header.
+ * The struct is packed, so all later fields are unaligned. Source: corosync exec/totemsrp.c, struct
+ * totem_message_header.
  */
 final class TotemHeader {
     static final int LENGTH = 13;
@@ -44,7 +45,7 @@ final class TotemHeader {
         Wire.putInt(s, offset + 9, 0);
     }
 
-    /** Whether the bytes begin with a header that this version understands, in either byte order. */
+    /** Returns whether the bytes start with a header of the supported version, in either byte order. */
     static boolean isValid(final MemorySegment s, final long offset, final int length) {
         if (length < LENGTH) {
             return false;
@@ -53,7 +54,7 @@ final class TotemHeader {
         return (magic == MAGIC || magic == SWAPPED_MAGIC) && Wire.getByte(s, offset + 2) == VERSION;
     }
 
-    /** Whether the sender of a valid header is big-endian. */
+    /** Returns whether a valid header was sent by a big-endian node. */
     static boolean isBig(final MemorySegment s, final long offset) {
         return Wire.getShort(s, offset) == SWAPPED_MAGIC;
     }

@@ -1,25 +1,30 @@
 package org.gatun.engine.totem.srp;
 
 /**
- * How many bytes this node multicasts on one visit of the token, beside the protocol's limit in messages. That limit
- * was made for frames of one Ethernet packet. Those of knet are up to 43 times as long, and with as many of them on
- * each visit everybody waits for a quarter of a second for a turn.
+ * An adaptive limit on the bytes that this node multicasts per token visit, in addition to the protocol's limit in
+ * messages. That limit was designed for frames of one Ethernet packet. knet frames are up to 43 times larger, and a
+ * full quota of them per visit makes every node wait a quarter of a second for the token.
  *
- * <p>So a visit is good for as many bytes as the limit would be in packets, or for one frame. It gets more as long as
- * the ring goes round in less than twice the time that it takes without messages: over long distances frames are then
- * under way while the token is. A node that has all to itself may take longer, since the others can open frames while
- * it seals the next. The time without messages is measured in some rotations in which no node of this kind sends more
- * than a packet; which ones these are, all read off the number of the token. One thread; allocates nothing.
+ * <p>The budget starts at the message limit times one Ethernet packet, and always allows one frame. It grows while a
+ * rotation takes less than twice as long as an empty one, which keeps frames in flight on high-latency links. A sole
+ * sender may stretch the rotation further, because the others can decrypt frames while it encrypts the next. The empty
+ * rotation time is measured in periodic rotations, identified by the token sequence number, in which no Gatun node
+ * sends more than one packet.
+ *
+ * <p>Does not allocate. Not thread-safe.
  */
 final class VisitBudget {
-    /** Bytes of a packet, as {@code totem.max_messages} and {@code totem.window_size} mean it. */
+    /** The packet size, in bytes, that {@code totem.max_messages} and {@code totem.window_size} assume. */
     private static final int PACKET = 1500;
-    /** The first two of so many rotations are to be empty: the second of them is measured whole. */
+    /**
+     * Length of the measurement period in rotations. The first two are kept empty, so that one complete empty rotation
+     * can be timed.
+     */
     private static final int ROTATIONS = 64;
     private static final int EMPTY = 2;
     /**
-     * By how much messages may make a rotation longer than an empty one, while other nodes have messages that wait, and
-     * while none has.
+     * Maximum ratio of a loaded to an empty rotation time while other nodes have a backlog. The next constant applies
+     * when none has.
      */
     private static final int STRETCH = 2;
     private static final int STRETCH_ALONE = 16;
@@ -33,19 +38,23 @@ final class VisitBudget {
     private long emptyNs;
     private long emptyBeforeNs;
 
-    /** @param frameLength bytes of the longest frame */
+    /**
+     * Creates a budget.
+     *
+     * @param frameLength the maximum frame size in bytes
+     */
     VisitBudget(final int frameLength) {
         this.frameLength = frameLength;
     }
 
     /**
-     * The token has come.
+     * Computes the budget for a new token visit.
      *
      * @param maxMessages {@code totem.max_messages}
-     * @param rotation counts the rotations of the token, for all nodes alike
-     * @param room bytes that surely find room at the other nodes
-     * @param othersWait whether other nodes had messages left at their last visits
-     * @param waited whether the token may have been held since the last visit: the time says nothing then
+     * @param room the bytes that other nodes can safely buffer
+     * @param rotation the rotation count, which is the same on all nodes
+     * @param othersWait whether other nodes had a backlog at their last visits
+     * @param waited whether the token may have been held since the last visit, which makes the elapsed time meaningless
      */
     void begin(final int maxMessages, final int room, final int rotation, final boolean othersWait,
         final boolean waited, final long nowNs) {
@@ -56,7 +65,7 @@ final class VisitBudget {
         if (waited || bytes < least) {
             bytes = least;
         } else if (phase == EMPTY - 1) {
-            // The quicker of two: one may have met a pause.
+            // Use the shorter of the last two samples, because one may include a pause.
             emptyNs = emptyBeforeNs == 0 ? elapsedNs : Math.min(elapsedNs, emptyBeforeNs);
             emptyBeforeNs = elapsedNs;
         } else if (phase > EMPTY && elapsedNs > (othersWait ? STRETCH : STRETCH_ALONE) * emptyNs) {
@@ -69,7 +78,11 @@ final class VisitBudget {
         isUsedUp = false;
     }
 
-    /** Whether a frame may go on this visit, and takes its bytes. */
+    /**
+     * Charges a frame to the budget.
+     *
+     * @return false if the frame does not fit into this visit
+     */
     boolean take(final int length) {
         if (length > left && !first) {
             isUsedUp = true;

@@ -5,8 +5,8 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * Unaligned integers of the Totem wire. Frames are written little-endian and read in either order: {@code big} is true
- * for a frame whose magic says that its sender is big-endian.
+ * Reads and writes unaligned integers in Totem frames. Frames are written little-endian and can be read in either byte
+ * order, as indicated by the magic number in their header.
  */
 final class Wire {
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);

@@ -1,4 +1,5 @@
 /**
- * The single ring protocol of Totem. Pure: no input or output, no thread, no clock of its own; one caller at a time.
+ * The Totem single ring protocol. It has no I/O, threads or clock of its own, and must be called by one thread at a
+ * time.
  */
 package org.gatun.engine.totem.srp;

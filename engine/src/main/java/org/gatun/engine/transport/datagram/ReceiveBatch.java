@@ -10,14 +10,14 @@ import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * Room for the datagrams of one {@code recvmmsg}. Allocates nothing once made. The ring's thread only.
+ * The buffers for one {@code recvmmsg} call. Allocation-free after construction. Confined to the ring thread.
  *
- * <p>With {@code UDP_GRO} on the socket, one message may hold several datagrams of one sender, of {@link
- * #segmentLength} each but the last. Slots are 64 KiB, the longest message, and lie 26 cache lines further apart so
- * that the starts of the datagrams do not all fall into the same set of the cache.
+ * <p>With {@code UDP_GRO}, one message may hold several datagrams from the same sender; all but the last are
+ * {@link #segmentLength} bytes long. Slots are 64 KiB, the maximum message size, and are padded by 26 cache lines so
+ * that they do not all map to the same cache set.
  */
 public final class ReceiveBatch {
-    /** Messages in a full batch. */
+    /** Number of messages in a full batch. */
     public static final int DATAGRAMS = RingTransport.BATCH;
 
     private static final int SLOT = 65_536;
@@ -47,9 +47,13 @@ public final class ReceiveBatch {
         }
     }
 
-    /** Fills the batch from a socket without waiting; the number of messages or -errno. The batch must be consumed. */
+    /**
+     * Fills the batch from a socket without blocking. The caller must consume the batch.
+     *
+     * @return the number of messages, or -errno
+     */
     public int receive(final int fd) {
-        // The kernel replaced the rooms for names and control data of the messages before by their lengths.
+        // The kernel overwrote the name and control buffer sizes of the previous messages with the actual lengths.
         for (int i = 0; i < count; i++) {
             resetRooms(i);
         }
@@ -59,22 +63,22 @@ public final class ReceiveBatch {
         return n;
     }
 
-    /** Moves to the next message: its index, -1 at the end. */
+    /** Advances to the next message and returns its index, or -1 at the end of the batch. */
     public int advance() {
         return next < count ? next++ : -1;
     }
 
-    /** How many messages are left, beside the one being handled. */
+    /** Returns the number of messages after the current one. */
     public int left() {
         return count - next;
     }
 
-    /** Drops what is left, of the message being handled too. */
+    /** Discards the remaining messages, including the rest of the current one. */
     public void discard() {
         next = count + 1;
     }
 
-    /** Whether the message being handled was dropped meanwhile. */
+    /** Returns whether the current message has been discarded. */
     public boolean isDiscarded() {
         return next > count;
     }
@@ -92,7 +96,8 @@ public final class ReceiveBatch {
     }
 
     /**
-     * The length of each datagram of a message but the last, at least 1; the message's own where it is one datagram.
+     * Returns the length of each datagram in a message except the last, or the message length if it holds one datagram.
+     * The result is at least 1.
      */
     public int segmentLength(final int index) {
         final long control = (long) CONTROL * index;

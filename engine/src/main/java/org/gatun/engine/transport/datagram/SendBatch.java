@@ -9,23 +9,25 @@ import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * Frames waiting to be sent to all destinations, and tokens to one each behind them. Keeps addresses only: frames and
- * socket addresses stay where they are until {@link #flush}. Allocates nothing once made. The ring's thread only.
+ * A batch for {@code sendmmsg}: frames for all destinations, followed by tokens for one destination each. The batch
+ * stores only pointers, so frames and socket addresses must remain valid until {@link #flush}. Allocation-free after
+ * construction. Confined to the ring thread.
  *
- * <p>Neighbouring frames of one length (the last may be shorter) leave as one message that the kernel cuts into
- * datagrams ({@code UDP_SEGMENT}): the wire is the same, the way through the stack is gone once. Where the kernel or
- * the path refuses that, they leave one by one, and frames of that length do so for long. Some kernels take such a
- * message and spoil its datagrams, which nobody says: so what did not arrive leaves one by one, too.
+ * <p>Consecutive frames of equal length (the last may be shorter) are sent as one message that the kernel splits into
+ * datagrams ({@code UDP_SEGMENT}). The wire format is the same, but the network stack is traversed only once. If the
+ * kernel or the path rejects such a message, its frames are sent individually, and segmentation is suspended for that
+ * length. Some kernels accept the message and silently corrupt its datagrams, so retransmissions are also sent
+ * individually.
  */
 public final class SendBatch {
-    /** Hears of datagrams that the kernel refused. */
+    /** Listener for datagrams that the kernel rejected. */
     @FunctionalInterface
     public interface Refusals {
-        /** @param address where the destination's socket address is */
+        /** @param address the native address of the destination's {@code sockaddr} */
         void onRefused(long address, int errno);
     }
 
-    /** Frames and tokens between two flushes. */
+    /** Maximum number of frames and tokens per flush. */
     public static final int CAPACITY = 256;
 
     private static final int FLAGS = Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL;
@@ -33,10 +35,12 @@ public final class SendBatch {
     private static final int DESTINATIONS = 384;
     private static final int SEGMENTS_MAX = 64;
     private static final int SEGMENTED_MAX = 65_000;
-    /** Longer frames do not fit an Ethernet packet whole, which segmentation needs. */
+    /** Maximum segment length in bytes. Segmentation requires that each frame fits in one Ethernet packet. */
     private static final int SEGMENT_LENGTH_MAX = 1472;
     private static final int CONTROL_SPACE = 24;
-    /** Messages that leave one by one before segmentation is tried again: a refusal costs one call of as many. */
+    /**
+     * Number of messages sent without segmentation before it is retried. This amortizes the cost of a rejected call.
+     */
     private static final int SINGLY = 4096;
 
     private final MemorySegment vector;
@@ -61,12 +65,12 @@ public final class SendBatch {
     private int count;
     private int messages;
     private int groupMessages;
-    /** The first message that has not been sent. */
+    /** Index of the first unsent message. */
     private int next;
     private boolean stalled;
     private int repeats;
 
-    /** Takes its room from the allocator. */
+    /** Creates a batch whose native buffers come from the given allocator. */
     public SendBatch(final SegmentAllocator allocator, final SendCounters counters, final Refusals refusals,
         final SocketErrors errors) {
         this.vector = allocator.allocate((long) MESSAGES * MessageHeaders.MMSGHDR_SIZE, 64);
@@ -77,14 +81,14 @@ public final class SendBatch {
         this.errors = errors;
     }
 
-    /** Names where frames go, anew before each flush. */
+    /** Resets the destination list. Must be called before each flush. */
     public void begin(final int newAddressLength, final boolean group) {
         addressLength = newAddressLength;
         toGroup = group;
         destinationCount = 0;
     }
 
-    /** One more destination; its address stays where it is. */
+    /** Adds a destination. Its socket address is not copied. */
     public void addDestination(final long address) {
         destinations[destinationCount++] = address;
     }
@@ -98,19 +102,19 @@ public final class SendBatch {
         return Math.min(CAPACITY, MESSAGES / Math.max(1, receivers));
     }
 
-    /** Appends a frame to all; there must be {@link #room}, and no token before it. */
+    /** Appends a frame for all destinations. Requires {@link #room} to be positive and no token in the batch. */
     public void addFrame(final MemorySegment frame, final long offset, final int length) {
         append(frame, offset, length);
         frames = count;
     }
 
-    /** Appends a token to one; there must be {@link #room}. */
+    /** Appends a token for one destination. Requires {@link #room} to be positive. */
     public void addToken(final long address, final MemorySegment token, final long offset, final int length) {
         tokenAddresses[count] = address;
         append(token, offset, length);
     }
 
-    /** Whether a token waits: a frame given now would overtake it. */
+    /** Returns whether the batch holds a token, which a frame added now would overtake. */
     public boolean hasToken() {
         return count > frames;
     }
@@ -125,10 +129,11 @@ public final class SendBatch {
     }
 
     /**
-     * Sends all. What the kernel refuses (no route, say) is counted and left to the protocol's retransmission.
+     * Sends the batch. Datagrams that the kernel rejects (for example with no route) are counted and left to Totem's
+     * retransmission.
      *
-     * @return false if the socket's buffer or the interface's queue is full: the rest, with all that it refers to,
-     *     stays for {@link #resume} or {@link #giveUp}, and nothing can be added before
+     * @return false if the socket buffer or the interface queue is full. The unsent messages and the memory they refer
+     *     to must then be kept until {@link #resume} or {@link #giveUp}, and nothing may be added in the meantime
      */
     public boolean flush(final int fd) {
         final int runs = planRuns();
@@ -138,14 +143,18 @@ public final class SendBatch {
             }
         }
         groupMessages = toGroup ? messages : 0;
-        // Frames and the token behind them leave by one call.
+        // The frames and the token that follows them are sent in one system call.
         for (int token = frames; token < count; token++) {
             addMessage(fd, tokenAddresses[token], token, 1, token);
         }
         return resume(fd);
     }
 
-    /** Sends the rest of what {@link #flush} could not; whether that was all. */
+    /**
+     * Continues a back-pressured {@link #flush}.
+     *
+     * @return true if everything has been sent
+     */
     public boolean resume(final int fd) {
         stalled = !send(fd, true);
         if (!stalled) {
@@ -154,18 +163,18 @@ public final class SendBatch {
         return !stalled;
     }
 
-    /** Whether a rest waits for room. */
+    /** Returns whether unsent messages are waiting for buffer space. */
     public boolean isStalled() {
         return stalled;
     }
 
-    /** Sends what else finds room now; the others are refused. */
+    /** Makes a last attempt to send the remaining messages, and counts those that do not fit as failed. */
     public void finish(final int fd) {
         send(fd, false);
         clear();
     }
 
-    /** Counts the rest as refused. */
+    /** Discards the remaining messages and counts them as failed. */
     public void giveUp() {
         while (next < messages) {
             refused(next++, Errno.EAGAIN);
@@ -173,13 +182,13 @@ public final class SendBatch {
         clear();
     }
 
-    /** Frames leave one by one from now on, for long. */
+    /** Suspends segmentation offload for the next {@link #SINGLY} messages. */
     public void sendSingly() {
         segmentLengthMax = 0;
         singlyLeft = SINGLY;
     }
 
-    /** Forgets all. */
+    /** Empties the batch. */
     public void clear() {
         count = 0;
         frames = 0;
@@ -234,7 +243,11 @@ public final class SendBatch {
         messages++;
     }
 
-    /** Sends from {@link #next} on; false if there is no room and the rest may wait. */
+    /**
+     * Sends the messages from {@link #next} on.
+     *
+     * @return false if back-pressured and {@code mayWait} is set
+     */
     private boolean send(final int fd, final boolean mayWait) {
         while (next < messages) {
             final int sent = Sockets.sendmmsg(fd, vector, next, messages - next, FLAGS);
@@ -251,11 +264,11 @@ public final class SendBatch {
                 repeats = 0;
                 return false;
             } else if (sent != -Errno.EINTR && repeats < (errors.read(fd) ? SocketErrors.ERRORS_MAX : 1)) {
-                // It may be the error of a packet that left before.
+                // The error may belong to an earlier packet, so retry.
                 repeats++;
             } else if (sent != -Errno.EINTR) {
                 repeats = 0;
-                // The error is that of the first message: deal with it, and go on with the next.
+                // The error belongs to the first message: handle it and continue with the next.
                 if (isSegmented(next) && (sent == -Errno.EINVAL || sent == -Errno.EIO || sent == -Errno.EMSGSIZE)) {
                     sendOneByOne(fd, next);
                 } else {
@@ -288,8 +301,8 @@ public final class SendBatch {
     }
 
     /**
-     * The kernel did not take the run as one message: its frames leave as they are. Where any does, segmentation was
-     * the reason, and others of their length leave singly, too.
+     * Sends the frames of a rejected segmented message individually. If any succeeds, segmentation caused the failure
+     * and is suspended for frames of this length.
      */
     private void sendOneByOne(final int fd, final int message) {
         final int start = runStarts[messageRuns[message]];

@@ -1,28 +1,28 @@
 package org.gatun.engine.transport.datagram;
 
-/** What became of sent datagrams. Written on the ring's thread. */
+/** Counters of successful and failed datagram sends. Written by the ring thread. */
 public final class SendCounters {
     long sent;
     long failures;
     int continuousFailures;
     int lastError;
 
-    /** Datagrams that the kernel took. */
+    /** Returns the number of datagrams that the kernel accepted. */
     public long sent() {
         return sent;
     }
 
-    /** Datagrams that the kernel refused; the protocol recovers them. */
+    /** Returns the number of datagrams that the kernel rejected. Totem retransmits them. */
     public long failures() {
         return failures;
     }
 
-    /** Failed sends to a group since the last that worked. */
+    /** Returns the number of failed multicast sends since the last successful one. */
     public int continuousFailures() {
         return continuousFailures;
     }
 
-    /** The error of the last failure, and forgets it; 0 = none since it was asked. */
+    /** Returns and clears the errno of the last failure, or 0 if there was none since the last call. */
     public int takeError() {
         final int error = lastError;
         lastError = 0;

@@ -13,8 +13,8 @@ import org.gatun.natives.linux.Sockets;
  */
 public final class SocketErrors {
     /**
-     * Errors in a row that reading may clear, one for each packet that left before; a socket that cannot be read has no
-     * end of them.
+     * Maximum number of consecutive errors to tolerate. Each earlier packet can queue one, but an unreadable socket
+     * fails forever.
      */
     static final int ERRORS_MAX = 16;
     private static final int READS_MAX = 64;

@@ -13,25 +13,30 @@ import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
-/** Makes the sockets of both transports. Stateless. Results are a descriptor or -errno. */
+/**
+ * Creates and configures the UDP sockets of the transports. Methods that create a socket return a file descriptor or
+ * -errno. Stateless.
+ */
 public final class UdpSockets {
     /** Linux's TC_PRIO_INTERACTIVE. */
     private static final int PRIORITY_INTERACTIVE = 6;
 
     private static final int DISCARD_MAX = 65_536;
-    /** Takes the beginnings of what is thrown away. */
+    /** Scratch buffer that receives the first bytes of discarded datagrams. */
     private static final MemorySegment DISCARDED = Arena.global().allocate(Long.BYTES);
 
     private UdpSockets() {
     }
 
-    /** A non-blocking datagram socket, not bound. */
+    /** Creates an unbound, non-blocking UDP socket. */
     public static int open(final boolean ipv6) {
         return Sockets.socket(ipv6 ? Sockets.AF_INET6 : Sockets.AF_INET,
             Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, SocketOptions.IPPROTO_UDP);
     }
 
-    /** The number of the interface that a link-local address needs; 0 for others, and where it is not found. */
+    /**
+     * Returns the interface index of a link-local IPv6 address, or 0 for other addresses or if no interface is found.
+     */
     public static int scopeId(final InetAddress address) {
         if (!(address instanceof final Inet6Address ipv6) || !address.isLinkLocalAddress()) {
             return 0;
@@ -43,12 +48,16 @@ public final class UdpSockets {
             final NetworkInterface found = NetworkInterface.getByInetAddress(address);
             return found == null ? 0 : found.getIndex();
         } catch (final SocketException e) {
-            // Without the number the kernel refuses the address, which is told then.
+            // Without a scope id the kernel rejects the address, and that error is reported.
             return 0;
         }
     }
 
-    /** Binds a socket, or closes it: the descriptor or -errno. */
+    /**
+     * Binds a socket, and closes it on failure.
+     *
+     * @return the file descriptor, or -errno
+     */
     public static int bind(final int fd, final InetAddress address, final int port, final int scopeId) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment name = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
@@ -59,7 +68,10 @@ public final class UdpSockets {
         }
     }
 
-    /** Whether this host lacks the address: a socket with {@link #wholePackets} is bound, but nothing reaches it. */
+    /**
+     * Returns whether the address is not assigned to this host. A socket with {@link #wholePackets} can bind to such an
+     * address, but receives nothing.
+     */
     public static boolean isElsewhere(final InetAddress address) {
         final int fd = open(address instanceof Inet6Address);
         final int rc = fd < 0 ? fd : bind(fd, address, 0, scopeId(address));
@@ -70,8 +82,8 @@ public final class UdpSockets {
     }
 
     /**
-     * Asks for socket buffers of a size. The force variants pass the system's limit, where the process may; else the
-     * kernel grants what the limit allows.
+     * Requests send and receive buffers of the given size. A privileged process may exceed the system limit; otherwise
+     * the kernel caps the size at that limit.
      */
     public static void buffers(final int fd, final int bytes) {
         if (Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_RCVBUFFORCE, bytes) < 0) {
@@ -82,7 +94,7 @@ public final class UdpSockets {
         }
     }
 
-    /** Lets the queueing disciplines of the host prefer the socket's packets; without it things work, too. */
+    /** Raises the socket's priority in the host's queueing disciplines. Failure is ignored. */
     public static void priority(final int fd) {
         Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PRIORITY, PRIORITY_INTERACTIVE);
     }
@@ -95,12 +107,15 @@ public final class UdpSockets {
         Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_TOS, SocketOptions.IPTOS_LOWDELAY);
     }
 
-    /** Lets the kernel hand over several datagrams of one sender at once; without it they come one by one. */
+    /**
+     * Enables {@code UDP_GRO}, so that one receive can return several datagrams from the same sender. Failure is
+     * ignored.
+     */
     public static void coalesce(final int fd) {
         Sockets.setsockopt(fd, SocketOptions.IPPROTO_UDP, SocketOptions.UDP_GRO, 1);
     }
 
-    /** Has packets leave whole or not at all, and lets the socket be bound before the host has the address. */
+    /** Disables IP fragmentation, and allows binding to an address that the host does not have yet. */
     public static void wholePackets(final int fd, final boolean ipv6) {
         if (ipv6) {
             Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_V6ONLY, 1);
@@ -115,8 +130,8 @@ public final class UdpSockets {
     }
 
     /**
-     * Has a send fail where the interface's queue is full; see {@link SocketOptions#IP_RECVERR}. {@link SocketErrors}
-     * are to be read then.
+     * Makes sends fail when the interface queue is full; see {@link SocketOptions#IP_RECVERR}. The caller must then
+     * drain the {@link SocketErrors}.
      */
     public static void tellDrops(final int fd, final boolean ipv6) {
         if (ipv6) {
@@ -134,7 +149,11 @@ public final class UdpSockets {
         return Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_BROADCAST, 1);
     }
 
-    /** Joins a group on an interface: 0 or -errno. */
+    /**
+     * Joins a multicast group on an interface.
+     *
+     * @return 0, or -errno
+     */
     public static int join(final int fd, final InetAddress group, final InetAddress local, final int index) {
         try (Arena arena = Arena.ofConfined()) {
             final byte[] bytes = group.getAddress();
@@ -150,7 +169,11 @@ public final class UdpSockets {
         }
     }
 
-    /** How frames to the group leave: by which interface, how far, and never back to this node. 0 or -errno. */
+    /**
+     * Sets the interface and TTL for outgoing multicast, and disables multicast loopback.
+     *
+     * @return 0, or -errno
+     */
     public static int multicastOut(final int fd, final InetAddress local, final int index, final int ttl) {
         if (local instanceof Inet6Address) {
             return first(
@@ -167,7 +190,11 @@ public final class UdpSockets {
         }
     }
 
-    /** Throws away what waits to be received, the number of messages; no flood keeps the thread in here for ever. */
+    /**
+     * Discards pending received messages, up to a limit so that a flood cannot stall the thread.
+     *
+     * @return the number of messages discarded
+     */
     public static int discard(final int fd) {
         int thrown = 0;
         int errors = 0;
@@ -182,12 +209,12 @@ public final class UdpSockets {
         return thrown;
     }
 
-    /** Whether the result of a send says that the socket's buffer or the interface's queue is full. */
+    /** Returns whether a send result means that the socket buffer or the interface queue is full. */
     public static boolean isNoRoom(final long sent) {
         return sent == -Errno.EAGAIN || sent == -Errno.ENOBUFS;
     }
 
-    /** Closes a socket that came to nothing, and passes the error on. */
+    /** Closes a socket whose setup failed, and returns the given error. */
     public static int closed(final int fd, final int error) {
         Files.close(fd);
         return error;

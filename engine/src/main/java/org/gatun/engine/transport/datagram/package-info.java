@@ -1,5 +1,5 @@
 /**
- * Batches of datagrams in both directions on the kernel's UDP sockets, for the transports that have their own wire. The
- * ring's thread.
+ * Batched sending and receiving on kernel UDP sockets, for the transports that are implemented in Java. Confined to the
+ * ring thread.
  */
 package org.gatun.engine.transport.datagram;

@@ -7,24 +7,23 @@ import org.gatun.engine.transport.knet.CryptoLibrary.BlockCipher;
 import org.gatun.engine.transport.knet.CryptoLibrary.Mac;
 
 /**
- * Frames that are encrypted and authenticated, or authenticated only.
+ * The knet frame cipher: AES-CBC with HMAC (encrypt-then-MAC), or HMAC only.
  * <pre>
  *  offset  size  field
- *       0    16  salt        with a cipher: the initialisation vector
- *      16     n  body        the frame, and 1 to 16 bytes that each say how many they are, by AES in CBC mode;
- *                            without a cipher the frame as it is, from offset 0
- *    16+n     t  hash        HMAC of all before it
+ *       0    16  salt        the IV; only with a cipher
+ *      16     n  body        AES-CBC of the frame and 1 to 16 bytes of PKCS#7 padding;
+ *                            without a cipher, the plaintext frame from offset 0
+ *    16+n     t  hash        HMAC of all preceding bytes
  * </pre>
- * The cipher's key are the first bytes of the key, that of the hash is the whole. Source: kronosnet 1.25, {@code
- * crypto_openssl.c}.
+ * The AES key is a prefix of the shared key; the HMAC uses the whole key. Source: kronosnet 1.25,
+ * {@code crypto_openssl.c}.
  *
- * <p>CBC chains one frame to the next as it does blocks, so that neither direction needs to set a vector for each
- * frame. In front of a frame goes a secret block, whose output nobody can foresee: it is the salt, and what follows is
- * chained to it. The other way round, the salt is decrypted into a block that nobody reads, and the body is chained to
- * it.
+ * <p>The CBC chain continues from one frame to the next, so neither direction sets an IV per frame. The sender prepends
+ * a secret block, whose unpredictable ciphertext serves as the IV of the frame. The receiver decrypts the IV as an
+ * ordinary block and discards the result.
  */
 final class CbcHmacCipher implements FrameCrypto {
-    /** The most bytes by which a sealed frame is longer: salt, filling, and the longest hash. */
+    /** Maximum number of bytes that sealing adds to a frame: IV, padding and the longest MAC. */
     static final int ADDED_MAX = 96;
 
     private static final int BLOCK = 16;
@@ -33,18 +32,18 @@ final class CbcHmacCipher implements FrameCrypto {
     private final BlockCipher decryption;
     private final Mac hmac;
     private final byte[] hash;
-    /** The secret block, and the frame that is sealed. */
+    /** The secret block, followed by the frame being sealed. */
     private final byte[] clear = new byte[KnetFrame.DATAGRAM_MAX + 2 * BLOCK];
     private final byte[] opened = new byte[KnetFrame.DATAGRAM_MAX];
 
     /**
-     * Begins to seal.
+     * Creates a cipher.
      *
      * @param cipherName {@code none}, {@code aes128}, {@code aes192} or {@code aes256}
      * @param hashName {@code md5}, {@code sha1}, {@code sha256}, {@code sha384} or {@code sha512}
-     * @param key of 128 to 4096 bytes; still the caller's
-     * @param random fills an array with unpredictable bytes
-     * @throws GeneralSecurityException if the library lacks the cipher or the hash
+     * @param key the shared key of 128 to 4096 bytes; the caller keeps ownership
+     * @param random fills an array with cryptographically secure random bytes
+     * @throws GeneralSecurityException if the provider does not support the cipher or the hash
      */
     CbcHmacCipher(final CryptoLibrary library, final String cipherName, final String hashName, final byte[] key,
         final Consumer<byte[]> random) throws GeneralSecurityException {
@@ -100,8 +99,8 @@ final class CbcHmacCipher implements FrameCrypto {
     }
 
     /**
-     * Whether the hash of the first {@code length} bytes stands behind them. Takes as long for a wrong one as for the
-     * right one.
+     * Returns whether the first {@code length} bytes are followed by their correct MAC. The comparison takes constant
+     * time.
      */
     private boolean verifyMac(final byte[] bytes, final int length) {
         hmac.compute(bytes, length, hash);

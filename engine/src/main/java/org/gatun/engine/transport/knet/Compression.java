@@ -25,12 +25,11 @@ import java.util.zip.Inflater;
 import org.gatun.engine.config.KnetSettings;
 
 /**
- * Compresses messages by one method, and opens them by whichever method they came: each says which. Nothing that a
- * message holds makes it longer than {@value KnetFrame#MESSAGE_MAX} bytes. One thread; what only one method needs is
- * made when that is used.
+ * Compresses messages with the configured algorithm, and decompresses them with the algorithm named in their header.
+ * Decompressed output is limited to {@value KnetFrame#MESSAGE_MAX} bytes. Codecs are created on use. Not thread-safe.
  */
 final class Compression {
-    /** By their numbers on the wire. */
+    /** Algorithm names, indexed by their id on the wire. */
     private static final List<String> METHODS =
         List.of("none", "zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd");
     private static final int ZLIB = 1;
@@ -41,9 +40,9 @@ final class Compression {
     private static final int BZIP2 = 6;
     private static final int ZSTD = 7;
     private static final int THRESHOLD = 100;
-    /** "BZh", the size of blocks, and six bytes that begin a block or end the stream. */
+    /** Length of a bzip2 stream signature: "BZh", the block size, and a six-byte block or end-of-stream marker. */
     private static final int BZIP2_SIGNATURE = 10;
-    /** Where the size of blocks stands, in units of 100,000 bytes. */
+    /** Offset of the block size in the bzip2 header. The size is in units of 100,000 bytes. */
     private static final int BZIP2_BLOCKS = 3;
 
     private final Counts sent;
@@ -57,7 +56,7 @@ final class Compression {
     private int level;
     private long threshold;
 
-    /** Messages that were compressed, their bytes before, and after. */
+    /** Statistics of one direction: compressed messages and their sizes before and after compression. */
     private static final class Counts {
         private final Timing timing;
         private long packets;
@@ -102,17 +101,21 @@ final class Compression {
         threshold = settings.compressionThreshold() == 0 ? THRESHOLD : settings.compressionThreshold();
     }
 
-    /** The number of the method. */
+    /** Returns the wire id of the configured algorithm. */
     int method() {
         return method;
     }
 
-    /** Where {@link #compress} has left a message. */
+    /** Returns the buffer that holds the output of {@link #compress}. */
     MemorySegment compressed() {
         return packedSegment;
     }
 
-    /** Compresses a message; its bytes then, 0 = it is to go as it is. */
+    /**
+     * Compresses a message.
+     *
+     * @return the compressed length, or 0 if the message should be sent uncompressed
+     */
     int compress(final MemorySegment message, final long offset, final int length) {
         if (method == 0 || length <= threshold) {
             uncompressed++;
@@ -125,7 +128,7 @@ final class Compression {
         try {
             size = compress(length);
         } catch (final IOException | RuntimeException e) {
-            // A level that the method does not have, say: the message goes all the same.
+            // For example, an unsupported level. Send the message uncompressed.
             return 0;
         }
         sent.timing.end(beginNs);
@@ -164,7 +167,7 @@ final class Compression {
         }
     }
 
-    /** Makes a stream that compresses what it writes. */
+    /** Factory for a compressing output stream. */
     private interface Packer {
         OutputStream into(OutputStream to) throws IOException;
     }
@@ -184,9 +187,9 @@ final class Compression {
     /**
      * Decompresses a message from another node.
      *
-     * @param by the number of the method
-     * @param to gets it; may be the same memory
-     * @return its bytes, 0 = it is none
+     * @param by the wire id of the algorithm
+     * @param to the destination, which may be the source segment
+     * @return the decompressed length, or 0 if the message is invalid
      */
     int decompress(final int by, final MemorySegment message, final int length, final MemorySegment to) {
         allocateBuffers();
@@ -196,7 +199,7 @@ final class Compression {
         try {
             size = decompress(by, length);
         } catch (final IOException | DataFormatException | RuntimeException e) {
-            // Malformed, or longer than a message can be.
+            // Malformed, or larger than the maximum message size.
             return 0;
         }
         received.timing.end(beginNs);
@@ -219,7 +222,10 @@ final class Compression {
         };
     }
 
-    /** Whether another stream follows the first. libknet makes none such, and each costs a megabyte. */
+    /**
+     * Returns whether a second bzip2 stream follows the first. libknet never sends one, and each stream allocates a
+     * megabyte.
+     */
     private boolean hasSecondBzip2(final int length) {
         for (int i = 1; i <= length - BZIP2_SIGNATURE; i++) {
             if (packed[i] == 'B' && packed[i + 1] == 'Z' && packed[i + 2] == 'h'
@@ -232,8 +238,8 @@ final class Compression {
     }
 
     /**
-     * The header says how long blocks may be, up to 900,000 bytes, for which the decoder makes room. No message is
-     * longer than the shortest.
+     * Opens a bzip2 stream with the smallest block size, which fits any message. The decoder would otherwise allocate
+     * for the size in the header, up to 900,000 bytes.
      */
     private InputStream openingBzip2(final int length) throws IOException {
         packed[BZIP2_BLOCKS] = '1';
@@ -262,7 +268,7 @@ final class Compression {
         }
     }
 
-    /** A figure by libknet's name, as {@code tx_compressed_packets}; 0 for those that there are not. */
+    /** Returns a statistic by its libknet name, such as {@code tx_compressed_packets}, or 0 if it is not supported. */
     long figure(final String name) {
         final Counts counts = name.startsWith("tx_") ? sent : received;
         return switch (name.substring(3)) {

@@ -2,35 +2,38 @@ package org.gatun.engine.transport.knet;
 
 import java.security.GeneralSecurityException;
 
-/** Who encrypts and hashes. What it makes belongs to one thread, and allocates nothing once made. */
+/**
+ * A provider of the cipher and MAC primitives. The objects that it creates are not thread-safe, and are allocation-free
+ * after construction.
+ */
 public interface CryptoLibrary {
-    /** A cipher in one direction, whose chain goes on from each call to the next. */
+    /** A cipher for one direction. The CBC chain continues across calls. */
     interface BlockCipher {
-        /** Takes whole blocks from the start of one array to the start of another. */
+        /** Encrypts or decrypts whole blocks from the start of one array to the start of another. */
         void update(byte[] from, int length, byte[] to);
     }
 
-    /** The keyed hash of RFC 2104. */
+    /** An HMAC as defined in RFC 2104. */
     interface Mac {
-        /** Bytes of a hash. */
+        /** Returns the MAC length in bytes. */
         int length();
 
-        /** Writes the hash of the first bytes of an array to the start of another. */
+        /** Writes the MAC of the first {@code length} bytes to the start of {@code hash}. */
         void compute(byte[] bytes, int length, byte[] hash);
     }
 
     /**
-     * AES in CBC mode, that begins with a block of zeroes.
+     * Creates an AES-CBC cipher with an all-zero IV.
      *
-     * @param key of 16, 24 or 32 bytes
-     * @throws GeneralSecurityException if the library lacks it
+     * @param key a key of 16, 24 or 32 bytes
+     * @throws GeneralSecurityException if the provider does not support the cipher
      */
     BlockCipher cipher(boolean encrypts, byte[] key) throws GeneralSecurityException;
 
     /**
-     * A hash by the name that {@code totem.crypto_hash} has for it.
+     * Creates an HMAC for a hash algorithm, named as in {@code totem.crypto_hash}.
      *
-     * @throws GeneralSecurityException if the library lacks it
+     * @throws GeneralSecurityException if the provider does not support the algorithm
      */
     Mac hash(String name, byte[] key) throws GeneralSecurityException;
 }

@@ -1,8 +1,8 @@
 package org.gatun.engine.transport.knet;
 
-/** How frames are sealed: one set of crypto settings. One thread; allocates nothing per frame. */
+/** Encrypts and authenticates frames with one set of crypto settings. Allocation-free. Not thread-safe. */
 interface FrameCrypto {
-    /** Frames as they are. */
+    /** Copies frames unchanged, without encryption or authentication. */
     FrameCrypto CLEAR = new FrameCrypto() {
         @Override
         public int seal(final byte[] frame, final int length, final byte[] sealed) {
@@ -27,29 +27,34 @@ interface FrameCrypto {
         }
     };
 
-    /** Seals a frame; bytes of the sealed one, which begins at 0. */
+    /**
+     * Encrypts and authenticates a frame into {@code sealed}, starting at index 0.
+     *
+     * @return the length of the sealed frame
+     */
     int seal(byte[] frame, int length, byte[] sealed);
 
     /**
-     * Opens what was sealed with these settings; bytes of the frame, -1 for anything else. What is wrong with it does
-     * not show in time.
+     * Verifies and decrypts a sealed frame. The timing does not reveal why a frame is invalid.
+     *
+     * @return the plaintext length, or -1 if the frame was not sealed with these settings
      */
     int open(byte[] sealed, int length, byte[] frame);
 
-    /** Frames are filled up to a multiple of so many bytes, by one at least; 0 = they are not. */
+    /** Returns the block size to which frames are padded, always by at least one byte, or 0 if there is no padding. */
     int blockLength();
 
-    /** Bytes that are added beside those that fill up. */
+    /** Returns the number of bytes added to each frame, excluding padding. */
     int overhead();
 
-    /** Bytes of a sealed frame. */
+    /** Returns the sealed length of a frame of the given length. */
     default int sealedLength(final int length) {
         return length + overhead() + (blockLength() == 0 ? 0 : blockLength() - length % blockLength());
     }
 
     /**
-     * Bytes of a message that go into one datagram. All frames count as if they had the longest header, as libknet
-     * reckons.
+     * Returns how many message bytes fit in a datagram of the given size. Like libknet, it assumes the longest header
+     * for every frame.
      */
     default int payloadOf(final int datagram) {
         final int room = datagram - overhead();

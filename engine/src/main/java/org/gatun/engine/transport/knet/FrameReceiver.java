@@ -11,13 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens datagrams, checks all that is in them, and hands on what they hold: messages to a listener, the rest to the
- * {@link LinkMonitor}. Allocates nothing per datagram but for the first long messages of a node. The ring's thread
- * only.
+ * Decrypts and validates received datagrams, then dispatches messages to a listener and control frames to the
+ * {@link LinkMonitor}. Allocation-free, except for the first fragmented messages from a node. Confined to the ring
+ * thread.
  */
 final class FrameReceiver {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
-    /** Some may come while nodes change their keys. */
+    /** Number of undecryptable datagrams before an error is logged. A few are normal during key rotation. */
     private static final int UNOPENED = 16;
     private static final long TOLD_EVERY_NS = 10_000_000_000L;
 
@@ -46,20 +46,17 @@ final class FrameReceiver {
         this.message = memory.allocate(KnetFrame.MESSAGE_MAX, 64);
     }
 
-    /**
-     * Whether pings and probes count only if they come from the address that the configuration says; messages always
-     * do.
-     */
+    /** Sets whether pings and probes must come from the configured address. Data messages always must. */
     void blockUnlisted(final boolean blocks) {
         blocksUnlisted = blocks;
     }
 
-    /** Datagrams that were no frame of the ring's nodes. */
+    /** Returns the number of datagrams dropped because they were not valid frames from a configured node. */
     long refused() {
         return refused;
     }
 
-    /** Whether a key was loaded since the last {@link #replay}. */
+    /** Returns whether a key has been loaded since the last {@link #replay}. */
     boolean isReplayDue() {
         return keyGeneration != sealing.generation();
     }
@@ -70,7 +67,7 @@ final class FrameReceiver {
         undecrypted.replay(this, nowNs);
     }
 
-    /** Handles one datagram. */
+    /** Processes one received datagram. */
     void onDatagram(final MemorySegment bytes, final long offset, final int length, final Endpoint source,
         final long nowNs) {
         if (length > KnetFrame.DATAGRAM_MAX) {
@@ -85,7 +82,7 @@ final class FrameReceiver {
             : linkOf(peer, frame[KnetFrame.LINK], source);
         if (link == null) {
             refused++;
-            // Without encryption every datagram opens, and an encrypted one names no peer.
+            // Without encryption every datagram passes decryption, so an encrypted one shows up as an unknown peer.
             if (peer == null) {
                 keepIfFromPeer(bytes, offset, length, source, nowNs);
             }
@@ -122,7 +119,7 @@ final class FrameReceiver {
     private void tellUnopened(final Endpoint source, final long nowNs) {
         unopened++;
         if (unopened >= UNOPENED && unopenedTold.permits(nowNs)) {
-            // In libknet's words, which administrators look for.
+            // Same wording as libknet, which administrators search for.
             LOG.error("crypto: Digest does not match. Check crypto key and configuration.");
             LOG.error("rx: Unable to decrypt packet from {} ({} packets since the last report)", sender(source), unopened);
             unopened = 0;
@@ -134,7 +131,7 @@ final class FrameReceiver {
         return AddressText.of(address.getAddress()) + ':' + address.getPort();
     }
 
-    /** By which link messages from an address come. */
+    /** Returns the peer's link with the given source address, or {@code null} if there is none. */
     private static PeerLink linkFrom(final KnetPeer peer, final Endpoint source) {
         for (final PeerLink link : peer.links) {
             if (link != null && link.endpoint.hasSameIp(source)) {
@@ -149,7 +146,11 @@ final class FrameReceiver {
         return link == null || blocksUnlisted && !link.endpoint.hasSameIp(source) ? null : link;
     }
 
-    /** Whether the frame is right. */
+    /**
+     * Dispatches the decrypted frame by type.
+     *
+     * @return false if the frame is invalid
+     */
     private boolean take(final PeerLink link, final int length, final long nowNs) {
         monitor.onReceive(link, nowNs);
         switch (KnetFrame.type(frame)) {
@@ -215,7 +216,11 @@ final class FrameReceiver {
         return true;
     }
 
-    /** Whether the message is right. */
+    /**
+     * Decompresses a message if needed and passes it to the listener.
+     *
+     * @return false if decompression fails
+     */
     private boolean handOver(final int channel, final MemorySegment bytes, final int length) {
         final int method = frame[KnetFrame.METHOD];
         if (method == 0) {

@@ -5,15 +5,16 @@ import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
 
 /**
- * Cuts messages into frames, seals each once, and sends it to all who are to have it. All that waits until {@link
- * #flush}: sealing takes time that others may need first. What back pressure keeps from being sealed is copied, so
- * no caller's bytes are read after a flush. Allocates only while that backlog grows. Confined to the ring thread.
+ * Fragments messages into frames, seals each frame once, and sends it to all its destinations. This work is deferred
+ * until {@link #flush}, so that encryption does not delay more urgent work. Messages that cannot be sealed because of
+ * back pressure are copied, so the caller's buffers are never read after a flush. Allocates only while that backlog
+ * grows. Confined to the ring thread.
  */
 final class FrameSender {
-    /** Where sealed frames wait: room for the longest message, several times. */
+    /** Size in bytes of the buffer for sealed frames, several times the maximum message size. */
     private static final int AREA = 1 << 20;
     /**
-     * Before messages whose number is a multiple, the number is told on all links: some nodes may have missed a whole
+     * The sequence number is announced on all links every this many messages, because a node may have missed an entire
      * window.
      */
     private static final int TOLD_NUMBERS = 8191;
@@ -32,10 +33,10 @@ final class FrameSender {
     private final int[] lengths = new int[DatagramBatch.CAPACITY];
     private final byte[] channels = new byte[DatagramBatch.CAPACITY];
     private final KnetPeer[] receivers = new KnetPeer[DatagramBatch.CAPACITY];
-    /** As libknet counts them: each message to all goes to the sender, too. */
+    /** Loopback counters. libknet counts each broadcast as also sent to the local node. */
     private final LinkCounters toItself = new LinkCounters();
     private int waitingCount;
-    /** The first of those that waits to be sealed. */
+    /** Index of the first queued message that has not been sealed. */
     private int next;
     /** Messages below this index no longer refer to a caller's bytes. */
     private int copied;
@@ -59,9 +60,9 @@ final class FrameSender {
     }
 
     /**
-     * Queues a message, whose bytes stay as they are until {@link #flush}.
+     * Queues a message. The caller must not modify its bytes until {@link #flush}.
      *
-     * @param to {@code null} = all nodes; messages to one go behind those to all that were given before
+     * @param to the destination, or {@code null} for all nodes; a unicast is sent after all broadcasts queued before it
      * @param length 1 to 65,536 bytes
      */
     void send(final KnetPeer to, final int channel, final MemorySegment bytes, final long offset, final int length) {
@@ -128,7 +129,9 @@ final class FrameSender {
     }
 
     /**
-     * Sends what waits where a message may not fit, or would overtake one to a single node; whether it has room then.
+     * Flushes the sealed frames if the message might not fit, or would overtake a unicast.
+     *
+     * @return true if there is now space for the message
      */
     private boolean makeRoom(final KnetPeer to, final int length) {
         final FrameCrypto crypto = sealing.inUse();
@@ -179,8 +182,8 @@ final class FrameSender {
     }
 
     /**
-     * Everything given so far leaves now, or as soon as there is room for it. What else the host refuses is left to the
-     * ring, which asks for what it lacks.
+     * Sends all queued messages, now or when back pressure ends. Other send failures are left to Totem's
+     * retransmission.
      */
     void flush() {
         while (next < waitingCount) {
@@ -217,7 +220,7 @@ final class FrameSender {
         backlogUsed = 0;
     }
 
-    /** There may be room again. */
+    /** Retries sending after back pressure. */
     void resume() {
         for (int link = 0; link < KnetFrame.LINKS; link++) {
             final LinkSocket socket = table.socket(link);
@@ -228,7 +231,10 @@ final class FrameSender {
         flush();
     }
 
-    /** Forgets what waits for room. To be called before links change, too: what waits refers to them. */
+    /**
+     * Discards all back-pressured frames and messages. Must be called before links change, because pending sends refer
+     * to them.
+     */
     void discardPendingSends() {
         if (!isBackPressured()) {
             return;
@@ -242,7 +248,7 @@ final class FrameSender {
         clearQueue();
     }
 
-    /** Whether sealed frames still wait for room. */
+    /** Returns whether sealed frames are still waiting for socket buffer space. */
     boolean isBackPressured() {
         if (backPressured) {
             backPressured = false;

@@ -10,20 +10,17 @@ import javax.crypto.ShortBufferException;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * The ciphers and hashes of the Java runtime, or of a provider that is added to it. They need its second compiler to be
- * quick.
- */
+/** Ciphers and MACs from the JDK or another JCA provider. They are fast only when compiled by C2. */
 public final class JavaCrypto implements CryptoLibrary {
     private static final int BLOCK = 16;
     private static final int SHORT_BLOCK = 64;
     private static final int LONG_BLOCK = 128;
-    /** Digests with longer results take longer blocks. */
+    /** Digests longer than this many bytes use the larger block size. */
     private static final int SHORT_BLOCK_RESULT_MAX = 32;
 
     private final Provider provider;
 
-    /** @param provider {@code null} = the runtime's own */
+    /** @param provider the JCA provider, or {@code null} for the JDK's default */
     public JavaCrypto(final Provider provider) {
         this.provider = provider;
     }
@@ -63,7 +60,7 @@ public final class JavaCrypto implements CryptoLibrary {
         return new Hmac(digest, digest.getDigestLength() > SHORT_BLOCK_RESULT_MAX ? LONG_BLOCK : SHORT_BLOCK, key);
     }
 
-    /** As {@link javax.crypto.Mac}, which makes new arrays for each result. */
+    /** An allocation-free replacement for {@link javax.crypto.Mac}, which allocates an array for each result. */
     private static final class Hmac implements Mac {
         private static final byte INNER = 0x36;
         private static final byte OUTER = 0x5c;
@@ -73,7 +70,7 @@ public final class JavaCrypto implements CryptoLibrary {
         private final byte[] outer;
         private final int length;
 
-        /** @param blockLength bytes that the digest takes at once */
+        /** @param blockLength the digest's block size in bytes */
         Hmac(final MessageDigest digest, final int blockLength, final byte[] key) {
             this.digest = digest;
             length = digest.getDigestLength();

@@ -10,11 +10,13 @@ import org.gatun.engine.transport.Sealing;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The newest settings and, until all nodes use them, those before: a frame is opened with either. */
+/**
+ * Holds the newest crypto settings and, during key rotation, the previous ones. Frames sealed with either are accepted.
+ */
 final class KeyRing implements Sealing {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
-    /** libknet has two places for settings, whose numbers the log tells. */
+    /** libknet has two crypto configuration slots, whose index appears in the log. */
     private static final int LAST_INDEX = 2;
 
     private final CryptoLibrary library;
@@ -25,7 +27,7 @@ final class KeyRing implements Sealing {
     private CryptoSettings settings;
     private Prepared prepared;
     private FrameCrypto newest;
-    /** What sealed before the newest was loaded; {@code null} when all nodes use the newest. */
+    /** The previous cipher, or {@code null} once all nodes use the newest. */
     private FrameCrypto before;
     private boolean sealsWithNewest = true;
     /** Whether the last frame was opened with the newest settings while they were not active. */
@@ -34,15 +36,15 @@ final class KeyRing implements Sealing {
     private final Timing sealing;
     private final Timing opening;
     private long sealed;
-    /** Bytes by which sealed frames are longer. */
+    /** Total number of bytes that sealing has added to frames. */
     private long added;
     private long opened;
 
-    /** What {@link #prepare} has made for the next {@link #load}. */
+    /** The cipher that {@link #prepare} created for the next {@link #load}. */
     private record Prepared(CryptoSettings settings, FrameCrypto crypto) {
     }
 
-    /** @throws GeneralSecurityException if the library lacks the cipher or the hash */
+    /** @throws GeneralSecurityException if the provider does not support the cipher or the hash */
     KeyRing(final KnetPorts ports, final CryptoSettings settings) throws GeneralSecurityException {
         this.library = ports.crypto();
         this.random = ports.random();
@@ -64,13 +66,15 @@ final class KeyRing implements Sealing {
         }
     }
 
-    /** The first use of OpenSSL reads its library and its configuration. */
+    /**
+     * Creates the cipher in advance, because the first use of OpenSSL reads its library and configuration from disk.
+     */
     @Override
     public void prepare(final CryptoSettings wanted) {
         try {
             prepared = wanted.isSameAs(settings) ? null : new Prepared(wanted, of(wanted));
         } catch (final GeneralSecurityException e) {
-            // The other method meets it, too, and tells.
+            // load() hits the same error and logs it.
             prepared = null;
         }
     }
@@ -121,7 +125,7 @@ final class KeyRing implements Sealing {
         sealsWithNewest |= openedAhead;
     }
 
-    /** All nodes seal with the newest settings: no others open a frame. */
+    /** Discards the previous settings, so that only frames sealed with the newest are accepted. */
     @Override
     public void cleanUp() {
         before = null;
@@ -139,7 +143,7 @@ final class KeyRing implements Sealing {
         return bytes;
     }
 
-    /** A figure by libknet's name, as {@code tx_crypt_packets}; 0 for those that there are not. */
+    /** Returns a statistic by its libknet name, such as {@code tx_crypt_packets}, or 0 if it is not supported. */
     long figure(final String name) {
         return switch (name) {
             case "tx_crypt_packets" -> sealed;
@@ -157,17 +161,21 @@ final class KeyRing implements Sealing {
         opening.clear();
     }
 
-    /** What seals now. */
+    /** Returns the cipher for outgoing frames. */
     FrameCrypto inUse() {
         return sealsWithNewest ? newest : before;
     }
 
-    /** Opens a frame that any node of the ring has sealed; its length, -1 if none has. */
+    /**
+     * Verifies and decrypts a frame with the newest or the previous settings.
+     *
+     * @return the plaintext length, or -1 if neither accepts the frame
+     */
     int open(final MemorySegment from, final long offset, final int length, final byte[] frame) {
         MemorySegment.copy(from, ValueLayout.JAVA_BYTE, offset, datagram, 0, length);
         final long beginNs = opening.begin();
         final FrameCrypto other = sealsWithNewest ? before : newest;
-        // Anything could be a frame in clear, so that is looked at last.
+        // The plaintext cipher accepts anything, so try it last.
         final boolean otherFirst = before != null && inUse() == FrameCrypto.CLEAR;
         int bytes = (otherFirst ? other : inUse()).open(datagram, length, frame);
         boolean byOther = otherFirst;

@@ -1,35 +1,36 @@
 package org.gatun.engine.transport.knet;
 
 /**
- * Layouts of knet's frames, version 1, before they are sealed. All numbers are big-endian, but for those that only
- * their sender reads.
+ * Wire format of knet version 1 frames, before encryption. Integers are big-endian, except those that only their sender
+ * reads.
  * <pre>
  *  offset  size  field      meaning
  *       0     1  version    1
- *       1     1  type       0x00 data, 0x81 ping, 0x82 pong, 0x83 MTU probe, 0x84 its answer
- *       2     2  node       sender
+ *       1     1  type       0x00 data, 0x81 ping, 0x82 pong, 0x83 MTU probe, 0x84 probe reply
+ *       2     2  node       sender's node id
  *       4     2  (zeros)
  *  data:
- *       6     2  sequence   of the message, the same in all its fragments; 0 is none
- *       8     1  method     of the compression, 0 = none
+ *       6     2  sequence   message sequence number, equal in all fragments; 0 is invalid
+ *       8     1  method     compression algorithm, 0 = none
  *       9     1  (zero)
- *      10     1  broadcast  1 = to all
- *      11     1  fragments  number of them
- *      12     1  fragment   1.. , 0 in a message of one
+ *      10     1  broadcast  1 = sent to all nodes
+ *      11     1  fragments  fragment count
+ *      12     1  fragment   index from 1, or 0 if not fragmented
  *      13     1  channel    0..31
  *      14     n  payload
  *  ping and pong:
- *       6     1  link       the same at both ends
+ *       6     1  link       link number, the same at both ends
  *       7    16  time       opaque to the receiver, and echoed in the pong. libknet: a struct timespec in its own byte
  *                           order. Gatun: 8 bytes of nanoseconds, and a random instance id of 8 bytes
- *      23     2  sequence   of the pinging node's last message
- *      25     1  timed      1 = sent at intervals, 0 = told between messages how far they are
- *  MTU probe, and its answer of 9 bytes:
+ *      23     2  sequence   sequence number of the sender's last message
+ *      25     1  timed      1 = periodic ping, 0 = sequence number announcement
+ *  MTU probe, and its 9-byte reply:
  *       6     1  link
- *       7     2  size       the probing node's own, which comes back as it was
+ *       7     2  size       probe size, echoed unchanged
  *       9     n  (zeros)
  * </pre>
- * Source: kronosnet 1.25, {@code libknet/onwire.h}; frames of that version are test vectors. Stateless; any thread.
+ * Source: kronosnet 1.25, {@code libknet/onwire.h}; frames from that version serve as test vectors. Stateless and
+ * thread-safe.
  */
 final class KnetFrame {
     static final int VERSION = 1;
@@ -61,13 +62,13 @@ final class KnetFrame {
     static final int PROBE_SIZE = 7;
     static final int PROBE_LENGTH = 9;
 
-    /** Longest message, in bytes. */
+    /** Maximum message length in bytes. */
     static final int MESSAGE_MAX = 65_536;
-    /** No datagram is longer, sealed or not. */
+    /** Maximum datagram length in bytes, before or after sealing. */
     static final int DATAGRAM_MAX = 65_536;
     static final int FRAGMENTS_MAX = 254;
     static final int CHANNELS = 32;
-    /** The channel of the ring's messages. */
+    /** The channel that carries Totem messages. */
     static final int RING = 0;
     static final int LINKS = 8;
 
@@ -79,7 +80,7 @@ final class KnetFrame {
     private KnetFrame() {
     }
 
-    /** Writes the first six bytes. */
+    /** Writes the common six-byte header. */
     static void begin(final byte[] frame, final int type, final int nodeId) {
         frame[0] = VERSION;
         frame[TYPE] = (byte)type;

@@ -1,23 +1,23 @@
 package org.gatun.engine.transport.knet;
 
 /**
- * A node at the other end of up to eight links: which of its messages have come, and by which links it is reached. One
- * thread.
+ * The state of a remote knet node: its links (up to eight), and which of its messages have been received. Not
+ * thread-safe.
  */
 final class KnetPeer {
     final int nodeId;
     final SequenceWindow window = new SequenceWindow();
     final Reassembly reassembly;
-    /** By link, {@code null} where there is none. */
+    /** Indexed by link number; {@code null} for unconfigured links. */
     final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
-    /** Those by which the next message goes, {@link #inUse} of them. */
+    /** The links selected for the next message. The first {@link #inUse} entries are valid. */
     final PeerLink[] used = new PeerLink[KnetFrame.LINKS];
     int inUse;
-    /** It has answered a ping that says that this node began anew. */
+    /** Whether the peer has replied to a ping that announced this node's restart. */
     boolean knowsThisNode;
-    /** Whether its last ping came from libknet. */
+    /** Whether the peer's last ping was sent by libknet. */
     boolean usesLibknet;
-    /** What the log was last told of the links that are up: see {@link LinkMonitor}. */
+    /** The link state that {@link LinkMonitor} last logged for this peer. */
     int loggedLinks = -1;
     private int lastTimed;
     private int lastUntimed;
@@ -30,7 +30,7 @@ final class KnetPeer {
         this.reassembly = reassembly;
     }
 
-    /** The number of a message whose data have come; see {@link SequenceWindow#reach}. */
+    /** Records received data and returns its extended sequence number; see {@link SequenceWindow#reach}. */
     long onData(final int sequence) {
         dataSinceTimed = true;
         dataSinceUntimed = true;
@@ -38,9 +38,9 @@ final class KnetPeer {
     }
 
     /**
-     * Pings keep the window in step with the node's numbers, and tell that it began anew: timed ones say 0 until it has
-     * sent a message. One that ended soon after its first message may have sent no other ping, which libknet does not
-     * notice.
+     * Updates the sequence window from a ping, and detects a restart of the peer: periodic pings carry 0 until the peer
+     * has sent a message. Unlike libknet, this also detects the restart of a peer that exited after its first message
+     * without sending another ping.
      */
     void onPing(final int sequence, final int timed) {
         if (timed != 0) {
@@ -59,7 +59,7 @@ final class KnetPeer {
         }
     }
 
-    /** Whether any link is up. */
+    /** Returns whether at least one link is up. */
     boolean isReachable() {
         return linksUp() > 0;
     }

@@ -150,7 +150,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
         }
     }
 
-    /** Does what is due and returns the amount of work done, 0 for none. */
+    /** Runs the tasks that are due and returns the amount of work done, or 0 if idle. */
     public int doWork(final long now) {
         nowNs = now;
         int work = 0;
@@ -206,7 +206,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
         }
     }
 
-    /** Returns the keys, for a key rotation. */
+    /** Returns the key rotation control. */
     public Sealing sealing() {
         return sealing;
     }
@@ -221,12 +221,15 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
         return receiver.refused();
     }
 
-    /** Returns the number of data frames that the local host refused. */
+    /** Returns the number of data frames that the local host failed to send. */
     public long datagramsUnsent() {
         return table.unsent();
     }
 
-    /** Every peer may send once before this node gets the token, so they share the receive buffer. */
+    /**
+     * Returns each peer's share of the receive buffer, in bytes. Every peer may send once before this node gets the
+     * token.
+     */
     @Override
     public int room() {
         return network.receiveBufferBytes() / Math.max(1, table.peers().size());

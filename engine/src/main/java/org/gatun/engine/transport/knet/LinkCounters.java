@@ -3,11 +3,11 @@ package org.gatun.engine.transport.knet;
 import java.util.Arrays;
 
 /**
- * Datagrams of one link, as libknet counts them. Written by the ring's thread, read by any: a figure may be a moment
- * old.
+ * Datagram counters of one link, matching libknet's. Written by the ring thread; other threads may read slightly stale
+ * values.
  */
 final class LinkCounters {
-    /** What datagrams hold; {@code PMTU} are probes and their answers. */
+    /** The datagram category. {@code PMTU} covers MTU probes and their replies. */
     enum Kind { DATA, PING, PONG, PMTU }
 
     private static final int KINDS = Kind.values().length;
@@ -39,7 +39,8 @@ final class LinkCounters {
     }
 
     /**
-     * A figure by libknet's name, as {@code tx_ping_bytes} or {@code rx_total_packets}; 0 for those that there are not.
+     * Returns a statistic by its libknet name, such as {@code tx_ping_bytes} or {@code rx_total_packets}, or 0 if it is
+     * not supported.
      */
     long figure(final String name) {
         final String[] words = name.split("_");

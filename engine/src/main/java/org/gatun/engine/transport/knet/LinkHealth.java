@@ -15,14 +15,17 @@ import org.gatun.engine.config.LinkSettings;
  * {@linkplain #setPaced paced}.
  */
 final class LinkHealth {
-    /** Only a link that {@link #isUp} carries data. */
+    /** The state of a link. A link carries data only if {@link #isUp} is true. */
     enum State {
         /** Not up since this node or the peer started. Each pong triggers the next ping. */
         STARTING,
         UP,
         /** Up, but without a pong for the plain timeout. Other links are preferred while the backoff runs out. */
         OVERDUE,
-        /** Lost. Pongs are collected at the ping interval, so the link has to work for several intervals. */
+        /**
+         * The link has timed out. Pings are sent only at the normal interval, so it must work for several intervals to
+         * come up again.
+         */
         DOWN;
 
         boolean isUp() {
@@ -55,7 +58,7 @@ final class LinkHealth {
     private long pongNs;
     private long nextPingNs;
     private long heardNs;
-    /** For how long nothing had been received before the last datagram. */
+    /** Duration of the silence that preceded the last datagram, in nanoseconds. */
     private long silenceNs;
     private boolean pingImmediately;
     private boolean extraPingUsed;
@@ -70,7 +73,7 @@ final class LinkHealth {
         tune(settings);
     }
 
-    /** Takes other intervals; the state stays. */
+    /** Applies new ping settings without changing the link state. */
     void tune(final LinkSettings settings) {
         intervalNs = settings.knetPingInterval() * NANOS_PER_MS;
         timeoutNs = settings.knetPingTimeout() * NANOS_PER_MS;
@@ -78,7 +81,7 @@ final class LinkHealth {
         pongsBeforeUp = settings.knetPongCount();
     }
 
-    /** Between two pings. */
+    /** Returns the ping interval in nanoseconds. */
     long intervalNs() {
         return intervalNs;
     }
@@ -91,7 +94,7 @@ final class LinkHealth {
         return state;
     }
 
-    /** A figure by libknet's name; latencies are those of pings, in microseconds. */
+    /** Returns a statistic by its libknet name. Latencies are ping round-trip times in microseconds. */
     long figure(final String name) {
         return switch (name) {
             case "latency_ave" -> latencyNs / NANOS_PER_US;
@@ -120,7 +123,7 @@ final class LinkHealth {
         return pingImmediately && !paced || nextPingNs - nowNs <= 0;
     }
 
-    /** A ping is sent; the time that tells it from all others. */
+    /** Records that a ping is being sent, and returns its unique timestamp. */
     long ping(final long nowNs) {
         pingImmediately = false;
         if (nextPingNs - nowNs <= 0) {
@@ -131,7 +134,7 @@ final class LinkHealth {
         return pingedNs;
     }
 
-    /** The host had no room for the ping: another is due then. */
+    /** Schedules a retry of a back-pressured ping. */
     void pingAgain(final long atNs) {
         nextPingNs = atNs;
     }

@@ -20,7 +20,7 @@ final class LinkMonitor {
     private final ControlSender control;
     private final MtuProber prober;
     private final Supplier<TotemInput> input;
-    /** The time of the last call that had one. */
+    /** The most recent time passed in by a caller, in nanoseconds. */
     private long nowNs;
     private long nextNs;
 
@@ -159,7 +159,8 @@ final class LinkMonitor {
     void onPing(final PeerLink link, final byte[] ping) {
         final int sequence = KnetFrame.getShort(ping, KnetFrame.PING_SEQUENCE);
         if (link.duplicates.onPing(link, ping, input.get(), nowNs)) {
-            // Each process numbers its messages itself: neither drop them as repeats nor mix their fragments.
+            // Each process has its own sequence numbers: do not drop its messages as duplicates or mix up their
+            // fragments.
             link.peer.window.restart();
         }
         link.peer.usesLibknet = KnetFrame.instance(ping) == KnetFrame.NO_INSTANCE;
@@ -204,7 +205,7 @@ final class LinkMonitor {
         nextNs = nowNs;
     }
 
-    /** The local host has refused a data frame as too long. */
+    /** Handles a data frame that the local host rejected as too long. */
     void onTooLong(final LinkSocket socket) {
         prober.onTooLong(socket, nowNs);
         nextNs = nowNs;

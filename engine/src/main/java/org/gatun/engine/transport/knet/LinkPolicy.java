@@ -2,13 +2,13 @@ package org.gatun.engine.transport.knet;
 
 import org.gatun.engine.config.KnetSettings;
 
-/** By which of several links that are up a message goes: {@code totem.link_mode}. */
+/** Selects which of a peer's working links carry a message ({@code totem.link_mode}). */
 enum LinkPolicy {
-    /** The one of the highest priority, of several the first. */
+    /** Uses the link with the highest priority; the lowest link number breaks ties. */
     PASSIVE,
-    /** All. */
+    /** Sends every message on all links. */
     ACTIVE,
-    /** One after the other. */
+    /** Uses the links in rotation. */
     ROUND_ROBIN;
 
     static LinkPolicy of(final KnetSettings settings) {

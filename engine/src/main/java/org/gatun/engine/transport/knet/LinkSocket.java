@@ -16,7 +16,10 @@ final class LinkSocket {
         this.batch = batch;
     }
 
-    /** Sends the batch, or the rest of it. A rest is kept, because a dropped token would be noticed late. */
+    /**
+     * Sends the batch, or its unsent part. Back-pressured datagrams are kept, because a dropped token is slow to
+     * detect.
+     */
     void sendBatch() {
         backPressured = !port.send(batch);
         if (!backPressured) {

@@ -12,19 +12,19 @@ import org.gatun.engine.config.NodeEntry;
 import org.gatun.engine.config.TotemSettings;
 
 /**
- * The other nodes, the links to them, and by which of these messages go now. The ring's thread only, but for {@link
- * #links}.
+ * The peers, the links to them, and the links currently selected for sending. Confined to the ring thread, except for
+ * {@link #links}.
  */
 final class LinkTable {
     private final DatagramNetwork network;
     private final SegmentAllocator memory;
     private final int ownId;
-    /** This node's, by link, also where there is nobody to open a socket for. */
+    /** The local addresses by link number, including links that have no peer and thus no socket. */
     private final InetAddress[] addresses = new InetAddress[KnetFrame.LINKS];
-    /** By link. */
+    /** Indexed by link number. */
     private final LinkSocket[] sockets = new LinkSocket[KnetFrame.LINKS];
     private final List<KnetPeer> peers = new ArrayList<>();
-    /** Of nodes that have left, for those that come: the allocator does not take buffers back. */
+    /** Reassembly buffers of removed peers, kept for reuse because the allocator cannot free them. */
     private final Queue<Reassembly> spare = new ArrayDeque<>();
     private volatile List<PeerLink> links = List.of();
     private LinkPolicy policy = LinkPolicy.PASSIVE;
@@ -39,22 +39,22 @@ final class LinkTable {
         this.ownId = ownId;
     }
 
-    /** The other nodes. */
+    /** Returns all configured nodes except the local one. */
     List<KnetPeer> peers() {
         return peers;
     }
 
-    /** All links, by node; another list when they have changed. Any thread. */
+    /** Returns all links, grouped by node. The list is a new instance after each change. Thread-safe. */
     List<PeerLink> links() {
         return links;
     }
 
-    /** The socket of a link, {@code null} if this node is not on it. */
+    /** Returns the socket of a link, or {@code null} if none is open. */
     LinkSocket socket(final int link) {
         return sockets[link];
     }
 
-    /** The address of this node on a link, {@code null} if it is not on it. */
+    /** Returns the local address on a link, or {@code null} if this node does not use the link. */
     InetAddress address(final int link) {
         return addresses[link];
     }
@@ -63,12 +63,12 @@ final class LinkTable {
         return policy;
     }
 
-    /** Bytes of the largest datagram that passes all links that are up. */
+    /** Returns the largest datagram size, in bytes, that fits the path MTU of every link that is up. */
     int datagram() {
         return datagram;
     }
 
-    /** A node, {@code null} if it is none of the others. */
+    /** Returns the peer with the given node id, or {@code null} if there is none. */
     KnetPeer peer(final int nodeId) {
         for (int i = 0; i < peers.size(); i++) {
             if (peers.get(i).nodeId == nodeId) {
@@ -78,7 +78,7 @@ final class LinkTable {
         return null;
     }
 
-    /** Removes the links that are gone, sets those that stay anew, adds those that are new. */
+    /** Applies a configuration: removes obsolete links, updates the remaining ones and adds new ones. */
     void apply(final TotemSettings settings, final long nowNs) {
         policy = LinkPolicy.of(settings.knet());
         Arrays.fill(addresses, null);
@@ -144,21 +144,20 @@ final class LinkTable {
         }
     }
 
-    /** Overrides the policy with {@link LinkPolicy#ACTIVE}, or ends that. */
+    /** Sets whether {@link LinkPolicy#ACTIVE} overrides the configured policy. */
     void useAllLinks(final boolean all) {
         allLinks = all;
         choose();
     }
 
-    /** Chooses the links in use anew: one of them came up, went down, or takes other datagrams. */
+    /** Reselects the links for sending. Called when a link comes up, goes down or changes its MTU. */
     void choose() {
         datagram = PathMtuDiscovery.DATAGRAM_MAX;
         hasReachablePeer = false;
         for (int i = 0; i < peers.size(); i++) {
             final KnetPeer peer = peers.get(i);
             peer.choose(allLinks ? LinkPolicy.ACTIVE : policy);
-            // Of all that may be in use: a message may go by another than the last, and none takes a longer way than a
-            // short one.
+            // Take the minimum over all links that are up, because the next message may use a different link.
             for (final PeerLink link : peer.links) {
                 if (link != null && link.health.isUp()) {
                     hasReachablePeer = true;
@@ -169,7 +168,7 @@ final class LinkTable {
         datagram = hasReachablePeer ? datagram : PathMtuDiscovery.DATAGRAM_MIN;
     }
 
-    /** Whether any other node hears this one. */
+    /** Returns whether at least one peer is reachable. */
     boolean hasReachablePeer() {
         return hasReachablePeer;
     }
@@ -184,7 +183,7 @@ final class LinkTable {
         }
     }
 
-    /** Datagrams of messages that the kernel did not take. */
+    /** Returns the number of data datagrams that the kernel rejected. */
     long unsent() {
         return unsent;
     }

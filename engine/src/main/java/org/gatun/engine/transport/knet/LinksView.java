@@ -9,11 +9,11 @@ import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.LinkState;
 
 /**
- * What is known of the links, for those who show them. This node has a link to itself, as with libknet, which is always
- * up. The services' thread reads what the ring's thread writes.
+ * The {@link KnetLinks} view of the Java knet implementation. As in libknet, the local node has a loopback link that is
+ * always up. The service thread reads state that the ring thread writes.
  */
 final class LinksView implements KnetLinks {
-    /** What libknet says of the way of a node to itself. */
+    /** The MTU that libknet reports for the loopback link. */
     private static final int OWN_MTU = 65_535;
 
     private final KnetLink own;
@@ -21,7 +21,10 @@ final class LinksView implements KnetLinks {
     private final KeyRing sealing;
     private final Compression compression;
     private final LinkCounters toItself;
-    /** Those that {@link #all} was made of, {@code null} before: a node may have no links but the one to itself. */
+    /**
+     * The list from which {@link #all} was built. Initially {@code null} rather than empty, because a node may have
+     * only the loopback link.
+     */
     private List<PeerLink> shown;
     private List<KnetLink> all = List.of();
 

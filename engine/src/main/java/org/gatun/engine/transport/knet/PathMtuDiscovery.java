@@ -1,16 +1,16 @@
 package org.gatun.engine.transport.knet;
 
 /**
- * Finds the longest datagram that reaches the other end of a link, by probes. One thread.
+ * Path MTU discovery for one link: a binary search for the largest datagram that reaches the peer. Not thread-safe.
  *
- * <p>A ping follows each probe. When the ping comes back and the probe's answer has not, twice in a row, that length
- * does not pass: so the search takes as long as the way, not as long as a timeout. Until it has ended, the result of
- * the last one holds. It is tried first, and then what is a little longer: most searches end there.
+ * <p>Each probe is followed by a ping. If the pong arrives without the probe reply twice in a row, the size is too
+ * large. Each step therefore takes a round trip, not a timeout. The previous result stays in effect during a search. It
+ * is probed first, followed by a slightly larger size, which ends most searches.
  */
 final class PathMtuDiscovery {
-    /** Every host takes packets of 576 bytes, of which IP and UDP may take 68. */
+    /** Minimum datagram size: every host accepts 576-byte packets, of which IP and UDP headers may take 68. */
     static final int DATAGRAM_MIN = 508;
-    /** What UDP over IPv4 takes. */
+    /** Maximum UDP payload over IPv4, in bytes. */
     static final int DATAGRAM_MAX = 65_507;
 
     private static final int LOSSES = 2;
@@ -21,10 +21,10 @@ final class PathMtuDiscovery {
     private int passes;
     private int fails;
     private int step;
-    /** Bytes of the datagram that is tried, or {@link #IDLE}. */
+    /** The size being probed in bytes, or {@link #IDLE}. */
     private int tried = IDLE;
     private int losses;
-    /** The first length of this search that left and did not pass, 0 = none, or {@link #TOLD}. */
+    /** The first size in this search whose probes were sent but lost; 0 if none, or {@link #TOLD} once reported. */
     private int lost;
     private boolean isSent;
     private long pingBehindNs;
@@ -34,20 +34,20 @@ final class PathMtuDiscovery {
     private boolean isPaused;
     private long pauseEndNs;
 
-    /** @param nowNs when the first search is due */
+    /** @param nowNs the time at which the first search is due */
     PathMtuDiscovery(final long nowNs) {
         nextNs = nowNs;
     }
 
-    /** Bytes of the longest datagram that is known to pass. */
+    /** Returns the largest datagram size known to reach the peer, in bytes. */
     int length() {
         return length;
     }
 
     /**
-     * Sets the length without a search; none begins before {@link #release} or {@link #restart}.
+     * Sets a fixed size and disables discovery until {@link #release} or {@link #restart}.
      *
-     * @param datagram bytes; what no datagram can have becomes the nearest that one can
+     * @param datagram the size in bytes, clamped to the valid range
      */
     void fix(final long datagram) {
         length = Math.clamp(datagram, DATAGRAM_MIN, DATAGRAM_MAX);
@@ -56,7 +56,7 @@ final class PathMtuDiscovery {
         isFixed = true;
     }
 
-    /** Has a length that was set be searched for again; nothing if none was. */
+    /** Restarts discovery if a fixed size was set; otherwise does nothing. */
     void release(final long nowNs) {
         if (isFixed) {
             isFixed = false;
@@ -69,18 +69,18 @@ final class PathMtuDiscovery {
     }
 
     /**
-     * When {@link #isDue} is next, or a probe that had no room is; {@link Long#MAX_VALUE} while a search waits for the
-     * other end.
+     * Returns when the next search or the retry of a back-pressured probe is due, or {@link Long#MAX_VALUE} while
+     * waiting for the peer.
      */
     long nextDeadlineNs() {
         return tried == IDLE ? nextNs : isPaused ? pauseEndNs : Long.MAX_VALUE;
     }
 
     /**
-     * Begins a search.
+     * Starts a search.
      *
-     * @param granularity bytes by which datagrams differ at least
-     * @param againNs when the next search is due
+     * @param granularity the smallest difference between datagram sizes, in bytes
+     * @param againNs the time at which the following search is due
      */
     void begin(final int granularity, final long againNs) {
         step = granularity;
@@ -91,29 +91,29 @@ final class PathMtuDiscovery {
         next(length > DATAGRAM_MIN ? length : DATAGRAM_MAX);
     }
 
-    /** The host has refused a datagram of a message: the longest is not known any more, and a search is due. */
+    /**
+     * Falls back to the minimum size and makes a search due. Called when the local host rejects a data datagram as too
+     * long.
+     */
     void restart(final long nowNs) {
         length = DATAGRAM_MIN;
         tried = IDLE;
         nextNs = nowNs;
     }
 
-    /**
-     * The other end was silent, and may be reached by another way now: as {@link #restart}, but a length that was set
-     * holds.
-     */
+    /** Like {@link #restart}, but keeps a fixed size. Called when the link goes down, because the route may change. */
     void forget(final long nowNs) {
         if (nextNs != Long.MAX_VALUE) {
             restart(nowNs);
         }
     }
 
-    /** Bytes of the datagram to be sent as a probe now, 0 = none. */
+    /** Returns the size of the probe to send now in bytes, or 0 if none is due. */
     int probe(final long nowNs) {
         return isSent || isPaused && pauseEndNs - nowNs > 0 ? 0 : tried;
     }
 
-    /** The probe has left, and behind it a ping of this time. */
+    /** Records that the probe was sent, followed by a ping with the given timestamp. */
     void sent(final long pingNs) {
         isSent = true;
         isPaused = false;
@@ -121,8 +121,10 @@ final class PathMtuDiscovery {
     }
 
     /**
-     * The host's network has no room for the probe: it is due again after a pause. What is refused after the longest
-     * pause, too, does not pass. Whether the result has changed.
+     * Schedules a retry of a back-pressured probe. If it still fails after the maximum backoff, its size counts as too
+     * large.
+     *
+     * @return true if the path MTU changed
      */
     boolean hadNoRoom(final long nowNs, final long longestPauseNs) {
         if (pause.isLongest(longestPauseNs)) {
@@ -133,13 +135,21 @@ final class PathMtuDiscovery {
         return false;
     }
 
-    /** This length does not pass; whether the result has changed. */
+    /**
+     * Records that the probed size is too large.
+     *
+     * @return true if the path MTU changed
+     */
     boolean refused() {
         fails = tried;
         return goOn();
     }
 
-    /** The answer to a probe of this length has come; whether the result has changed. */
+    /**
+     * Handles the reply to a probe of the given size.
+     *
+     * @return true if the path MTU changed
+     */
     boolean answered(final int probe) {
         if (probe != tried || !isSent) {
             return false;
@@ -148,7 +158,11 @@ final class PathMtuDiscovery {
         return goOn();
     }
 
-    /** A ping has come back that was sent at this time; whether the result has changed. */
+    /**
+     * Handles the pong for the ping with the given timestamp.
+     *
+     * @return true if the path MTU changed
+     */
     boolean pingAnswered(final long pingNs) {
         if (tried == IDLE || !isSent || pingNs - pingBehindNs < 0) {
             return false;
@@ -163,7 +177,8 @@ final class PathMtuDiscovery {
     }
 
     /**
-     * Bytes of the first datagram of this search that the host sent and the other end did not get, once; 0 = none yet.
+     * Returns the size of the first probe in this search that was sent but lost, or 0 if there is none. Returns it only
+     * once per search.
      */
     int takeLost() {
         final int length = Math.max(lost, 0);

@@ -4,7 +4,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import org.gatun.engine.config.LinkSettings;
 
-/** One link to one node. One thread, but for the counters, which any may read. */
+/** The state of one link to one peer. Not thread-safe, but any thread may read the counters. */
 final class PeerLink {
     private static final int HEADERS_IPV4 = 28;
     private static final int HEADERS_IPV6 = 48;
@@ -14,13 +14,13 @@ final class PeerLink {
     final PathMtuDiscovery mtu;
     final LinkCounters counters = new LinkCounters();
     final DuplicateDetector duplicates = new DuplicateDetector();
-    /** By which it sends. */
+    /** The local socket used for sending. */
     final LinkSocket socket;
     final InetAddress destination;
     final Endpoint endpoint;
-    /** For pings and pongs that are back-pressured. */
+    /** The retry backoff for back-pressured pings and pongs. */
     final SendBackoff backoff = new SendBackoff();
-    /** The payload bytes per datagram that were logged last. */
+    /** The most recently logged MTU, in payload bytes per datagram. */
     int loggedMtu;
     /** A ping whose pong was back-pressured, or {@code null}. */
     byte[] unansweredPing;
@@ -46,7 +46,7 @@ final class PeerLink {
         return settings.link();
     }
 
-    /** Higher is preferred. */
+    /** Returns the link priority; higher values are preferred. */
     int priority() {
         return settings.knetPriority();
     }

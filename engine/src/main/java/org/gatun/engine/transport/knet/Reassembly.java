@@ -6,12 +6,12 @@ import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 
 /**
- * Puts the fragments of one node's messages together, in any order. All but the last are of one length. The message
- * that was begun first is given up when there are {@value #MESSAGES} others: the ring asks for what it lacks. One
- * thread.
+ * Reassembles one peer's fragmented messages. Fragments may arrive in any order, and all but the last have the same
+ * length. At most {@value #MESSAGES} messages can be incomplete; beyond that the oldest is dropped and left to Totem's
+ * retransmission. Not thread-safe.
  */
 final class Reassembly {
-    /** Messages in hand at a time. */
+    /** Maximum number of incomplete messages. */
     static final int MESSAGES = 32;
 
     private final SegmentAllocator memory;
@@ -25,12 +25,12 @@ final class Reassembly {
     }
 
     /**
-     * Takes the fragment of a data frame.
+     * Adds the fragment in a data frame.
      *
-     * @param number of the message, which never comes again
-     * @param frameLength bytes of the frame, more than its header
-     * @return bytes of the message that is whole now, and {@link #whole()} until the next call; 0 = none is, or the
-     *     fragment is wrong
+     * @param number the extended sequence number of the message, which is never reused
+     * @param frameLength the frame length in bytes, which must exceed the header length
+     * @return the length of the completed message, available from {@link #whole()} until the next call; 0 if the
+     *     message is incomplete or the fragment is invalid
      */
     int add(final long number, final byte[] frame, final int frameLength) {
         final int fragments = frame[KnetFrame.FRAGMENTS] & 0xff;
@@ -49,7 +49,7 @@ final class Reassembly {
         return message.close();
     }
 
-    /** Gives up all messages in hand; the room for them stays. */
+    /** Drops all incomplete messages but keeps their buffers. */
     void clear() {
         for (final Message message : messages) {
             if (message != null) {
@@ -58,7 +58,7 @@ final class Reassembly {
         }
     }
 
-    /** The room of the message that {@link #add} completed, from its first byte. */
+    /** Returns the buffer of the message that {@link #add} completed. The message starts at offset 0. */
     MemorySegment whole() {
         return whole;
     }
@@ -73,8 +73,8 @@ final class Reassembly {
     }
 
     /**
-     * Takes the first place that is free, so that no more room is made than is in use at a time; else that of the
-     * message that was begun first.
+     * Starts a message in the first free slot, which minimizes the number of buffers. If all slots are in use, evicts
+     * the oldest message.
      */
     private Message begin(final long number, final int fragments, final byte[] frame) {
         int place = 0;
@@ -95,18 +95,18 @@ final class Reassembly {
         return messages[place];
     }
 
-    /** One message in hand. */
+    /** A partially received message. */
     private static final class Message {
         private final MemorySegment bytes;
         private final boolean[] present = new boolean[KnetFrame.FRAGMENTS_MAX + 1];
         private long number;
-        /** How many were begun before it. */
+        /** The order in which this message was started, used for eviction. */
         private long begun;
         private int fragments;
         private int missing;
         private byte method;
         private byte channel;
-        /** Of all fragments but the last, 0 = not known yet. */
+        /** Length of every fragment except the last, or 0 if not yet known. */
         private int length;
         private int lastLength;
         private long lastOffset;
@@ -138,7 +138,7 @@ final class Reassembly {
             long offset = (long)(fragment - 1) * size;
             if (last) {
                 lastLength = payload;
-                // Behind all others, as long as nobody knows where they end.
+                // While the fragment size is unknown, store the last fragment at the end of the buffer.
                 lastOffset = size == 0 ? KnetFrame.MESSAGE_MAX - payload : offset;
                 offset = lastOffset;
             } else {
@@ -150,12 +150,12 @@ final class Reassembly {
             return true;
         }
 
-        /** Whether fragments of these lengths, 0 = not known, make a message. */
+        /** Returns whether the given fragment lengths can form a valid message. A length of 0 means unknown. */
         private boolean isPossible(final int size, final int lastSize) {
             return (size == 0 || lastSize <= size) && (fragments - 1) * size + lastSize <= KnetFrame.MESSAGE_MAX;
         }
 
-        /** Brings the last fragment to its place; bytes of the whole. */
+        /** Moves the last fragment to its final position and returns the message length. */
         int close() {
             final long end = (long)(fragments - 1) * length;
             if (lastOffset != end) {

@@ -1,26 +1,26 @@
 package org.gatun.engine.transport.knet;
 
 /**
- * The time until a datagram is tried again for which the host's network had no room: twice as long after each refusal,
- * since a filter or a shaper may never let it through. One thread.
+ * Exponential backoff for retrying a back-pressured datagram. The delay doubles after each failure, because a packet
+ * filter or traffic shaper may never accept the datagram. Not thread-safe.
  */
 final class SendBackoff {
     private static final long SHORTEST_NS = 1_000_000L;
 
     private long lengthNs;
 
-    /** There was no room again; the pause that begins now, which grows up to a limit. */
+    /** Records a failure and returns the next delay in nanoseconds, capped at {@code longestNs}. */
     long next(final long longestNs) {
         lengthNs = Math.min(Math.max(SHORTEST_NS, 2 * lengthNs), longestNs);
         return lengthNs;
     }
 
-    /** Whether the last pause was as long as they get. */
+    /** Returns whether the last delay reached the given maximum. */
     boolean isLongest(final long longestNs) {
         return lengthNs >= longestNs;
     }
 
-    /** There was room. */
+    /** Resets the delay after a successful send. */
     void reset() {
         lengthNs = 0;
     }

@@ -1,6 +1,6 @@
 package org.gatun.engine.transport.knet;
 
-/** What the local host did with a datagram. */
+/** The outcome of passing a datagram to the local network stack. */
 public enum SendResult {
     SENT,
     /** The socket buffer or the interface queue is full; a later attempt may succeed. */

@@ -3,9 +3,9 @@ package org.gatun.engine.transport.knet;
 import java.util.Arrays;
 
 /**
- * Which messages of one node have come: the same one may arrive by several links, and late. Remembers 4096 numbers up
- * to the highest. On the wire numbers are of 16 bits, wrap, and skip 0; a number out of the window tells of a node that
- * began anew. One thread.
+ * A duplicate filter for one peer's messages, which may arrive late or over several links. It tracks the 4096 sequence
+ * numbers up to the highest one seen. On the wire, sequence numbers have 16 bits, wrap around and skip 0. A number
+ * outside the window means that the peer has restarted. Not thread-safe.
  *
  * <p>Source: kronosnet 1.25, {@code libknet/host.c}.
  */
@@ -14,11 +14,15 @@ final class SequenceWindow {
     private static final int WIRE_BITS = 16;
 
     private final long[] seen = new long[SIZE / Long.SIZE];
-    /** Its lower bits are those of the wire. */
+    /** The highest extended sequence number. Its low 16 bits are the number on the wire. */
     private long highest;
     private boolean empty = true;
 
-    /** Moves the window to a number of the wire if that is higher; the number as it would be if it never wrapped. */
+    /**
+     * Advances the window to a wire sequence number, if that is higher than all seen so far.
+     *
+     * @return the extended sequence number, which does not wrap
+     */
     long reach(final int sequence) {
         final int ahead = (short)(sequence - (int)highest);
         if (empty || ahead > SIZE || ahead < -SIZE) {
@@ -33,25 +37,27 @@ final class SequenceWindow {
         return number;
     }
 
-    /** Whether the message with this number of {@link #reach} has not come yet. */
+    /**
+     * Returns whether the message with this extended sequence number (see {@link #reach}) has not been received yet.
+     */
     boolean isNew(final long number) {
         return (seen[place(number)] & bit(number)) == 0;
     }
 
-    /** The message has come whole. */
+    /** Marks a message as completely received. */
     void mark(final long number) {
         seen[place(number)] |= bit(number);
     }
 
-    /** The node begins anew at this number of the wire. */
+    /** Restarts the window at the given wire sequence number. */
     void restart(final int sequence) {
         Arrays.fill(seen, 0);
         empty = false;
-        // No number comes twice, so that fragments from before the restart go with nothing.
+        // Extended numbers are never reused, so fragments from before the restart match no new message.
         highest = (highest >>> WIRE_BITS) + 2 << WIRE_BITS | sequence;
     }
 
-    /** The node begins anew at the number that comes next. */
+    /** Restarts the window at the next sequence number received. */
     void restart() {
         empty = true;
     }

@@ -3,8 +3,8 @@ package org.gatun.engine.transport.knet;
 import java.util.function.LongSupplier;
 
 /**
- * How long something takes, of which one in {@value #SAMPLED} is timed: two looks at the clock each would be a part of
- * it. One thread.
+ * Minimum, maximum and mean duration of an operation. Only one call in {@value #SAMPLED} is timed, because reading the
+ * clock twice per call would add noticeable overhead. Not thread-safe.
  */
 final class Timing {
     private static final int SAMPLED = 16;
@@ -21,12 +21,12 @@ final class Timing {
         this.stopwatch = stopwatch;
     }
 
-    /** When it begins, 0 = this one is not timed. */
+    /** Returns the start time in nanoseconds, or 0 if this call is not sampled. */
     long begin() {
         return count++ % SAMPLED == 0 ? stopwatch.getAsLong() : 0;
     }
 
-    /** @param beginNs what {@link #begin} answered */
+    /** @param beginNs the value returned by {@link #begin} */
     void end(final long beginNs) {
         if (beginNs != 0) {
             final long tookNs = stopwatch.getAsLong() - beginNs;
@@ -37,7 +37,7 @@ final class Timing {
         }
     }
 
-    /** {@code min}, {@code max} or {@code ave}, in nanoseconds. */
+    /** Returns the statistic {@code min}, {@code max} or {@code ave}, in nanoseconds. */
     long figure(final String name) {
         return switch (name) {
             case "min" -> minNs;

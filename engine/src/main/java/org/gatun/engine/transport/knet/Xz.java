@@ -11,25 +11,27 @@ import org.tukaani.xz.XZ;
 import org.tukaani.xz.XZOutputStream;
 
 /**
- * What knet calls lzma. Apart from {@link Compression}, so that the library is loaded by those only who use it: the
- * Java VM does not start with an ahead-of-time cache that has classes of a sealed package. Stateless.
+ * The codec that knet calls lzma. It is separate from {@link Compression} so that the library is loaded only when used:
+ * the JVM does not start with an AOT cache that contains classes from a sealed package. Stateless.
  *
- * <p>A message is one stream of one block, in the .xz format (tukaani.org/xz/xz-file-format.txt):
+ * <p>A message is one stream with one block, in the .xz format (tukaani.org/xz/xz-file-format.txt):
  * <pre>
  *  offset  size       field
- *       0    12       header of the stream
- *      12     1       h, length of the block's header in units of 4 bytes, less one
- *      13     1       flags: the lowest two bits 0 = one filter
- *      14   4h+2      the rest of that header
- *   16+4h             LZMA2 data; what follows them is not looked at
+ *       0    12       stream header
+ *      12     1       h: block header length in units of 4 bytes, minus one
+ *      13     1       flags; the lowest two bits are 0 for a single filter
+ *      14   4h+2      rest of the block header
+ *   16+4h             LZMA2 data; trailing bytes are ignored
  * </pre>
- * The header says how much memory the block wants. It is not asked: no message looks back further than its own length.
+ * The dictionary size in the block header is ignored, because a back-reference cannot exceed the maximum message size.
  */
 final class Xz {
     private static final int BLOCK = 12;
     private static final int MORE_FILTERS = 3;
 
-    /** In the first byte of a chunk: the decoder begins anew; it gets its properties, too; the chunk is compressed. */
+    /**
+     * Thresholds of a chunk's control byte, in this order: decoder reset, reset with new properties, compressed chunk.
+     */
     private static final int RESET = 0xa0;
     private static final int PROPERTIES = 0xc0;
     private static final int COMPRESSED = 0x80;
@@ -54,14 +56,14 @@ final class Xz {
     }
 
     /**
-     * Refuses a second chunk for which the decoder begins anew: each takes 20 KB and many microseconds, and thousands
-     * fit a message. Encoders make none before 60 KB are compressed.
+     * Rejects a second chunk that resets the decoder. Each reset costs 20 KB and many microseconds, and thousands fit
+     * in one message. Encoders emit none within the first 60 KB of compressed data.
      * <pre>
      *  offset  size  field
      *       0     1  control byte, 0 = end
-     *       1     2  bytes less one, big-endian; of a compressed chunk: that it makes, without their highest bits
-     *       3     2  of a compressed chunk: bytes less one, big-endian
-     *       5     1  of one with properties: these
+     *       1     2  uncompressed size minus one, big-endian; without its high bits in a compressed chunk
+     *       3     2  compressed chunks only: compressed size minus one, big-endian
+     *       5     1  properties, if present
      * </pre>
      */
     private static void checkChunks(final byte[] from, final int begin, final int end) throws CorruptedInputException {

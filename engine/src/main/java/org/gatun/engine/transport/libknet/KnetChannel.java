@@ -14,20 +14,20 @@ import org.gatun.natives.linux.SocketFilter.Checks;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * Batches of frames in both directions on the ring's data descriptor. Of frames to send it keeps the addresses only,
- * until {@link #flush}. Allocates nothing once made. The ring's thread only.
+ * Sends and receives batches of Totem frames on libknet's data descriptor. Outgoing frames are not copied and must
+ * remain valid until {@link #flush}. Allocation-free after construction. Confined to the ring thread.
  *
- * <p>libknet sends what comes by the descriptor on a thread of its own. A token that has no frames before it does not
- * wait for that thread: it is sent on this one.
+ * <p>libknet sends the data from the descriptor on its own thread. A token with no frames ahead of it bypasses that
+ * thread and is sent synchronously.
  *
- * <p>libknet loops what goes to all back to this node. As the ring processes its own frames itself, the descriptor
- * refuses them.
+ * <p>libknet loops broadcasts back to the local node. A socket filter drops them, because the ring handles its own
+ * frames directly.
  */
 final class KnetChannel {
     private static final int SLOT = 65_536;
     /**
-     * Slots lie some cache lines further apart than a power of two, so that their starts do not all fall into the same
-     * set.
+     * Distance between receive slots in bytes. It exceeds a power of two by some cache lines, so that the slots do not
+     * all map to the same cache set.
      */
     private static final int STRIDE = SLOT + 26 * 64;
     private static final int RECEIVING = RingTransport.BATCH;
@@ -50,7 +50,10 @@ final class KnetChannel {
     private KnetHandle knet;
     private int fd = -1;
     private int waiting;
-    /** Frames since the last token may still be with libknet's thread: the next token must not overtake them. */
+    /**
+     * Whether frames sent since the last token may still be queued in libknet's thread. The next token must not
+     * overtake them.
+     */
     private boolean framesAhead;
     private int count;
     private int next;
@@ -74,9 +77,10 @@ final class KnetChannel {
     }
 
     /**
-     * Names the descriptor of a handle, and has the kernel refuse what comes back by it; 0 or -errno.
+     * Attaches to a libknet data descriptor and installs the filter that drops looped-back frames.
      *
-     * @param newKnet whose descriptor it is
+     * @param newKnet the handle that owns the descriptor
+     * @return 0, or -errno
      */
     int use(final KnetHandle newKnet, final int newFd) {
         knet = newKnet;
@@ -88,13 +92,13 @@ final class KnetChannel {
             new Checks().loadLength().when(SocketFilter.BPF_JGE, FrameTarget.END, frame).take().program());
     }
 
-    /** Forgets the handle: what is sent from now on is lost, and nothing comes. */
+    /** Detaches from the handle. Later sends are dropped, and nothing more is received. */
     void end() {
         knet = null;
         fd = -1;
     }
 
-    /** Takes a frame to all. */
+    /** Queues a frame for all nodes. */
     void addFrame(final MemorySegment frame, final long offset, final int length) {
         final long part = begin();
         MessageHeaders.setIovec(sendingParts, part, frame, offset, length);
@@ -103,7 +107,8 @@ final class KnetChannel {
     }
 
     /**
-     * Takes a token to one node, whose id goes into the header as it is sent. At once, if no frame has to go before it.
+     * Queues a token for one node, or sends it immediately if no frame must precede it. The target id is inserted into
+     * the header on sending.
      */
     void addToken(final int target, final MemorySegment frame, final long offset, final int length) {
         if (waiting == 0 && !framesAhead && knet != null) {
@@ -125,7 +130,7 @@ final class KnetChannel {
     }
 
     /**
-     * Hands everything taken to libknet. What its queue has no room for is counted and left to the protocol's
+     * Passes all queued frames to libknet. Frames that do not fit in its queue are counted and left to Totem's
      * retransmission.
      */
     void flush() {
@@ -143,7 +148,7 @@ final class KnetChannel {
         waiting = 0;
     }
 
-    /** Reads one batch and hands it to the ring; the number of frames taken. */
+    /** Reads one batch, passes it to the ring and returns the number of frames. */
     int receive(final TotemInput input, final long nowNs) {
         final int taken = Sockets.recvmmsg(fd, received, RECEIVING, Sockets.MSG_DONTWAIT);
         if (taken <= 0) {
@@ -161,7 +166,11 @@ final class KnetChannel {
         return taken;
     }
 
-    /** Throws away the rest of the batch in hand and what waits in the descriptor; whether there was anything. */
+    /**
+     * Discards the rest of the current batch and all frames pending on the descriptor.
+     *
+     * @return true if any frame was discarded
+     */
     boolean discard() {
         int thrown = Math.max(0, count - next);
         count = 0;

@@ -1,6 +1,6 @@
 package org.gatun.engine.transport.libknet;
 
-/** What the transport counts. Written and read on the ring's thread. */
+/** Counters of the libknet transport. Confined to the ring thread. */
 public final class KnetCounters {
     long received;
     long receiveErrors;
@@ -11,27 +11,27 @@ public final class KnetCounters {
     KnetCounters() {
     }
 
-    /** Frames handed to the ring. */
+    /** Returns the number of frames passed to the ring. */
     public long received() {
         return received;
     }
 
-    /** Receive calls that failed otherwise than by having nothing. */
+    /** Returns the number of receive calls that failed for a reason other than no pending data. */
     public long receiveErrors() {
         return receiveErrors;
     }
 
-    /** Frames thrown away after a pause of the process. */
+    /** Returns the number of frames discarded after a process pause. */
     public long discarded() {
         return discarded;
     }
 
-    /** Frames that libknet's queue took. */
+    /** Returns the number of frames that libknet accepted. */
     public long sent() {
         return sent;
     }
 
-    /** Frames that found the queue full; the protocol recovers them. */
+    /** Returns the number of frames dropped because libknet's queue was full. Totem retransmits them. */
     public long sendFailures() {
         return sendFailures;
     }

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs what libknet writes to a pipe, on a thread of its own: libknet's threads wait a while for room in a full pipe,
- * with locks that the ring's thread may want, so that thread must not be the one that makes room.
+ * Forwards the messages in libknet's log pipe to the logger, on a dedicated thread. The ring thread cannot do this:
+ * when the pipe is full, libknet's threads wait while holding locks that the ring thread may need.
  */
 final class KnetLogReader implements AutoCloseable {
     private static final Logger KNET_LOG = LoggerFactory.getLogger("KNET");
@@ -22,7 +22,11 @@ final class KnetLogReader implements AutoCloseable {
     private final int writeFd;
     private final Thread thread;
 
-    /** Opens the pipe and begins to read; {@link org.gatun.natives.linux.LinuxException} if there is none. */
+    /**
+     * Opens the pipe and starts the reader thread.
+     *
+     * @throws org.gatun.natives.linux.LinuxException if the pipe cannot be created
+     */
     KnetLogReader() {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment fds = scratch.allocate(ValueLayout.JAVA_INT, 2);
@@ -33,12 +37,12 @@ final class KnetLogReader implements AutoCloseable {
         thread = Thread.ofPlatform().name("knet-log").daemon().start(this::run);
     }
 
-    /** Where libknet writes to. */
+    /** Returns the write end of the pipe, for libknet. */
     int descriptor() {
         return writeFd;
     }
 
-    /** Ends when everything written so far is logged; nobody writes any more. */
+    /** Waits until all pending messages are logged, then closes the pipe. libknet must have stopped writing. */
     @Override
     public void close() {
         Files.close(writeFd);

@@ -24,33 +24,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps packets from libknet that no node sends and that libknet 1.25 takes without looking: it copies fragments to
- * where their numbers say (CVE-2026-15813), answers short packets with what it has in memory, and opens any packet
- * compressed with zstd by a context that it may not have. The kernel throws them away before they reach the socket.
+ * A BPF socket filter that protects libknet 1.25 from malformed packets. That version copies fragments to unchecked
+ * offsets (CVE-2026-15813), leaks memory contents in replies to short packets, and decompresses zstd packets with a
+ * context that may not exist. The kernel drops such packets before they reach the socket.
  *
- * <p>Only where packets are in clear: of sealed ones nothing can be said before they are opened, and only holders of
- * the key make them. A filter sees one packet at a time, so that fragments which do not fit each other pass.
+ * <p>The filter applies only to plaintext traffic. Sealed packets cannot be inspected before decryption, and only key
+ * holders can create them. The filter is stateless, so fragments that are inconsistent with each other still pass.
  *
- * <p>What is looked at (source: {@code libknet/onwire.h} of kronosnet 1.25), offsets in the UDP payload:
+ * <p>Checked fields, with offsets in the UDP payload (source: {@code libknet/onwire.h} of kronosnet 1.25):
  * <pre>
  *  all        0 u8 version, 1            1 u8 type
- *  0x00 data  8 u8 compression, 0 to 7  11 u8 fragments  12 u8 number of the fragment, from 1; of a whole message 0
- *            13 i8 channel, 0 to 31     14 at least one byte of a message, which has at most 65536;
- *                                          two if it is whole and compressed
+ *  0x00 data  8 u8 compression, 0 to 7  11 u8 fragments  12 u8 fragment index, from 1; 0 if not fragmented
+ *            13 i8 channel, 0 to 31     14 payload of a message of at most 65536 bytes: at least one byte,
+ *                                          or two if compressed and not fragmented
  *  0x81 ping, 0x82 pong      6 u8 link, 0 to 7    26 bytes
  *  0x83 pmtud, 0x84 reply    6 u8 link, 0 to 7    9 bytes or more
  * </pre>
- *
- * <p>The ring's thread only.
+ * <p>Confined to the ring thread.
  */
 final class KnetPacketFilter {
-    /** The model whose packets libknet opens with what it has of the node's own model. */
+    /** The compression model that libknet decompresses with the context of the locally configured model. */
     static final String ZSTD_MODEL = "zstd";
 
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
-    /** A filter of a UDP socket sees the UDP header, too. */
+    /** Length of the UDP header, which a socket filter sees before the payload. */
     private static final int UDP = 8;
     private static final int DATA = 0x00;
     private static final int PING = 0x81;
@@ -61,8 +60,8 @@ final class KnetPacketFilter {
     private static final int DATA_HEADER = 14;
     private static final int MESSAGE_MAX = 65_536;
     /**
-     * No model makes less of a message. One byte can be lz4's word for no message, of which libknet 1.25 copies 66586
-     * bytes.
+     * Minimum length of a compressed message in any model. A single byte can be lz4's empty message, for which libknet
+     * 1.25 copies 66586 bytes.
      */
     private static final int COMPRESSED_MIN = 2;
     private static final int PING_SIZE = 26;
@@ -81,11 +80,11 @@ final class KnetPacketFilter {
     private static final int CHANNEL_AT = UDP + 13;
 
     private long[] program;
-    /** Local addresses of links. */
+    /** The local socket addresses of the links. */
     private final Set<InetSocketAddress> sources = new HashSet<>();
     private boolean clear;
 
-    /** @param opensZstd whether this node's own model is zstd */
+    /** @param opensZstd whether this node's compression model is zstd */
     KnetPacketFilter(final boolean opensZstd) {
         program = program(opensZstd);
     }
@@ -110,7 +109,7 @@ final class KnetPacketFilter {
             .when(BPF_JEQ, PMTUD, pmtud).when(BPF_JEQ, PMTUD_REPLY, pmtud).program();
     }
 
-    /** Changes whether this node's own model is zstd. */
+    /** Sets whether this node's compression model is zstd. */
     void setOpensZstd(final boolean opensZstd) {
         program = program(opensZstd);
         if (clear) {
@@ -118,13 +117,13 @@ final class KnetPacketFilter {
         }
     }
 
-    /** libknet has made a socket for links from this address. */
+    /** Registers the local address of a link socket that libknet has created. */
     void add(final InetSocketAddress source) {
         sources.add(source);
         apply();
     }
 
-    /** Whether packets are in clear, and nothing else is opened. */
+    /** Sets whether only plaintext packets are accepted. The filter is attached only in that case. */
     void setClear(final boolean isClear) {
         if (clear != isClear) {
             clear = isClear;

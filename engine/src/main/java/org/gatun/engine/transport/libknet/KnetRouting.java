@@ -9,26 +9,26 @@ import org.gatun.engine.transport.nozzle.NozzleCarrier;
 import org.gatun.natives.knet.KnetListener;
 
 /**
- * Says where messages go, by their bytes alone, and keeps what libknet tells until the ring's thread asks. Runs on
- * libknet's threads and never waits.
+ * The libknet callbacks: determines each message's destination from its bytes, and queues libknet's notifications for
+ * the ring thread. Runs on libknet's threads and never blocks.
  */
 final class KnetRouting implements KnetListener {
-    /** The channel of the ring. */
+    /** The channel that carries Totem messages. */
     static final int RING = 0;
     /** The channel of the nozzle device. */
     static final int NOZZLE = NozzleCarrier.CHANNEL;
 
-    /** Something that libknet told. */
+    /** A notification from libknet. */
     sealed interface Notice {
         /** A data descriptor failed. */
         record SocketFailed(int fd, int channel, boolean sending, int result, int errno) implements Notice {
         }
 
-        /** A node became reachable, or no longer is. */
+        /** A node became reachable or unreachable. */
         record Host(int nodeId, boolean reachable) implements Notice {
         }
 
-        /** The room of a packet changed. */
+        /** The data MTU changed. */
         record Mtu(int bytes) implements Notice {
         }
     }
@@ -36,12 +36,12 @@ final class KnetRouting implements KnetListener {
     private final Queue<Notice> notices = new ConcurrentLinkedQueue<>();
     private volatile Runnable wake = () -> { };
 
-    /** Names what ends the sleep of who {@linkplain #poll polls}. */
+    /** Sets the callback that wakes the thread that calls {@link #poll}. */
     void wake(final Runnable ofPoller) {
         wake = ofPoller;
     }
 
-    /** The oldest notice not taken yet, {@code null} if there is none. */
+    /** Removes and returns the oldest notification, or returns {@code null} if there is none. */
     Notice poll() {
         return notices.poll();
     }

@@ -9,7 +9,7 @@ import org.gatun.natives.linux.Errno;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How packets are sealed, in one of libknet's two slots, and the change to the other slot. */
+/** Key rotation for libknet, which alternates between the library's two crypto configuration slots. */
 final class KnetSealing implements Sealing {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final int FIRST = 1;
@@ -20,18 +20,25 @@ final class KnetSealing implements Sealing {
     private final KnetPacketFilter filter;
     private CryptoSettings current;
     private int slot = FIRST;
-    /** What seals now, 0 if nothing does. */
+    /** The slot used for sending, or 0 for plaintext. */
     private int used;
-    /** What sealed before settings were loaded that {@link #activate} is still to come for; else {@link #NONE}. */
+    /**
+     * While {@link #activate} is pending, the slot that was used before the new settings were loaded; otherwise
+     * {@link #NONE}.
+     */
     private int before = NONE;
 
-    /** @param filter is told when all packets are in clear */
+    /** @param filter is notified whether all traffic is plaintext */
     KnetSealing(final KnetHandle knet, final KnetPacketFilter filter) {
         this.knet = knet;
         this.filter = filter;
     }
 
-    /** Begins with these settings; 0 or the negated errno, which has been logged. */
+    /**
+     * Applies the initial settings.
+     *
+     * @return 0, or -errno after logging the error
+     */
     int start(final CryptoSettings settings) {
         current = settings;
         if (!settings.isEnabled()) {
@@ -43,7 +50,7 @@ final class KnetSealing implements Sealing {
         return sealed < 0 ? sealed : done("knet_handle_crypto_rx_clear_traffic(DISALLOW)", knet.setClearTraffic(false));
     }
 
-    /** Fills the slot that does not seal, if these settings are new; the other still seals. */
+    /** Loads new settings into the inactive slot. The active slot stays in use for sending. */
     @Override
     public Load load(final CryptoSettings settings) {
         if (settings.isSameAs(current)) {
@@ -79,9 +86,8 @@ final class KnetSealing implements Sealing {
     }
 
     /**
-     * The next node seems not to have been able to open the last token: if {@link #activate} is still to come, seals
-     * with the settings that did not seal that one. The next node may have forgotten the old ones, or not have loaded
-     * the new ones yet.
+     * Switches sending to the other settings if {@link #activate} is pending. Called when the next node appears unable
+     * to decrypt the last token: it may have discarded the old settings, or not yet loaded the new ones.
      */
     void useOther() {
         if (before != NONE) {
@@ -89,7 +95,7 @@ final class KnetSealing implements Sealing {
         }
     }
 
-    /** Empties the slot that is no longer used, and refuses clear packets again. */
+    /** Clears the unused slot and, if encryption is enabled, rejects plaintext packets again. */
     @Override
     public void cleanUp() {
         done("knet_handle_crypto_set_config", knet.setCrypto(KnetCrypto.NONE, BOTH - slot));

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The nodes and links that libknet has, and their way to those of a new configuration. What libknet refuses is told in
- * the log, and the rest is done; links that it refused, as for want of memory or descriptors, are asked for again, less
- * and less often. The ring's thread only, but for {@link #links()}.
+ * Reconciles libknet's hosts and links with the configuration. A failed libknet call is logged and does not stop the
+ * other changes. Links that could not be added, for example for lack of memory or file descriptors, are retried with
+ * exponential backoff. Confined to the ring thread, except for {@link #links()}.
  */
 final class KnetTopology {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
@@ -31,7 +31,7 @@ final class KnetTopology {
     private static final long RETRY_NS = 1_000_000_000L;
     private static final long RETRY_MAX_NS = 64 * RETRY_NS;
 
-    /** One link to one node, as libknet was told of it. */
+    /** One link to one node, as configured in libknet. */
     private record Path(int nodeId, int link, int transport, InetAddress source, InetAddress destination, int port)
         implements Comparable<Path> {
         @Override
@@ -60,14 +60,16 @@ final class KnetTopology {
     private long retryAfterNs;
     private long retryNs;
 
-    /** @param filter is told of the links' sockets */
+    /** @param filter is notified of each link socket */
     KnetTopology(final KnetHandle knet, final KnetPacketFilter filter, final int ownId) {
         this.knet = knet;
         this.filter = filter;
         this.ownId = ownId;
     }
 
-    /** All links, by node and then by link; another list when they have changed. Any thread. */
+    /**
+     * Returns all links, sorted by node id and link number. The list is a new instance after each change. Thread-safe.
+     */
     List<KnetLink> links() {
         return links;
     }
@@ -76,7 +78,7 @@ final class KnetTopology {
         links = paths.stream().map(path -> new KnetLink(path.nodeId, path.link)).sorted().toList();
     }
 
-    /** Removes the links that are gone, sets those that stay anew, adds those that are new. */
+    /** Applies a configuration: removes obsolete links, updates the remaining ones and adds new ones. */
     void apply(final TotemSettings settings) {
         for (final LinkSettings link : settings.links()) {
             LOG.info("Configuring link {}", link.link());
@@ -114,7 +116,7 @@ final class KnetTopology {
         isComplete = wanted.keySet().stream().noneMatch(this::isMissing);
     }
 
-    /** Asks again for links that libknet has refused, when it is time; how much was done. */
+    /** Retries adding missing links when the backoff has expired, and returns the amount of work done. */
     int doWork(final long nowNs) {
         if (isComplete) {
             return 0;
@@ -131,19 +133,20 @@ final class KnetTopology {
         return 1;
     }
 
-    /** When {@link #doWork} is to be called next, {@link Long#MAX_VALUE} = there is nothing to do. */
+    /** Returns when {@link #doWork} is next due, or {@link Long#MAX_VALUE} if no link is missing. */
     long nextDeadlineNs() {
         return isComplete ? Long.MAX_VALUE : retryNs;
     }
 
-    /** Removes everything, this node included. */
+    /** Removes all links and hosts, including the local node. */
     void clear() {
         isComplete = true;
         List.copyOf(paths).forEach(this::remove);
     }
 
     /**
-     * All links in the order in which they are made: by link, then in the order of the nodelist; of this node one only.
+     * Returns the configured links in creation order: by link number, then in nodelist order. The local node gets one
+     * loopback link.
      */
     private Map<Path, LinkSettings> wanted(final TotemSettings settings) {
         final Map<Path, LinkSettings> wanted = new LinkedHashMap<>();
@@ -182,7 +185,7 @@ final class KnetTopology {
             removeNodeWithoutLinks(path);
             return;
         }
-        // Links from one address have one socket.
+        // Links with the same local address share one socket.
         if (path.transport == KnetHandle.TRANSPORT_UDP && paths.stream().noneMatch(path::hasSocketOf)) {
             filter.add(new InetSocketAddress(path.source, path.port));
         }
@@ -234,8 +237,8 @@ final class KnetTopology {
     }
 
     /**
-     * The number of the interface of a link-local address. Of others it means nothing, and is what the C engine shows
-     * there.
+     * Returns the interface index of a link-local address. Other addresses need no scope id and get the value that C
+     * corosync shows.
      */
     private static int scope(final InetAddress address) {
         final int scope = UdpSockets.scopeId(address);

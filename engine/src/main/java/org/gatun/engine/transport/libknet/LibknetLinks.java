@@ -9,8 +9,8 @@ import org.gatun.natives.knet.KnetFigures;
 import org.gatun.natives.knet.KnetHandle;
 
 /**
- * What libknet knows of its links. The services' thread, but for {@link #clear}, and for what {@link LibknetTransport}
- * tells.
+ * The {@link KnetLinks} view of libknet's link state and statistics. Used by the service thread, except for
+ * {@link #clear} and the lifecycle calls from {@link LibknetTransport}.
  */
 final class LibknetLinks implements KnetLinks {
     private final KnetFigures ofLink = KnetFigures.ofLink(Arena.ofAuto());
@@ -18,13 +18,13 @@ final class LibknetLinks implements KnetLinks {
     private volatile KnetHandle knet;
     private volatile KnetTopology topology;
 
-    /** There are links from now on. */
+    /** Attaches to the handle, after which links are visible. */
     void begin(final KnetHandle newKnet, final KnetTopology newTopology) {
         topology = newTopology;
         knet = newKnet;
     }
 
-    /** The handle is about to be closed. */
+    /** Detaches from the handle before it is closed. */
     void end() {
         knet = null;
     }

@@ -23,11 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code transport: knet}: drives libknet as the C engine does, so that both are alike on the wire. Frames go into and
- * come out of one descriptor.
+ * {@code transport: knet} through libknet, configured as C corosync does for wire compatibility. Frames are sent and
+ * received through one file descriptor.
  *
- * <p>The state of links has no influence on membership: only a lost token has. One thread, the ring's, but for what
- * tells of links.
+ * <p>Link state does not affect membership; only token loss does. Confined to the ring thread, except for the link
+ * view.
  */
 public final class LibknetTransport implements RingTransport {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
@@ -55,9 +55,9 @@ public final class LibknetTransport implements RingTransport {
     private long reportNs;
 
     /**
-     * Nothing is opened before {@link #start}.
+     * Creates the transport. Nothing is opened before {@link #start}.
      *
-     * @param fallbackAllowed whether to go on where large socket buffers are not to be had
+     * @param fallbackAllowed whether to continue if large socket buffers are not available
      */
     public LibknetTransport(final TotemSettings settings, final boolean fallbackAllowed) {
         this.settings = Objects.requireNonNull(settings);
@@ -187,7 +187,7 @@ public final class LibknetTransport implements RingTransport {
 
     @Override
     public long datagramsRefused() {
-        // libknet drops them, and does not tell.
+        // libknet drops invalid datagrams without reporting them.
         return 0;
     }
 
@@ -240,7 +240,7 @@ public final class LibknetTransport implements RingTransport {
             try {
                 ended.close();
             } catch (final LinuxException e) {
-                // libknet's threads go on, with all that is theirs, until the process ends.
+                // libknet's threads and their resources live on until the process exits.
                 LOG.warn(e.getMessage());
                 return;
             }
@@ -319,7 +319,8 @@ public final class LibknetTransport implements RingTransport {
             case KnetRouting.Notice.Mtu mtu -> LOG.debug("Knet pMTU change: {}", mtu.bytes());
             case KnetRouting.Notice.SocketFailed failed -> {
                 final boolean full = failed.result() < 0 && failed.errno() == Errno.EAGAIN;
-                // What comes for a device that is not up yet, or was set down, is lost; the device can come up.
+                // Frames for a device that is down are dropped. This is not an error, because the device may come up
+                // later.
                 final boolean down = failed.channel() == KnetRouting.NOZZLE && !failed.sending() && failed.result() < 0
                     && failed.errno() == Errno.EIO;
                 if (!full && !down) {
@@ -357,7 +358,7 @@ public final class LibknetTransport implements RingTransport {
         }
     }
 
-    /** libknet carries the frames of the network device itself. */
+    /** Attaches the nozzle device to libknet, which then forwards its frames itself. */
     private record DeviceChannel(KnetHandle knet) implements NozzleCarrier {
         @Override
         public int attach(final int fd) {

@@ -1,6 +1,6 @@
 /**
- * {@code transport: knet}: frames go through libknet, which has links, encryption and compression on threads of its
- * own. The ring's thread hands frames over and takes them by one socket; libknet's threads call in only to ask where a
- * message goes, and to leave notices.
+ * {@code transport: knet} through libknet, which handles links, encryption and compression on its own threads. The ring
+ * thread sends and receives frames through one socket. libknet's threads call back only to route messages and to queue
+ * notifications.
  */
 package org.gatun.engine.transport.libknet;

@@ -5,7 +5,10 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import org.gatun.natives.knet.KnetListener;
 
-/** Where a frame of the device goes: the last two bytes of the hardware address are the node id. Stateless. */
+/**
+ * Determines the destination node of a nozzle Ethernet frame. The last two bytes of a MAC address are the node id.
+ * Stateless.
+ */
 public final class EthernetFrame {
     public static final int EVERYBODY = KnetListener.EVERYBODY;
     public static final int NOBODY = KnetListener.NOBODY;
@@ -16,7 +19,10 @@ public final class EthernetFrame {
     private EthernetFrame() {
     }
 
-    /** The low 16 bits of a node id, {@link #EVERYBODY} or {@link #NOBODY}. */
+    /**
+     * Returns the low 16 bits of the destination node id, {@link #EVERYBODY} for a multicast or broadcast, or
+     * {@link #NOBODY} for an invalid frame.
+     */
     public static int destination(final MemorySegment memory, final long offset, final long length) {
         if (length < MAC) {
             return NOBODY;

@@ -11,10 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The network device of the {@code nozzle} section: its Ethernet frames go over the ring's links on a channel of their
- * own. What goes wrong is told in the log, and the ring does without the device. The scripts of a device may take any
- * time, so all of it is done by a thread of its own, one thing after the other; the methods return at once, but for
- * {@link #close}.
+ * Manages the TAP device of the {@code nozzle} section, whose Ethernet frames travel over the knet links on a separate
+ * channel. Errors are logged, and the ring continues without the device.
+ *
+ * <p>The device's up and down scripts may block indefinitely, so all work runs in order on a dedicated thread. All
+ * methods except {@link #close} return immediately.
  */
 public final class Nozzle {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
@@ -25,7 +26,7 @@ public final class Nozzle {
         Executors.newSingleThreadExecutor(Thread.ofPlatform().name("nozzle").daemon().factory());
     private final NozzleCarrier carrier;
     private final int nodeId;
-    /** Whether there has been something to do. The caller's thread. */
+    /** Whether a device has ever been configured. Confined to the calling thread. */
     private boolean isWanted;
     private NozzleSettings current;
     private NozzleDevice device;
@@ -37,8 +38,9 @@ public final class Nozzle {
     }
 
     /**
-     * Makes, changes or removes the device; {@code null} = there shall be none. Settings that stay the same change
-     * nothing.
+     * Creates, updates or removes the device. Unchanged settings have no effect.
+     *
+     * @param wanted the settings, or {@code null} for no device
      */
     public void apply(final NozzleSettings wanted) {
         if (wanted != null || isWanted) {
@@ -70,10 +72,10 @@ public final class Nozzle {
         }
     }
 
-    /** A descriptor of the device has failed: the carrier is to let go of it. */
+    /** Detaches the device from the carrier after an I/O error on its file descriptor. */
     public void descriptorFailed(final int failed) {
         execute(() -> {
-            // It may be another's by now.
+            // The descriptor number may have been reused by now.
             if (failed == fd) {
                 detach();
             }
@@ -84,7 +86,10 @@ public final class Nozzle {
         fd = -1;
     }
 
-    /** Gives the device back; the engine ends, and runs no scripts. Waits for one that runs, but not for ever. */
+    /**
+     * Closes the device at shutdown without running its scripts. Waits up to two seconds for a script that is already
+     * running.
+     */
     public void close() {
         if (!isWanted) {
             thread.shutdown();

@@ -7,10 +7,10 @@ import org.gatun.engine.config.LeadingNumbers;
 import org.gatun.engine.config.NozzleSettings;
 
 /**
- * The address of a node's device, which every node can tell from the section and the node id.
+ * The IP address of a node's nozzle device, derived from the {@code nozzle} section and the node id.
  *
- * @param ip ends in as many bits of the node id as the network leaves
- * @param prefix bits of the network
+ * @param ip the address, whose host bits are taken from the node id
+ * @param prefix the network prefix length in bits
  */
 record NozzleAddress(String ip, int prefix) {
     private static final String DEFAULT_MAC = "54:54:01:00:00:00";
@@ -22,8 +22,9 @@ record NozzleAddress(String ip, int prefix) {
     private static final int PREFIX_MAX_IPV6 = 64;
 
     /**
-     * The hardware address: it ends in the node id, by which frames find their node. {@link IllegalArgumentException}
-     * says in the C engine's words what is wrong.
+     * Returns the node's MAC address. It ends in the node id, which is used to route frames.
+     *
+     * @throws IllegalArgumentException with C corosync's message if the configured address is invalid
      */
     static String mac(final NozzleSettings settings, final int nodeId) {
         final String configured = settings.macAddress() == null ? DEFAULT_MAC : settings.macAddress();
@@ -36,7 +37,11 @@ record NozzleAddress(String ip, int prefix) {
             + hex.toHexDigits((byte)nodeId);
     }
 
-    /** The IP address; {@link IllegalArgumentException} says in the C engine's words what is wrong. */
+    /**
+     * Returns the node's IP address.
+     *
+     * @throws IllegalArgumentException with C corosync's message if the configured address or prefix is invalid
+     */
     static NozzleAddress of(final NozzleSettings settings, final int nodeId) {
         final int colons = settings.ipAddress().indexOf("::");
         final int max = colons < 0 ? PREFIX_MAX_IPV4 : PREFIX_MAX_IPV6;

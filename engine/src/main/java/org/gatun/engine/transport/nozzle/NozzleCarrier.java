@@ -1,13 +1,21 @@
 package org.gatun.engine.transport.nozzle;
 
-/** What carries the frames of a device over the ring's links. Called by the device's own thread. */
+/** Forwards the nozzle device's frames over the knet links. Called on the nozzle thread. */
 public interface NozzleCarrier {
-    /** The channel of the frames. */
+    /** The knet channel for nozzle frames. */
     int CHANNEL = 1;
 
-    /** Carries frames from and to a descriptor from now on: 0 or -errno. */
+    /**
+     * Starts forwarding frames from and to a file descriptor.
+     *
+     * @return 0, or -errno
+     */
     int attach(int fd);
 
-    /** Lets go of a descriptor, which is closed when this has returned: 0 or -errno. */
+    /**
+     * Stops using a file descriptor, which the caller then closes.
+     *
+     * @return 0, or -errno
+     */
     int detach(int fd);
 }

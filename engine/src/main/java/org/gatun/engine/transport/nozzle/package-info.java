@@ -1,2 +1,2 @@
-/** The network device of the {@code nozzle} section, whoever carries its frames. */
+/** The TAP device of the {@code nozzle} section, shared by both knet implementations. */
 package org.gatun.engine.transport.nozzle;

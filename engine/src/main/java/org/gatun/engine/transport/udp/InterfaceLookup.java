@@ -2,24 +2,24 @@ package org.gatun.engine.transport.udp;
 
 import java.net.InetAddress;
 
-/** Port: which local interface has an address. */
+/** Finds the local network interface for a bind address. */
 @FunctionalInterface
 public interface InterfaceLookup {
     /**
-     * A local interface.
+     * A local network interface.
      *
-     * @param address its own address
-     * @param index its number, above 0
-     * @param up whether it is administratively up
+     * @param address the interface's address
+     * @param index the interface index, greater than 0
+     * @param up whether the interface is administratively up
      */
     record LocalInterface(InetAddress address, int index, boolean up) {
     }
 
     /**
-     * The interface with exactly this address; else the first whose network, by its own mask, is this address's; else
-     * null. Asked anew at each check.
+     * Returns the interface with exactly this address, otherwise the first one whose subnet contains it, otherwise
+     * {@code null}. Called at every interface check.
      *
-     * @throws org.gatun.natives.linux.LinuxException if the kernel cannot tell
+     * @throws org.gatun.natives.linux.LinuxException if the interfaces cannot be listed
      */
     LocalInterface find(InetAddress bindAddress);
 }

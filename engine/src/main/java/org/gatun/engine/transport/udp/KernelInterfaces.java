@@ -6,7 +6,7 @@ import java.util.List;
 import org.gatun.natives.linux.Interfaces;
 import org.gatun.natives.linux.Interfaces.InterfaceAddress;
 
-/** The interfaces of the network namespace of the calling thread. Stateless; allocates, and is asked seldom. */
+/** Looks up interfaces in the calling thread's network namespace. Stateless. Allocates, but is rarely called. */
 final class KernelInterfaces implements InterfaceLookup {
     @Override
     public LocalInterface find(final InetAddress bindAddress) {
@@ -36,9 +36,9 @@ final class KernelInterfaces implements InterfaceLookup {
     }
 
     /**
-     * Whether this is a host's address in the IPv4 network of a loopback interface: all of them are this host's, though
-     * the interface names one. A deviation from corosync, which takes that one, so that several nodes can share a host
-     * without further addresses.
+     * Returns whether the address is a host address in the IPv4 subnet of a loopback interface. All such addresses are
+     * local, although the interface lists only one. Corosync binds to the listed address; Gatun binds to the requested
+     * one, so that several nodes can share a host without extra addresses.
      */
     private static boolean isOwnLoopback(final InterfaceAddress candidate, final byte[] wanted) {
         return candidate.address().isLoopbackAddress() && candidate.prefixLength() < Integer.SIZE

@@ -8,8 +8,8 @@ import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * The members in nodelist order with their socket addresses in native memory, and the question whether an address is a
- * member's, answered from the binary form. Lookups allocate nothing. The ring's thread only.
+ * The configured nodes in nodelist order, with their socket addresses in native memory. Supports allocation-free lookup
+ * by node id and by binary source address. Confined to the ring thread.
  */
 final class MemberTable {
     static final int MEMBERS_MAX = 384;
@@ -20,7 +20,7 @@ final class MemberTable {
 
     private final UdpMember[] members = new UdpMember[MEMBERS_MAX];
     private final int[] nodeIds = new int[MEMBERS_MAX];
-    /** The address's bytes as the machine reads them; IPv4 in the low word only. */
+    /** The IP addresses as two native-order words each. IPv4 uses only the low word. */
     private final long[] high = new long[MEMBERS_MAX];
     private final long[] low = new long[MEMBERS_MAX];
     private final MemorySegment addresses;
@@ -42,7 +42,7 @@ final class MemberTable {
         return nodeIds[index];
     }
 
-    /** Where the socket address of a member lies. */
+    /** Returns the native address of a member's {@code sockaddr}. */
     long address(final int index) {
         return addresses.address() + (long) SLOT * index;
     }
@@ -51,7 +51,7 @@ final class MemberTable {
         return addressLength;
     }
 
-    /** The index of a node, -1 if it is no member. */
+    /** Returns the index of a node, or -1 if it is not in the table. */
     int indexOf(final int nodeId) {
         for (int i = 0; i < count; i++) {
             if (nodeIds[i] == nodeId) {
@@ -61,13 +61,17 @@ final class MemberTable {
         return -1;
     }
 
-    /** The address of a node, {@code null} if it is no member. */
+    /** Returns the IP address of a node, or {@code null} if it is not in the table. */
     InetAddress addressOf(final int nodeId) {
         final int index = indexOf(nodeId);
         return index < 0 ? null : members[index].address();
     }
 
-    /** Adds a member at the end, or gives a known one a new address; false if the table is full. */
+    /**
+     * Appends a member, or updates the address of an existing one.
+     *
+     * @return false if the table is full
+     */
     boolean put(final UdpMember member) {
         int index = indexOf(member.nodeId());
         if (index < 0) {
@@ -80,7 +84,11 @@ final class MemberTable {
         return true;
     }
 
-    /** Removes a member; false if it is none. */
+    /**
+     * Removes a member.
+     *
+     * @return false if it was not in the table
+     */
     boolean remove(final int nodeId) {
         final int index = indexOf(nodeId);
         if (index < 0) {
@@ -94,7 +102,7 @@ final class MemberTable {
         return true;
     }
 
-    /** The port that all members receive on. */
+    /** Sets the UDP port on which all members receive. */
     void port(final int newPort) {
         port = newPort;
         for (int i = 0; i < count; i++) {
@@ -102,7 +110,7 @@ final class MemberTable {
         }
     }
 
-    /** The interface whose link-local addresses are meant. */
+    /** Sets the interface index for link-local addresses. */
     void scope(final int newScopeId) {
         if (newScopeId != scopeId) {
             scopeId = newScopeId;
@@ -112,7 +120,7 @@ final class MemberTable {
         }
     }
 
-    /** Whether the socket address at {@code offset} has the IP of a member; the port is not looked at. */
+    /** Returns whether the socket address at {@code offset} has the IP address of a member. The port is ignored. */
     boolean isListed(final MemorySegment segment, final long offset) {
         return indexOf(segment, offset) >= 0;
     }

@@ -11,20 +11,21 @@ import org.gatun.engine.transport.udp.InterfaceLookup.LocalInterface;
 import org.gatun.natives.linux.SocketAddresses;
 
 /**
- * {@code transport: udp}: multicasts go once to a group (or to 255.255.255.255), tokens to one member.
+ * {@code transport: udp}: sends each multicast once to a multicast group (or to 255.255.255.255), and tokens by
+ * unicast.
  * <pre>
  *  socket     bound to                       use
  *  multicast  group : mcastport              receives multicasts
  *  token      local address : mcastport      receives tokens
  *  send       local address : mcastport - 1  sends both
  * </pre>
- * A token can overtake on another socket the multicasts sent before it, so the ring gets all of those that wait before
- * it gets a token. Own multicasts do not come back (multicast loop is off); own broadcasts do, and are dropped here.
- * So are the multicasts of another cluster, see {@link SourceFilter}.
+ * A token can overtake earlier multicasts because it arrives on another socket, so pending multicasts are delivered to
+ * the ring before the token. Multicast loopback is disabled. This node's own broadcasts do come back and are dropped
+ * here, as are multicasts from another cluster; see {@link SourceFilter}.
  */
 final class MulticastTransport extends SocketTransport {
     private static final int BUFFER = 16 * 65_536;
-    /** Batches of multicasts that go before a token at most: no flood keeps it waiting for ever. */
+    /** Maximum number of multicast batches delivered before a token, so that a flood cannot starve it. */
     private static final int BATCHES_BEFORE_TOKEN = 64;
 
     private final ReceiveBatch multicasts = new ReceiveBatch(arena);
@@ -63,7 +64,7 @@ final class MulticastTransport extends SocketTransport {
 
     @Override
     int receiveAll(final long nowNs) {
-        // Read before the multicasts: what was sent before a token waits on the other socket by then.
+        // Read tokens first: the multicasts sent before a token are then already pending on the other socket.
         int taken = read(tokens, tokenFd);
         int batches = taken > 0 ? BATCHES_BEFORE_TOKEN : 1;
         int batch;

@@ -26,26 +26,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What {@code udpu} and {@code udp} share: batches of datagrams in both directions, members, and the checks of the
- * local interface with the sockets that come and go by them. One thread, the ring's; made and started by another is
- * fine, if before.
+ * Base class of the {@code udpu} and {@code udp} transports: batched I/O, the member table, and the interface checks
+ * that open and close the sockets. Confined to the ring thread, but may be constructed and started on another thread
+ * beforehand.
  *
- * <p>States of the interface and what a check does:
+ * <p>An interface check acts as follows:
  * <pre>
  *  state     interface  action
  *  NONE      up         open sockets → REGULAR, report up
  *  NONE      down       udpu: TransportFailedException; udp: → LOOPBACK, report down
- *  REGULAR   up         one member: nothing; else open the sockets anew (what waits in the old ones is lost)
+ *  REGULAR   up         one member: nothing; otherwise reopen the sockets (pending datagrams are lost)
  *  REGULAR   down       close the sockets → LOOPBACK, report down
  *  LOOPBACK  up         open sockets → REGULAR, report up
  *  LOOPBACK  down       nothing
  * </pre>
- * A report is made only when it differs from the last. Checks repeat each downcheck while the interface is down or the
- * ring has one member; the ring asks for one when it lost the token. In state LOOPBACK nothing is sent: the ring
- * processes its own frames itself, and this node is alone.
+ * Only state changes are reported. Checks repeat every {@code downcheck} period while the interface is down or the ring
+ * has one member, and the ring requests one after token loss. In state LOOPBACK nothing is sent: the node forms a ring
+ * by itself and processes its own frames directly.
  *
- * <p>A port that cannot be bound is tried again after 100, 200, … 1000 ms and then fatal, as in the C engine, but
- * without blocking the thread. Once the ring has had its sockets it tries on every second.
+ * <p>At startup a failed bind is retried after 100, 200, … 1000 ms and is then fatal, as in C corosync, but without
+ * blocking the thread. Once the sockets have been open, retries continue every second indefinitely.
  */
 public abstract class SocketTransport implements RingTransport {
     private enum State { NONE, REGULAR, LOOPBACK }
@@ -82,7 +82,10 @@ public abstract class SocketTransport implements RingTransport {
     private boolean checkArmed;
     private long checkNs;
     private long lastNowNs;
-    /** Of the message being handed over: bytes behind the datagram in hand, and the length of its datagrams. */
+    /**
+     * The bytes that follow the current datagram in the message being delivered. The next field is that message's
+     * segment length.
+     */
     private int bytesLeft;
     private int segmentInHand = 1;
 
@@ -100,19 +103,19 @@ public abstract class SocketTransport implements RingTransport {
         }
     }
 
-    /** The transport that the parameters ask for, on the interfaces of this host; no socket is open yet. */
+    /** Creates the transport selected by the parameters, using this host's interfaces. No socket is opened yet. */
     public static SocketTransport create(final UdpTransportParameters parameters) {
         return create(parameters, new KernelInterfaces());
     }
 
-    /** As {@link #create(UdpTransportParameters)}, on interfaces that somebody else knows. */
+    /** Like {@link #create(UdpTransportParameters)}, but with the given interface lookup. */
     public static SocketTransport create(final UdpTransportParameters parameters, final InterfaceLookup interfaces) {
         return parameters.mode() == UdpTransportParameters.Mode.UNICAST
             ? new UnicastTransport(parameters, interfaces)
             : new MulticastTransport(parameters, interfaces);
     }
 
-    /** Begins: the first check of the interface, which opens the sockets, is due 100 ms later. */
+    /** Starts the transport. The first interface check, which opens the sockets, runs 100 ms later. */
     @Override
     public final void start(final TotemInput ring, final long nowNs) {
         input = Objects.requireNonNull(ring);
@@ -131,15 +134,19 @@ public abstract class SocketTransport implements RingTransport {
         }
     }
 
-    /** The sockets that receive, none while the interface is down. A copy; they change at interface checks. */
+    /**
+     * Returns a copy of the receiving sockets' descriptors, which is empty while the interface is down. An interface
+     * check may change them.
+     */
     public final int[] fds() {
         return open ? receivingSockets() : new int[0];
     }
 
     /**
-     * Reads one batch of each socket without waiting and hands the frames to the ring, in the order of each socket.
+     * Reads one batch from each socket without blocking and passes the frames to the ring, preserving each socket's
+     * order.
      *
-     * @return the number of datagrams taken, 0 = nothing waited
+     * @return the number of datagrams read, or 0 if none was pending
      */
     public final int receive(final long nowNs) {
         lastNowNs = nowNs;
@@ -152,7 +159,9 @@ public abstract class SocketTransport implements RingTransport {
     }
 
     /**
-     * Runs the interface check that is due; how much was done, 0 = nothing. {@link TransportFailedException} is fatal.
+     * Runs the interface check if it is due. A {@link TransportFailedException} is fatal.
+     *
+     * @return the amount of work done, or 0 if idle
      */
     @Override
     public final int doWork(final long nowNs) {
@@ -190,7 +199,9 @@ public abstract class SocketTransport implements RingTransport {
         usePort(settings.links().getFirst().port());
     }
 
-    /** All nodes change it by one reload, and the token that is lost meanwhile is sent again. */
+    /**
+     * Switches to a new UDP port. All nodes switch in the same reload, and a token lost in between is retransmitted.
+     */
     private void usePort(final int newPort) {
         if (newPort != port) {
             flush();
@@ -222,7 +233,10 @@ public abstract class SocketTransport implements RingTransport {
         return counters.continuousSendmsgFailures();
     }
 
-    /** A reload changed one of these two; the period holds from the next check on. */
+    /**
+     * Applies reloaded values of {@code block_unlisted_ips} and {@code downcheck}. The new period applies from the next
+     * check.
+     */
     public final void reconfigure(final boolean newBlockUnlistedIps, final int newDowncheckMs) {
         if (newDowncheckMs <= 0) {
             throw new IllegalArgumentException("downcheck must be above 0: downcheck=" + newDowncheckMs);
@@ -231,7 +245,11 @@ public abstract class SocketTransport implements RingTransport {
         downcheckNs = newDowncheckMs * MS;
     }
 
-    /** A reload added a node or gave it another address. False: the table of 384 members is full. */
+    /**
+     * Adds a node or changes its address after a reload.
+     *
+     * @return false if the table of 384 members is full
+     */
     public final boolean addMember(final UdpMember member) {
         if (UdpTransportParameters.isIpv6(member.address()) != UdpTransportParameters.isIpv6(
             parameters.bindAddress())) {
@@ -255,7 +273,11 @@ public abstract class SocketTransport implements RingTransport {
         return true;
     }
 
-    /** A reload removed a node. False: it was none. */
+    /**
+     * Removes a node after a reload.
+     *
+     * @return false if the node was not configured
+     */
     public final boolean removeMember(final int nodeId) {
         final InetAddress before = members.addressOf(nodeId);
         if (before == null) {
@@ -272,7 +294,7 @@ public abstract class SocketTransport implements RingTransport {
         return counters;
     }
 
-    /** Whether the sockets are open on the node's interface. */
+    /** Returns whether the sockets are open on the node's interface. */
     public final boolean isUp() {
         return open;
     }
@@ -303,7 +325,7 @@ public abstract class SocketTransport implements RingTransport {
         return members.indexOf(nodeId) >= 0;
     }
 
-    /** Queues a frame to all destinations, behind what was given before. */
+    /** Queues a frame for all destinations, after everything queued so far. */
     final void queue(final MemorySegment segment, final long offset, final int length) {
         if (!open) {
             counters.unsent++;
@@ -322,7 +344,7 @@ public abstract class SocketTransport implements RingTransport {
         } else if (!sending.isEmpty()) {
             nameDestinations(sending);
             if (!sending.flush(sendingSocket())) {
-                // Its frames lie where the ring has them, who may change them afterwards.
+                // The batch points into the ring's buffers, which may change after this call.
                 sending.finish(sendingSocket());
             }
         }
@@ -357,8 +379,9 @@ public abstract class SocketTransport implements RingTransport {
     }
 
     /**
-     * Opens the sockets for an interface and registers the receiving ones by {@link #watch}: 0, or -errno and none is
-     * open.
+     * Opens the sockets on an interface and registers the receiving ones with {@link #watch}.
+     *
+     * @return 0, or -errno with no socket left open
      */
     abstract int openSockets(LocalInterface local);
 
@@ -370,10 +393,10 @@ public abstract class SocketTransport implements RingTransport {
 
     abstract int receiveAll(long nowNs);
 
-    /** Says where frames go, by {@link SendBatch#begin} and {@link SendBatch#addDestination}. */
+    /** Sets the batch's destinations with {@link SendBatch#begin} and {@link SendBatch#addDestination}. */
     abstract void nameDestinations(SendBatch batch);
 
-    /** Whether the batch's datagram is to be handed on; counts if not. */
+    /** Returns whether a datagram should be passed to the ring, and counts it if it is dropped. */
     abstract boolean accepts(ReceiveBatch batch, int index, long nowNs);
 
     /** Called after a reload has removed a node or changed its address. */
@@ -392,24 +415,32 @@ public abstract class SocketTransport implements RingTransport {
         return open;
     }
 
-    /** Has a socket's frames wake the ring; 0 or -errno. */
+    /**
+     * Registers a socket with the ring thread's epoll instance.
+     *
+     * @return 0, or -errno
+     */
     final int watch(final int fd) {
         return epollFd < 0 ? 0 : Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, epollData);
     }
 
-    /** One batch from one socket to the ring. The ring may call back into this transport meanwhile. */
+    /** Reads one batch from a socket and passes it to the ring, which may call back into this transport. */
     final int receiveBatch(final ReceiveBatch batch, final int fd, final long nowNs) {
         final int taken = read(batch, fd);
         handOver(batch, nowNs);
         return taken;
     }
 
-    /** Takes one batch from a socket, for {@link #handOver}; the number of datagrams, 0 = nothing waited. */
+    /**
+     * Reads one batch from a socket, for {@link #handOver}.
+     *
+     * @return the number of datagrams, or 0 if none was pending
+     */
     final int read(final ReceiveBatch batch, final int fd) {
         final int taken = batch.receive(fd);
         if (taken < 0) {
-            // Nothing waits, or a signal came: the poll asks again. The rest tells of the network and clears by
-            // reading.
+            // EAGAIN and EINTR are retried by the next poll. Other errors come from the network and are cleared by this
+            // read.
             if (taken != -Errno.EAGAIN && taken != -Errno.EINTR) {
                 counters.receiveErrors++;
             }
@@ -418,7 +449,7 @@ public abstract class SocketTransport implements RingTransport {
         return taken;
     }
 
-    /** Reads what the network tells of frames that left; see {@link UdpSockets#tellDrops}. */
+    /** Drains the socket's error queue; see {@link UdpSockets#tellDrops}. */
     final void readErrors(final int fd) {
         errors.read(fd);
     }
@@ -451,8 +482,8 @@ public abstract class SocketTransport implements RingTransport {
     }
 
     /**
-     * Throws away the rest of a batch being handled and what waits in its socket. Reads into a place of its own: the
-     * frame being handled stays as it is.
+     * Discards the rest of the current batch and the datagrams pending on its socket. Uses a separate buffer, so the
+     * frame being processed stays intact.
      */
     final boolean discard(final ReceiveBatch batch, final int fd) {
         int thrown = Math.max(0, batch.left()) + (bytesLeft + segmentInHand - 1) / segmentInHand;
@@ -468,7 +499,7 @@ public abstract class SocketTransport implements RingTransport {
         try {
             local = interfaces.find(parameters.bindAddress());
         } catch (final LinuxException e) {
-            // For want of memory or descriptors: things stay as they are until the next check.
+            // Out of memory or file descriptors: keep the current state until the next check.
             if (complaints.permits(nowNs)) {
                 LOG.warn("Cannot check the network interfaces, will retry: {}", e.getMessage());
             }
@@ -573,7 +604,7 @@ public abstract class SocketTransport implements RingTransport {
         checkNs = deadlineNs;
     }
 
-    /** Closes a descriptor of a subclass, if there is one: -1 for its field. */
+    /** Closes a file descriptor if it is open, and returns -1 to assign to its field. */
     static int shut(final int fd) {
         if (fd >= 0) {
             Files.close(fd);

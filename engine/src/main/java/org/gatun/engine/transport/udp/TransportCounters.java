@@ -2,7 +2,7 @@ package org.gatun.engine.transport.udp;
 
 import org.gatun.engine.transport.datagram.SendCounters;
 
-/** What a transport counts. Written and read on the ring's thread. */
+/** Counters of the {@code udp} and {@code udpu} transports. Confined to the ring thread. */
 public final class TransportCounters {
     final SendCounters sending = new SendCounters();
     long received;
@@ -17,59 +17,59 @@ public final class TransportCounters {
     TransportCounters() {
     }
 
-    /** Datagrams handed to the ring. */
+    /** Returns the number of datagrams passed to the ring. */
     public long received() {
         return received;
     }
 
-    /** Receive calls that failed otherwise than by having nothing. */
+    /** Returns the number of receive calls that failed for a reason other than no pending data. */
     public long receiveErrors() {
         return receiveErrors;
     }
 
-    /** Datagrams dropped because they were longer than any frame. */
+    /** Returns the number of datagrams dropped because they exceeded the maximum frame length. */
     public long truncated() {
         return truncated;
     }
 
-    /** Datagrams dropped by block_unlisted_ips. */
+    /** Returns the number of datagrams dropped because of {@code block_unlisted_ips}. */
     public long unlisted() {
         return unlisted;
     }
 
-    /** Broadcasts of this node that the kernel handed back, dropped. */
+    /** Returns the number of this node's own broadcasts that were looped back and dropped. */
     public long own() {
         return own;
     }
 
-    /** Datagrams thrown away after a pause of the process. */
+    /** Returns the number of datagrams discarded after a process pause. */
     public long discarded() {
         return discarded;
     }
 
-    /** Datagrams that the kernel took. */
+    /** Returns the number of datagrams that the kernel accepted. */
     public long sent() {
         return sending.sent();
     }
 
-    /** Datagrams that the kernel refused; the protocol recovers them. */
+    /** Returns the number of datagrams that the kernel rejected. Totem retransmits them. */
     public long sendFailures() {
         return sending.failures();
     }
 
-    /** Frames not sent because the interface is down. */
+    /** Returns the number of frames not sent because the interface was down. */
     public long unsent() {
         return unsent;
     }
 
-    /** How often sockets were made, the first time included. */
+    /** Returns how often the sockets were opened, including the first time. */
     public long socketsOpened() {
         return socketsOpened;
     }
 
     /**
-     * {@code stats.srp.continuous_sendmsg_failures}: failed sends to the group since the last that worked; {@code udp}
-     * only.
+     * Returns the number of failed multicast sends since the last successful one
+     * ({@code stats.srp.continuous_sendmsg_failures}). Applies to {@code udp} only.
      */
     public int continuousSendmsgFailures() {
         return sending.continuousFailures();

@@ -7,13 +7,13 @@ import java.util.Objects;
 import org.gatun.engine.config.NodeEntry;
 import org.gatun.engine.config.TotemSettings;
 
-/** A node of the nodelist with its address on the link. */
+/** A node from the nodelist and its IP address on the link. */
 public record UdpMember(int nodeId, InetAddress address) {
     public UdpMember {
         Objects.requireNonNull(address);
     }
 
-    /** All nodes with an address on the link, in nodelist order. */
+    /** Returns all nodes that have an address on the link, in nodelist order. */
     public static List<UdpMember> of(final TotemSettings settings) {
         final List<UdpMember> members = new ArrayList<>();
         for (final NodeEntry node : settings.nodes()) {

@@ -7,19 +7,20 @@ import java.util.Objects;
 import org.gatun.engine.config.AddressText;
 
 /**
- * What a transport is built from. Immutable.
+ * The configuration of a {@code udp} or {@code udpu} transport. Immutable.
  *
- * @param mode which transport
- * @param link number of the only link, 0 as a rule; for the log
- * @param nodeId of this node
- * @param bindAddress of this node (its nodelist entry), or a network's address with {@code udp} and bindnetaddr
- * @param port mcastport, 2..65535 (with {@code udp} the port below is used, too)
- * @param members all nodes in nodelist order, this one among them; addresses of the bind address's family
- * @param blockUnlistedIps {@code udpu}: drop datagrams whose source IP is no member's; {@code udp}: apply the
- *     {@link SourceFilter}
- * @param downcheckMs period of the interface checks in ms, above 0
- * @param multicastAddress {@code udp} with multicast: the group; else null
- * @param ttl {@code udp} with multicast: time to live or hop limit of a frame, 0..255
+ * @param mode the transport mode
+ * @param link the number of the only link, usually 0; used in log messages
+ * @param nodeId the local node id
+ * @param bindAddress the local node's nodelist address, or a network address for {@code udp} with {@code bindnetaddr}
+ * @param port {@code mcastport}, 2 to 65535; {@code udp} also uses the port below it
+ * @param members all nodes in nodelist order, including the local one; their addresses must be of the bind address's
+ *     family
+ * @param blockUnlistedIps for {@code udpu}, whether to drop datagrams from unlisted source addresses; for {@code udp},
+ *     whether to apply the {@link SourceFilter}
+ * @param downcheckMs the interface check period in milliseconds, greater than 0
+ * @param multicastAddress the group for {@code udp} with multicast, otherwise {@code null}
+ * @param ttl the TTL or hop limit for {@code udp} with multicast, 0 to 255
  */
 public record UdpTransportParameters(
     Mode mode,
@@ -33,11 +34,11 @@ public record UdpTransportParameters(
     InetAddress multicastAddress,
     int ttl) {
 
-    /** The transports of this package. */
+    /** How a frame is sent to all nodes. */
     public enum Mode {
-        /** {@code transport: udpu}: a copy to each member. */
+        /** {@code transport: udpu}: one unicast copy to each member. */
         UNICAST,
-        /** {@code transport: udp}: a group. */
+        /** {@code transport: udp}: IP multicast to a group. */
         MULTICAST,
         /** {@code transport: udp} with {@code broadcast: yes}, IPv4 only. */
         BROADCAST
@@ -64,14 +65,14 @@ public record UdpTransportParameters(
             + AddressText.of(bindAddress));
     }
 
-    /** The parameters of {@code udpu}. */
+    /** Returns parameters for {@code udpu}. */
     public static UdpTransportParameters unicast(final int nodeId, final InetAddress bindAddress, final int port,
         final List<UdpMember> members, final boolean blockUnlistedIps, final int downcheckMs) {
         return new UdpTransportParameters(Mode.UNICAST, 0, nodeId, bindAddress, port, members, blockUnlistedIps,
             downcheckMs, null, 1);
     }
 
-    /** The parameters of {@code udp} with a multicast group. */
+    /** Returns parameters for {@code udp} with a multicast group. */
     public static UdpTransportParameters multicast(final int nodeId, final InetAddress bindAddress, final int port,
         final List<UdpMember> members, final boolean blockUnlistedIps, final int downcheckMs,
         final InetAddress multicastAddress, final int ttl) {
@@ -79,7 +80,7 @@ public record UdpTransportParameters(
             downcheckMs, multicastAddress, ttl);
     }
 
-    /** The parameters of {@code udp} with {@code broadcast: yes}. */
+    /** Returns parameters for {@code udp} with {@code broadcast: yes}. */
     public static UdpTransportParameters broadcast(final int nodeId, final InetAddress bindAddress, final int port,
         final List<UdpMember> members, final boolean blockUnlistedIps, final int downcheckMs) {
         return new UdpTransportParameters(Mode.BROADCAST, 0, nodeId, bindAddress, port, members,

@@ -7,11 +7,11 @@ import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.udp.InterfaceLookup.LocalInterface;
 
 /**
- * {@code transport: udpu}. One socket, bound to this node's address and mcastport, receives everything and sends
- * everything: a copy of each multicast to each member, in nodelist order, and tokens.
+ * {@code transport: udpu}: sends a unicast copy of each multicast to every member, in nodelist order. One socket, bound
+ * to this node's address and {@code mcastport}, sends and receives all frames and tokens.
  *
- * <p>The C engine sends multicasts from further sockets, one a member, with ports of their own; receivers look at no
- * source port. With one socket the kernel keeps multicasts and the token behind them in order.
+ * <p>C corosync sends multicasts from a separate socket per member, but receivers ignore the source port. With a single
+ * socket the kernel keeps a token in order after the multicasts that precede it.
  */
 final class UnicastTransport extends SocketTransport {
     private static final int BUFFER = 16 * 136_192;

@@ -1,8 +1,7 @@
 /**
- * The transports {@code udpu} and {@code udp}: kernel sockets that carry the ring's frames as they are, a frame a
- * datagram.
+ * The {@code udpu} and {@code udp} transports, which send each Totem frame unchanged as one UDP datagram.
  *
- * <p>All types here belong to the thread that owns the ring. May use the ports of {@code engine.totem}, the kernel
- * calls of {@code native-bindings} and the logger {@code TOTEM}.
+ * <p>All types are confined to the ring thread. They may depend on the interfaces of {@code engine.totem}, the system
+ * calls of {@code native-bindings} and the {@code TOTEM} logger.
  */
 package org.gatun.engine.transport.udp;

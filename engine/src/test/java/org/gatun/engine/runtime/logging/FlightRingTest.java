@@ -23,7 +23,7 @@ final class FlightRingTest {
 
     private final FlightRing ring = new FlightRing(2 * FlightData.PAGE);
 
-    /** Priority, name and text of all records. */
+    /** Dumps the buffer and returns the priority, subsystem and text of each record. */
     private List<String> records() throws IOException {
         final Path path = directory.resolve("fdata");
         ring.writeTo(path);

@@ -26,11 +26,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The list of messages and what the engine writes are the same. */
+/** Checks that the message catalog matches the messages that the engine logs. */
 class LogMessageTest {
-    /** Fewer letters say nothing: the text comes from elsewhere. */
+    /** A constant with fewer letters than this is not a message text; the text comes from elsewhere. */
     private static final int LETTERS = 8;
-    /** What stands for a value, and for a value that the compiler puts into a text. */
+    /** Matches an SLF4J placeholder or the compiler's string concatenation placeholder. */
     private static final String PLACE = "\\{}|\\u0001";
 
     private static List<ClassModel> engine() throws IOException {
@@ -51,7 +51,7 @@ class LogMessageTest {
         return text.replaceAll(PLACE, "7");
     }
 
-    /** The texts of warnings and errors. */
+    /** Returns the templates of all warnings and errors. */
     private static Set<String> complaints() throws IOException {
         final Set<String> texts = new HashSet<>();
         for (final ClassModel type : engine()) {
@@ -62,7 +62,7 @@ class LogMessageTest {
         return texts;
     }
 
-    /** A text is the first constant after the logger that gets it. */
+    /** Collects templates from bytecode, where a template is the first string constant after the logger is loaded. */
     private static void addComplaints(final CodeModel code, final Set<String> texts) {
         boolean isNext = false;
         String text = "";
@@ -94,7 +94,7 @@ class LogMessageTest {
         return texts;
     }
 
-    /** Whether the engine can write such a line, which may have more behind the constant. */
+    /** Returns whether the constant can produce the template's text, possibly with more appended. */
     private static boolean isMade(final LogMessage.Form form, final String constant) {
         final String line = form.text().replaceAll("\\{[^}]*}", "7");
         final String pattern = Stream.of(constant.split(PLACE, -1)).map(Pattern::quote).collect(Collectors.joining(".*"));

@@ -233,7 +233,7 @@ class LoggingSystemTest {
         assertTrue(Files.readString(directory.resolve("log")).endsWith("[CPG   ] after\n"));
     }
 
-    /** As a full disk or a crash of the host leaves it. */
+    /** A full disk or a host crash can leave an unterminated last line. */
     @Test
     void shouldBeginANewLineBehindATornOne() throws ConfigurationException, IOException {
         final Path log = Files.writeString(directory.resolve("log"), "whole\nto");
@@ -265,7 +265,7 @@ class LoggingSystemTest {
             + ": the output was too slow or not writable\n"), written());
     }
 
-    /** Neither who logs, nor a change of the settings, nor the other outputs. */
+    /** A stuck output must not block logging threads, settings changes or the other outputs. */
     @Test
     void shouldHoldUpNobodyWhenOneOutputIsStuck() throws ConfigurationException, IOException {
         final Semaphore reader = new Semaphore(0);
@@ -297,7 +297,7 @@ class LoggingSystemTest {
             .count());
     }
 
-    /** Others can cause most lines as often as they like. */
+    /** Peers and clients can trigger most messages at will. */
     @Test
     void shouldLimitEachKindOfLineButNotThoseOfDebugging() throws ConfigurationException {
         start("timestamp: off/debug: on/to_syslog: no");
@@ -356,7 +356,7 @@ class LoggingSystemTest {
         assertTrue(written().startsWith("error   [CPG   ] failed\njava.lang.IllegalStateException: why\n"), written());
     }
 
-    /** It would stay for ever, and clients can make up names. */
+    /** Loggers are never freed, and clients can invent names. */
     @Test
     void shouldMakeNoLoggerForANameOfTheSettings() throws ConfigurationException {
         start("timestamp: off/blackbox: off/to_syslog: no/logger_subsys {/subsys: LATE/debug: on/}");
@@ -367,7 +367,7 @@ class LoggingSystemTest {
         assertEquals("debug   [LATE  ] shown\n", written());
     }
 
-    /** Who opens a pipe that nobody reads waits for ever. */
+    /** Opening a FIFO that has no reader blocks forever. */
     @Test
     void shouldLimitTheFilesThatHang() throws Exception {
         final List<String> pipes = IntStream.range(0, 200).mapToObj(i -> "pipe" + i).toList();
@@ -380,7 +380,7 @@ class LoggingSystemTest {
             CPG.info("line");
         }
         assertTrue(hanging() <= 65, () -> "threads: " + hanging());
-        // One of them may be about to hang.
+        // One output may be just about to hang, so the count is 64 or 65.
         assertTrue(written().matches("(?s).*: 6[45] previous log files are still blocked on I/O.*"),
             written());
         final List<RandomAccessFile> readers = new ArrayList<>();

@@ -13,8 +13,8 @@ final class DoorbellTest {
     private static final int CASES = 64;
 
     /**
-     * One agent and one producer, who meet once: what a seam's ring publishes by, and whether the agent found nothing
-     * or was woken.
+     * One race between an agent and a producer: the published sequence, and whether the agent found it empty or was
+     * woken.
      */
     private static final class Case {
         private final Sequence published = new Sequence();
@@ -33,7 +33,7 @@ final class DoorbellTest {
         }
     }
 
-    /** The threads go through the same cases from both ends: somewhere they meet in the same one, nanoseconds apart. */
+    /** The threads walk the same cases from opposite ends, so they hit one of them within nanoseconds of each other. */
     @Test
     void shouldWakeAnAgentThatFoundNothing() throws InterruptedException {
         final AtomicReference<Case[]> offered = new AtomicReference<>();
@@ -67,7 +67,7 @@ final class DoorbellTest {
         assertEquals(0, lost, "of " + tried);
     }
 
-    /** Waits until it holds something else, and never sleeps: both threads must run at the same time. */
+    /** Spins until the reference changes. It never sleeps, because both threads must run concurrently. */
     private static Case[] await(final AtomicReference<Case[]> reference, final Case[] old) {
         while (reference.get() == old) {
             Thread.onSpinWait();

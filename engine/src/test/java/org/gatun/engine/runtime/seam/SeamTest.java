@@ -138,12 +138,12 @@ final class SeamTest {
         final Target target = new Target();
         final MemorySegment bytes = arena.allocate(16);
         seam.multicast(GroupName.SERVICES, bytes, 0, 1, bytes, 0, 0);
-        // The ring has configuration 1 before the services know of it.
+        // The ring is in configuration 1 before the services learn of it.
         assertEquals(0, seam.poll(target, 1, 10, () -> true));
         seam.configurationReported(1);
         seam.multicast(GroupName.SYNC, bytes, 0, 2, bytes, 0, 0);
         assertEquals(1, seam.poll(target, 1, 10, () -> true));
-        // The end of a synchronisation that another configuration has overtaken counts for nothing.
+        // The end of a synchronisation is ignored if a newer configuration has superseded it.
         seam.synchronisationComplete();
         seam.poll(target, 2, 10, () -> true);
         seam.configurationReported(2);

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Chains of fragments around the end of a synchronisation that the services find late, behind the ring's deliveries.
+ * Tests fragmented messages around the end of a synchronisation, which the services detect only after the ring has
+ * queued further deliveries.
  */
 final class SynchronisationEndTest {
     private static final int SENDER = 2;
@@ -44,7 +45,7 @@ final class SynchronisationEndTest {
         arena.close();
     }
 
-    /** Three bytes of a message for the services, whole or one of the two halves of it. */
+    /** Delivers a packet that holds either a whole service message or one of its two fragments. */
     private void packet(final int fragmented, final int continuation, final int value) {
         final ByteArrayOutputStream piece = new ByteArrayOutputStream();
         if (continuation == 0) {
@@ -87,7 +88,7 @@ final class SynchronisationEndTest {
         assertEquals(List.of("[0]", "[0]", "[5, 6]"), seen);
     }
 
-    /** Ends the synchronisation with the message that is the last of it. */
+    /** Completes the synchronisation when its last message is delivered. */
     private final class Services implements GroupListener {
         @Override
         public void onDeliver(final GroupName group, final int nodeId, final MemorySegment message, final long offset,
@@ -105,7 +106,7 @@ final class SynchronisationEndTest {
         @Override
         public void onConfigurationChange(final boolean transitional, final RingId ringId,
             final int[] members, final int[] left, final int[] joined) {
-            // Both nodes stay.
+            // The membership does not change in these tests.
         }
 
         @Override

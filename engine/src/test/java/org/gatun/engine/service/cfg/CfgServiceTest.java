@@ -273,7 +273,7 @@ final class CfgServiceTest {
         one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
         one.manager().gateway().disconnected(CfgService.ID, session);
         ring.run();
-        // The files of the second are on a slow disk: it hears that the first has loaded them before it has itself.
+        // Node 2 has a slow disk: node 1's report arrives before node 2 has loaded its own files.
         one.endReload(new EngineControl.Reload(CsError.OK, true));
         ring.run();
         assertEquals(List.of("reload"), one.control());
@@ -302,7 +302,7 @@ final class CfgServiceTest {
         assertEquals(3, steps.size());
     }
 
-    /** A C node that says so knows the old settings no more. */
+    /** A C node that reports using the new crypto settings has already discarded the old ones. */
     @Test
     void shouldUseNewCryptoSettingsWhenAMemberDoes() {
         change.begin();
@@ -314,7 +314,7 @@ final class CfgServiceTest {
         assertEquals(List.of("ACTIVATE", "told", "CLEAN_UP"), steps);
     }
 
-    /** Its file or its key is wrong: with the new settings it would be out of the ring. */
+    /** The member has a bad file or key, so switching to the new settings would drop it from the ring. */
     @Test
     void shouldKeepOldCryptoSettingsWhileAMemberHasNotLoadedTheNewOnes() {
         change.begin();
@@ -339,7 +339,7 @@ final class CfgServiceTest {
         assertEquals(List.of("ACTIVATE", "told", "CLEAN_UP"), steps);
     }
 
-    /** What it says may come before this node is through with its own files. */
+    /** A member's reports may arrive before this node has finished loading its own files. */
     @Test
     void shouldRememberWhatMembersSayOfCryptoSettingsDuringAReload() {
         change.reloadBegins();
@@ -353,7 +353,7 @@ final class CfgServiceTest {
         assertEquals(List.of("ACTIVATE", "told", "CLEAN_UP"), steps);
     }
 
-    /** Clients can set those of members. */
+    /** Clients can overwrite the {@code runtime.members} keys, so the service must not trust them. */
     @Test
     void shouldTakeMembersFromTheRingAndNotFromKeys() {
         one.config().put("runtime.members.new.status", Value.ofString("joined"));

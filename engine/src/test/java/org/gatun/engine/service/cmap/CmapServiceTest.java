@@ -258,7 +258,7 @@ final class CmapServiceTest {
         assertEquals(List.of(), events());
     }
 
-    /** What the tracks of one client cost at their end is no long turn, and what they took is there again. */
+    /** Closing one client's tracks must not cause a long duty cycle, and must release their quota. */
     @Test
     void shouldEndThousandsOfTracksInSeveralTurns() {
         int tracks = 0;

@@ -62,7 +62,7 @@ class TrackEventsTest {
         assertEquals(expected, told);
     }
 
-    /** What the engine itself changes is refused to nobody. */
+    /** Changes made by the engine itself cannot be rejected, so eviction is the only bound on the backlog. */
     @Test
     void shouldEndTheConnectionThatMostOfTheWaitingIsFor() {
         final TestSession other = new TestSession(2);
@@ -83,7 +83,7 @@ class TrackEventsTest {
         assertFalse(other.isClosed());
     }
 
-    /** Each time costs a look at all that waits. */
+    /** Each eviction pass scans the whole backlog, so it must free a large part of it. */
     @Test
     void shouldMakeMuchRoomAtOnceWhereManyAreGreedy() {
         final List<TestSession> sessions = new ArrayList<>();

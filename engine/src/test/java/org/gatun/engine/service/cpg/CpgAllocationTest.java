@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 final class CpgAllocationTest {
     private static final int MESSAGES = 100_000;
 
-    /** A ring of one node that delivers from its own buffer, at the next {@link #deliver}. */
+    /** A single-node ring that buffers one message and delivers it on the next call of {@link #deliver}. */
     private static final class Loop implements Groups {
         private final MemorySegment buffer = Arena.ofAuto().allocate(8192);
         private ServiceManager manager;
@@ -120,7 +120,7 @@ final class CpgAllocationTest {
             (com.sun.management.ThreadMXBean)ManagementFactory.getThreadMXBean();
         final long discardedBefore = session.discarded();
         long allocated = Long.MAX_VALUE;
-        // The compiler may allocate on this thread's account while it settles; one clean run is the proof.
+        // JIT compilation can charge allocations to this thread during warm-up, so one allocation-free run is enough.
         for (int attempt = 0; attempt < 5 && allocated != 0; attempt++) {
             final long before = threads.getCurrentThreadAllocatedBytes();
             send(loop, session, multicast);

@@ -13,7 +13,7 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 
-/** A libcpg program on a {@link TestNode}: requests as bytes, events as text. */
+/** A simulated libcpg client of a {@link TestNode}. Encodes requests as bytes and renders events as text. */
 final class CpgClient {
     private final TestNode node;
     private final int pid;
@@ -104,7 +104,7 @@ final class CpgClient {
         return node.call(CpgService.ID, session, request);
     }
 
-    /** The events since the last call. */
+    /** Returns the events received since the last call. */
     List<String> events() {
         final List<String> texts = new ArrayList<>();
         for (final MemorySegment event : session.takeEvents()) {

@@ -308,7 +308,7 @@ final class CpgServiceTest {
         final CpgClient a = joined(one, 10, "g");
         joined(two, 20, "g");
         a.events();
-        // Joins that only this node has seen.
+        // Inject joins that only this node sees.
         for (final int pid : new int[] {99, 98}) {
             one.manager().onDeliver(GroupName.SERVICES, 2, change(CpgExec.JOIN, pid), 0, CpgExec.JOIN_LENGTH, false);
         }
@@ -321,7 +321,7 @@ final class CpgServiceTest {
             "g members[1:10, 2:20] left[2:99/5] joined[]", "totem 1.8 1 2"), a.events());
     }
 
-    /** The message that a process joins or leaves "g". */
+    /** Builds the executive message for a process joining or leaving group "g". */
     private static MemorySegment change(final int function, final int pid) {
         final MemorySegment message = MemorySegment.ofArray(new byte[CpgExec.JOIN_LENGTH]);
         RequestHeader.put(message, 0, ExecHeader.id(CpgService.ID, function), CpgExec.JOIN_LENGTH);
@@ -331,7 +331,7 @@ final class CpgServiceTest {
         return message;
     }
 
-    /** Node 1 is alone for a while; the synchronisation with node 2 has come so far. */
+    /** Isolates node 1, merges it with node 2 again and runs the given number of rotations of the synchronisation. */
     private void partAndMeet(final CpgClient a, final int rounds) {
         ring.install(1);
         ring.run();
@@ -366,7 +366,7 @@ final class CpgServiceTest {
     }
 
     /**
-     * As corosync sends it: behind the list of the node's processes, before the end of the synchronisation or after it.
+     * Sends the leave as C corosync does: after the node's join list, either before or after synchronisation completes.
      */
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
@@ -410,7 +410,7 @@ final class CpgServiceTest {
         }
     }
 
-    /** What was delivered to one of the two only, when they were apart, stands between views that differ. */
+    /** Messages delivered to only one node during the partition must fall between two different views. */
     @Test
     void shouldReportDownAndUpWhenNodeWasAwayInASynchronisationThatBrokeOff() {
         form();
@@ -500,7 +500,7 @@ final class CpgServiceTest {
         Marshal.putInt(message, CpgExec.MESSAGE_LENGTH, 3);
         deliver(2, message, bytes.length);
         assertEquals(List.of(), a.events());
-        // Of a process that is not known, but on a node that has one: delivered.
+        // A message from an unknown process is delivered if its node has another process in the group.
         deliver(1, message, bytes.length);
         assertEquals(List.of("g message 1:0 \0\0\0"), a.events());
     }
@@ -518,7 +518,7 @@ final class CpgServiceTest {
             if (random.nextBoolean()) {
                 Marshal.putCpgName(message, CpgExec.GROUP, CpgClient.bytes("g"));
             }
-            // Reason and processes vary; no exception may come out.
+            // Reasons and processes are random. No exception may escape.
             deliver(1 + random.nextInt(2), message, random.nextInt(2000));
         }
         a.events();

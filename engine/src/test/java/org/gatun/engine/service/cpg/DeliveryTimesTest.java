@@ -14,7 +14,7 @@ class DeliveryTimesTest {
         }
     }
 
-    /** The eighth of twenty, and none of the others while it is on its way. */
+    /** Of 20 messages, the eighth is timed, and no other is sampled while it is in flight. */
     @Test
     void shouldTimeOneOfSeveralMessagesUntilItIsDelivered() {
         send(20);

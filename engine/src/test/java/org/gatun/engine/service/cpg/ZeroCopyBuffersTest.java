@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Files that a client names. Where its user is not this process's, the tests need root. */
+/** Tests the mapping of files named by clients. Cases with a different client uid require root. */
 @Timeout(value = 20, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ZeroCopyBuffersTest {
     private static final int SOMEBODY = 65_534;
@@ -72,7 +72,7 @@ class ZeroCopyBuffersTest {
         assumeTrue(Processes.getuid() == 0, "needs root");
         Files.write(file, new byte[] {1, 2, 3});
         assertEquals(-Errno.EACCES, map(file.toString(), SOMEBODY));
-        // Whoever may write into another's file may not remove it all the same.
+        // Write permission on another user's file does not allow unlinking it.
         Files.setAttribute(file, "unix:mode", 0666);
         assertEquals(-Errno.EPERM, map(file.toString(), SOMEBODY));
         assertEquals(3, Files.size(file));
@@ -106,7 +106,7 @@ class ZeroCopyBuffersTest {
         }
     }
 
-    /** Of files of this test. */
+    /** Returns this process's mappings of files created by this test. */
     private static List<String> mappings() throws IOException {
         return Files.readAllLines(Path.of("/proc/self/maps")).stream().filter(line -> line.contains("/gatun-test-"))
             .toList();

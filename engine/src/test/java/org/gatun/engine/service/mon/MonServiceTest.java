@@ -27,7 +27,7 @@ final class MonServiceTest {
     private TestNode node;
     private long nowNs;
 
-    /** Starts a node whose map has these keys already. */
+    /** Starts a node with the given keys preset in its configuration map. */
     private void start(final String... keysAndTexts) throws IOException {
         final Path meminfo = directory.resolve("meminfo");
         Files.writeString(meminfo, """
@@ -82,7 +82,7 @@ final class MonServiceTest {
         assertLoad("stopped", 0, 0);
         assertEquals(Value.ofI32(0), node.config().get(MEMORY + "current"));
         assertEquals(Value.ofU64(3000), node.config().get(MEMORY + "poll_period"));
-        // A new limit is no change of one, as in corosync.
+        // As in corosync, adding the limit key does not count as modifying it.
         set(LOAD + "max", "1");
         pass(10_000);
         assertLoad("stopped", 0, 0);

@@ -58,7 +58,7 @@ final class PloadServiceTest {
         start(one, 50, 16);
         ring.run();
         assertEquals(List.of("exit now 99"), two.control());
-        // Those that found no room are counted, too.
+        // The tx counter includes attempts rejected by the full queue.
         assertTrue(counter(two, "1.tx") > 50);
         assertEquals(100, counter(one, "1.rx"));
     }
@@ -85,7 +85,8 @@ final class PloadServiceTest {
     }
 
     /**
-     * Captured from C corosync: 2 messages of 100 bytes. Where the size of the first should be, is what its stack held.
+     * Captured from C corosync: 2 messages of 100 bytes. The size field of the first message holds uninitialised stack
+     * data.
      */
     @Test
     void shouldTakeTheMessagesOfCorosync() {

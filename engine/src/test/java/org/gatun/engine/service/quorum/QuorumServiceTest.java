@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The quorum service over votequorum and without a provider: both models of notifications. */
+/** Tests the quorum service with votequorum and without a provider, for both notification models. */
 final class QuorumServiceTest {
     private static final int V0 = 0;
     private static final int V1 = 1;
@@ -82,7 +82,7 @@ final class QuorumServiceTest {
         return ids;
     }
 
-    /** The events that came, in words; their ring ids are those of this ring. */
+    /** Removes the received events and returns them as text, including their ring ids. */
     private static List<String> take(final TestSession session) {
         final List<String> words = new ArrayList<>();
         for (final MemorySegment e : session.takeEvents()) {

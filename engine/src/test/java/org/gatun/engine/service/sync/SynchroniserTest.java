@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class SynchroniserTest {
     private final TestRing ring = new TestRing();
 
-    /** A service that notes its hooks. */
+    /** A service that records the calls of its hooks. */
     private static final class Recorder implements SyncService {
         private final int id;
         private final List<String> hooks;
@@ -61,7 +61,7 @@ final class SynchroniserTest {
         }
     }
 
-    /** A node with nothing but the synchronisation. */
+    /** A node that runs only the synchroniser. */
     private final class Member implements GroupListener, SyncListener {
         private final List<String> hooks = new ArrayList<>();
         private final List<Recorder> recorders = new ArrayList<>();
@@ -99,7 +99,7 @@ final class SynchroniserTest {
 
         @Override
         public void onSyncStarted() {
-            // asked through inProgress()
+            // The tests check the synchroniser's state directly.
         }
 
         @Override
@@ -248,7 +248,7 @@ final class SynchroniserTest {
         SyncMessages.putServiceBuild(message, new RingId(1, 4), 128);
         one.synchroniser.onMessage(1, message, 0, 100);
         one.synchroniser.onMessage(1, message, 0, 3);
-        // A barrier before its time, and a service build of a node that is no member.
+        // A premature barrier, and a service build from a non-member.
         SyncMessages.putBarrier(message, new RingId(1, 4));
         one.synchroniser.onMessage(1, message, 0, 32);
         SyncMessages.putServiceBuild(message, new RingId(1, 4), 0);

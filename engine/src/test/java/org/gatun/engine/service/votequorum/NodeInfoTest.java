@@ -7,11 +7,14 @@ import org.gatun.engine.totem.GroupName;
 import org.gatun.ipc.message.Marshal;
 import org.junit.jupiter.api.Test;
 
-/** Node information that no engine would send. Views: quorate expected highest total quorum. */
+/**
+ * Tests node info messages that a correct engine never sends. Expected views list: quorate, expected votes, highest
+ * expected, total votes, quorum.
+ */
 final class NodeInfoTest {
     private final VoteRing ring = VoteRing.of(3, Map.of()).start(1, 2, 3).ring(1, 2, 3);
 
-    /** Node 1 is told of one vote of a node, by a sender. */
+    /** Delivers to node 1 a message from {@code from} claiming that node {@code id} has one vote. */
     private void tell(final int from, final int id) {
         final MemorySegment message = MemorySegment.ofArray(new byte[VoteMessages.NODE_INFO_LENGTH]);
         ExecHeader.put(message, 0, VoteQuorumService.ID, VoteMessages.NODE_INFO, VoteMessages.NODE_INFO_LENGTH);

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Quorum devices of nodes on a ring in memory. Views: quorate expected highest total quorum. */
+/**
+ * Tests quorum devices on an in-memory ring. Expected views list: quorate, expected votes, highest expected, total
+ * votes, quorum.
+ */
 final class QdeviceTest {
     private static final int REGISTERED = VoteQuorumMessages.INFO_FLAG_QDEVICE_REGISTERED;
     private static final int ALIVE = VoteQuorumMessages.INFO_FLAG_QDEVICE_ALIVE;
@@ -197,7 +200,7 @@ final class QdeviceTest {
         ring.expect("yes 3 3 2 2", 1);
     }
 
-    /** A poll while the synchronisation waits for it. */
+    /** Sends a device poll while synchronisation is waiting for it. */
     private CsError pollInSync(final RingId of) {
         final MemorySegment message = named(VoteQuorumMessages.QDEVICE_POLL, VoteQuorumMessages.POLL_LENGTH, "disk");
         Marshal.putInt(message, VoteQuorumMessages.POLL_CAST_VOTE, 1);

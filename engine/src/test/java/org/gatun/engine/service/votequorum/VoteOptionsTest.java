@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What each option of the quorum section makes of rings that form, part and merge. Views: quorate expected highest
- * total quorum.
+ * Tests each {@code quorum} option as rings form, partition and merge. Expected views list: quorate, expected votes,
+ * highest expected, total votes, quorum.
  */
 final class VoteOptionsTest {
     private static final Map<String, Value> NONE = Map.of();

@@ -19,8 +19,8 @@ import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
 /**
- * Nodes with the quorum services on a ring in memory, all of one nodelist and one quorum section; node ids count from
- * 1.
+ * A test cluster that runs the quorum services on an in-memory ring. All nodes share one nodelist and one quorum
+ * section. Node ids start at 1.
  */
 final class VoteRing {
     private static final long MS = 1_000_000L;
@@ -37,14 +37,14 @@ final class VoteRing {
         this.options = options;
     }
 
-    /** Nodes with one vote each; none is started. */
+    /** Creates a cluster of stopped nodes with one vote each. */
     static VoteRing of(final int size, final Map<String, Value> options) {
         final int[] votes = new int[size];
         Arrays.fill(votes, 1);
         return new VoteRing(votes, options);
     }
 
-    /** Nodes with these votes; none is started. */
+    /** Creates a cluster of stopped nodes with the given votes. */
     static VoteRing weighted(final Map<String, Value> options, final int... votes) {
         return new VoteRing(votes, options);
     }
@@ -61,7 +61,7 @@ final class VoteRing {
         return Value.ofString(value);
     }
 
-    /** Starts nodes, as after a boot: what they knew is gone. They are in no ring. */
+    /** Starts or restarts nodes with fresh in-memory state. They are not in any ring yet. */
     VoteRing start(final int... ids) {
         for (final int id : ids) {
             final TestNode node = new TestNode(ring, id);
@@ -83,14 +83,14 @@ final class VoteRing {
         return this;
     }
 
-    /** Makes these nodes one ring and lets it come to rest. */
+    /** Forms a ring of the given nodes and runs it until it is idle. */
     VoteRing ring(final int... ids) {
         ring.install(ids);
         ring.run();
         return this;
     }
 
-    /** Lets a time pass on all nodes. */
+    /** Advances the clock on all nodes. */
     VoteRing pass(final long milliseconds) {
         nowMs += milliseconds;
         nodes.values().forEach(node -> node.manager().doWork(nowMs * MS));
@@ -98,7 +98,7 @@ final class VoteRing {
         return this;
     }
 
-    /** Nodes leave in order: their services are told to stop, the rest of the ring goes on. */
+    /** Stops one node gracefully and forms a ring of the remaining nodes. */
     VoteRing leave(final int id, final int... rest) {
         nodes.get(id).manager().stop(() -> { });
         ring.run();
@@ -117,7 +117,7 @@ final class VoteRing {
         return clients.computeIfAbsent(id, missing -> node(id).connect(VoteQuorumService.ID, 100 + id));
     }
 
-    /** A request with two numbers behind the header, as the short ones of votequorum have them. */
+    /** Sends a short votequorum request with two integer arguments after the header. */
     MemorySegment call(final int id, final int request, final int first, final int second) {
         final MemorySegment message = MemorySegment.ofArray(new byte[VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH]);
         RequestHeader.put(message, 0, request, (int)message.byteSize());
@@ -126,7 +126,7 @@ final class VoteRing {
         return send(id, message);
     }
 
-    /** Hands a request in, lets the ring come to rest and takes the answer. */
+    /** Submits a request, runs the ring until it is idle and returns the response. */
     MemorySegment send(final int id, final MemorySegment message) {
         node(id).request(VoteQuorumService.ID, client(id), message);
         ring.run();
@@ -145,7 +145,7 @@ final class VoteRing {
         return CsError.of(ResponseHeader.error(answer, 0));
     }
 
-    /** What a node tells of itself. */
+    /** Returns a node's get-info response about itself. */
     MemorySegment info(final int id) {
         return call(id, VoteQuorumMessages.GET_INFO, 0, 0);
     }
@@ -158,7 +158,9 @@ final class VoteRing {
         return Marshal.getInt(info(id), VoteQuorumMessages.INFO_FLAGS);
     }
 
-    /** A node's view: "yes" or "no" for quorate, expected votes, highest expected, total votes, quorum. */
+    /**
+     * Returns a node's view as text: "yes" or "no" for quorate, expected votes, highest expected, total votes, quorum.
+     */
     String view(final int id) {
         final MemorySegment info = info(id);
         return (isQuorate(id) ? "yes " : "no ") + Marshal.getInt(info, VoteQuorumMessages.INFO_EXPECTED) + ' '
@@ -167,7 +169,7 @@ final class VoteRing {
             + Marshal.getInt(info, VoteQuorumMessages.INFO_QUORUM);
     }
 
-    /** Every one of the nodes has this view. */
+    /** Asserts that each of the given nodes has the given view. */
     VoteRing expect(final String view, final int... ids) {
         for (final int id : ids) {
             assertEquals(view, view(id), "quorate expected highest total quorum, of node " + id);

@@ -19,16 +19,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Random losses, merges and restarts, one after the other, all from seeds: whatever the option, never are two parts of
- * the cluster quorate at once, and all nodes of a part agree. Not so under last_man_standing: nodes that were in a
- * shrunken cluster, and left it, make another with nodes that it had lost.
+ * Runs seeded random sequences of partitions, merges and restarts. For each option set, at most one partition may be
+ * quorate (no split brain), and all nodes of a partition must agree.
+ *
+ * <p>last_man_standing is excluded because it does not have this property: nodes that leave a shrunken cluster can form
+ * a second quorate one with nodes that it lost earlier.
  */
 @Tag("slow")
 final class VoteSafetyTest {
     private static final int SEEDS = 60;
     private static final int STEPS = 25;
 
-    /** Options, and whether nodes may lose their memory under them. */
+    /** Quorum option sets, and whether nodes may restart and lose their state under them. */
     enum Options {
         PLAIN(true, Map.of()),
         WAIT_FOR_ALL(true, Map.of("wait_for_all", on())),
@@ -72,7 +74,7 @@ final class VoteSafetyTest {
         assertTrue(quorateSteps > SEEDS * STEPS / 10, "hardly ever quorate: " + quorateSteps);
     }
 
-    /** The number of quorate parts, which is 0 or 1. */
+    /** Asserts the safety properties and returns the number of quorate partitions, 0 or 1. */
     private static int assertSafe(final VoteRing ring, final List<int[]> parts, final String when) {
         int quorate = 0;
         for (final int[] part : parts) {
@@ -86,7 +88,7 @@ final class VoteSafetyTest {
         return quorate;
     }
 
-    /** What a part breaks into before the pieces merge to the next parts. */
+    /** Returns the fragments into which the partitions split before they merge into the next partitions. */
     private static List<int[]> splinters(final List<int[]> parts, final List<int[]> next) {
         return parts.stream().flatMap(part -> next.stream()
             .map(other -> Arrays.stream(part).filter(id -> TieBreaker.contains(other, id)).toArray()))

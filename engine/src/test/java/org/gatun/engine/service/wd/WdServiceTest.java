@@ -27,7 +27,7 @@ final class WdServiceTest {
     private TestNode node;
     private long nowNs;
 
-    /** Notes what is done to it. The device takes what it is told, or keeps its own time-out. */
+    /** Fake hardware that records calls. Its device either accepts a new timeout or keeps a fixed one. */
     private static final class FakeHardware implements Hardware, Hardware.Device {
         private final List<String> calls = new ArrayList<>();
         private boolean writable = true;
@@ -118,7 +118,7 @@ final class WdServiceTest {
         node.manager().doWork(nowNs);
     }
 
-    /** A process that looks after itself; the order is that of libsam. */
+    /** Registers a self-monitoring process, setting its keys in the same order as libsam. */
     private void makeProcess(final String recovery, final long periodMs) {
         set(PROCESS + "recovery", recovery);
         node.config().put(PROCESS + "poll_period", Value.ofU64(periodMs));
@@ -221,7 +221,7 @@ final class WdServiceTest {
         update();
         pass(1000);
         assertEquals(List.of("power off"), hardware.take());
-        // It may come back.
+        // A failed resource can recover.
         set(PROCESS + "state", "running");
         update();
         pass(900);

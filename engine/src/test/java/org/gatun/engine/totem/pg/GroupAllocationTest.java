@@ -25,7 +25,8 @@ final class GroupAllocationTest {
             node.recording = false;
             sendAll(node, s, length);
             long allocated = Long.MAX_VALUE;
-            // The compiler may allocate on this thread's account while it settles; one clean run is the proof.
+            // JIT compilation can charge allocations to this thread during warm-up, so one allocation-free run is
+            // enough.
             for (int attempt = 0; attempt < ATTEMPTS && allocated != 0; attempt++) {
                 final long delivered = node.delivered;
                 final long before = threads.getCurrentThreadAllocatedBytes();

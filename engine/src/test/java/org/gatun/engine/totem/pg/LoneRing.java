@@ -17,7 +17,8 @@ import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.ipc.message.RingId;
 
 /**
- * A node alone in its ring: what it sends and what it delivers, recorded while {@link #recording} is set. One thread.
+ * A single-node ring for tests. Records sent packets and delivered messages while {@link #recording} is set. Not
+ * thread-safe.
  */
 final class LoneRing extends SilentHost implements GroupListener, AutoCloseable {
     static final int NODE = 1;
@@ -27,7 +28,7 @@ final class LoneRing extends SilentHost implements GroupListener, AutoCloseable 
     private static final int TYPE_MCAST = 1;
     private static final long STEP_NS = 1_000_000;
 
-    /** Payloads of the mcasts that left. */
+    /** Payloads of the multicasts sent. */
     final List<byte[]> packets = new ArrayList<>();
     /** Messages delivered, without their group headers. */
     final List<byte[]> messages = new ArrayList<>();
@@ -56,7 +57,7 @@ final class LoneRing extends SilentHost implements GroupListener, AutoCloseable 
         layer.bind(ring);
     }
 
-    /** Starts the ring and ends its first synchronisation. */
+    /** Starts the ring and completes its first synchronisation. */
     LoneRing started() {
         ring.start(nowNs);
         ring.onInterfaceChange(true, nowNs);

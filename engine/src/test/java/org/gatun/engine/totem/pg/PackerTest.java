@@ -49,7 +49,7 @@ final class PackerTest {
         }
     }
 
-    /** Who asked gets the exception; the next message is not put behind a part of that one. */
+    /** The caller gets the exception, and no part of the invalid message is left in front of the next one. */
     @Test
     void shouldTakeNothingOfAMessageThatLiesOutsideItsMemory() {
         try (LoneRing node = new LoneRing().started()) {
@@ -98,7 +98,7 @@ final class PackerTest {
         }
     }
 
-    /** The sender is in the middle of a chain of small messages whenever a node comes. */
+    /** The sender is in the middle of a fragment chain of small messages whenever the new node joins. */
     @Test
     void shouldLoseNoMessageApartToANodeThatComes() {
         try (LoneRing node = new LoneRing().started()) {
@@ -141,7 +141,7 @@ final class PackerTest {
         }
     }
 
-    /** Whatever is sent comes out whole and in order, at the sender and at another receiver. */
+    /** Every message is delivered intact and in order, both at the sender and at another receiver. */
     @Property(tries = 60)
     void shouldDeliverWhatWasSent(@ForAll("messages") final List<int[]> lengths, @ForAll final long seed) {
         try (LoneRing node = new LoneRing().started()) {
@@ -178,9 +178,7 @@ final class PackerTest {
         return part.array(int[].class).ofSize(2).list().ofMinSize(1).ofMaxSize(25);
     }
 
-    /**
-     * The queue takes messages until it refuses; a refused message leaves no trace, an accepted one is never cut short.
-     */
+    /** Fills the send queue. A rejected message must leave no trace, and an accepted one must never be truncated. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     void shouldTakeAllOrNothingWhenTheQueueIsFull(final long seed) {
@@ -209,7 +207,7 @@ final class PackerTest {
         try (LoneRing node = new LoneRing().started()) {
             final MemorySegment s = segment(4000, 9);
             int sent = 0;
-            // Each takes four packets where the C engine reckons with three.
+            // Each message needs four packets, where C corosync estimates three.
             while (node.send(s, 1401, 1401)) {
                 sent++;
             }

@@ -12,9 +12,9 @@ import org.gatun.engine.totem.srp.CapturedFrames;
 import org.gatun.ipc.message.RingId;
 
 /**
- * Packets of members, in both byte orders: captured ones that were damaged, well-formed chains with any numbers, and
- * anything. What is delivered is never longer than all that came, and a sender that was not seen before is understood
- * afterwards.
+ * Fuzzes the unpacker, in both byte orders, with corrupted captured packets, well-formed packets with arbitrary
+ * fragment numbers, and random bytes. Checks that no more bytes are delivered than were received, and that a new
+ * sender's message is still delivered afterwards.
  */
 final class PacketFuzzTest {
     private static final int MCAST_LENGTH = 45;

@@ -22,7 +22,7 @@ final class ReassemblyTest {
 
     private final Received node = new Received();
 
-    /** A votequorum node info, the first message of a node: one piece of 37 bytes. */
+    /** The packet is a node's first message, a votequorum node info, as one piece of 37 bytes. */
     @Test
     void shouldDeliverACapturedPacketOfOneMessage() {
         node.packet(captured(0, 0, 37));
@@ -77,7 +77,7 @@ final class ReassemblyTest {
         assertEquals(1, node.messages.size());
     }
 
-    /** What a C node in the same place discards must not reach the services here either. */
+    /** Messages that a C node would discard in the same situation must not reach the services here either. */
     @Test
     void shouldThrowAwayAChainThatBeginsInTheMiddleOfAnother() {
         node.packet(Received.packetOf(2, 1, Received.message(1)));
@@ -135,7 +135,7 @@ final class ReassemblyTest {
         assertEquals(1, node.messages.size());
     }
 
-    /** Safe messages of nodes that have left come between the two configurations. */
+    /** Safe messages of departed nodes are delivered between the transitional and the regular configuration. */
     @Test
     void shouldPutTogetherWhatANodeThatLeftHasSent() {
         final byte[] message = Received.message(1);
@@ -172,7 +172,7 @@ final class ReassemblyTest {
         assertEquals(1, node.messages.size());
     }
 
-    /** 65,535 names of 65,535 bytes each: their sum does not fit an int. */
+    /** The header lists 65,535 names of 65,535 bytes each, so their total length overflows an int. */
     @Test
     void shouldDropAGroupHeaderWhoseNamesAreLongerThanAnyMessage() {
         final byte[] names = new byte[2 + 2 * 65_535];
@@ -196,9 +196,7 @@ final class ReassemblyTest {
         assertEquals(List.of(1), lengths());
     }
 
-    /**
-     * Otherwise a message of a megabyte that names one group everywhere would be delivered tens of thousands of times.
-     */
+    /** Otherwise a 1 MiB message that repeats one group name could be delivered tens of thousands of times. */
     @Test
     void shouldDeliverOnceWhatNamesAGroupTwice() {
         node.packet(Received.packetOf(0, 0, new byte[] {2, 0, 1, 0, 1, 0, 'a', 'a', 5}));
@@ -224,7 +222,9 @@ final class ReassemblyTest {
         assertEquals(before + 1, node.messages.size());
     }
 
-    /** Well-formed packets with arbitrary fragment numbers and pieces: nothing is read beyond a packet. */
+    /**
+     * Well-formed packets with arbitrary fragment numbers and pieces must never cause a read past the end of a packet.
+     */
     @Property(tries = 500)
     void shouldSurviveAnyChain(@ForAll @Size(max = 30) final List<@IntRange(min = 0, max = 3) Integer> fragments,
         @ForAll @Size(min = 1, max = 4) final List<@Size(max = 12) byte[]> pieces) {
@@ -248,7 +248,7 @@ final class ReassemblyTest {
         }
     }
 
-    /** The first packet of the captures with these fragment numbers and pieces. */
+    /** Returns the first captured packet with the given fragment numbers and piece lengths. */
     private static byte[] captured(final int fragmented, final int continuation, final Integer... pieces) {
         for (final byte[] frame : CapturedFrames.ofType(TYPE_MCAST)) {
             final byte[] packet = Arrays.copyOfRange(frame, MCAST_LENGTH, frame.length);

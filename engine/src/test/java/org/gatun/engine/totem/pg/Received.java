@@ -8,7 +8,10 @@ import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.ipc.message.RingId;
 
-/** The receiving half alone: packets are handed in, messages come out. One thread. */
+/**
+ * A test fixture for the receive side of the group layer: takes packets and records the resulting messages. Not
+ * thread-safe.
+ */
 final class Received implements GroupListener {
     static final int SENDER = 7;
 
@@ -26,7 +29,7 @@ final class Received implements GroupListener {
         layer.onDeliver(sender, MemorySegment.ofArray(packet), 0, packet.length, false);
     }
 
-    /** A packet made by hand of pieces that include their group headers. */
+    /** Builds a packet from pieces that already include their group headers. */
     static byte[] packetOf(final int fragmented, final int continuation, final byte[]... pieces) {
         int length = Packet.HEADER_LENGTH + 2 * pieces.length;
         for (final byte[] piece : pieces) {
@@ -44,7 +47,7 @@ final class Received implements GroupListener {
         return packet;
     }
 
-    /** A whole message to the services whose body is the one byte. */
+    /** Returns a complete message to the services group with a one-byte body. */
     static byte[] message(final int body) {
         return new byte[] {1, 0, 1, 0, 'a', (byte)body};
     }

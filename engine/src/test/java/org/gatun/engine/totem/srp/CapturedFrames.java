@@ -28,7 +28,10 @@ public final class CapturedFrames {
         return all().stream().filter(frame -> frame[3] == type).toList();
     }
 
-    /** Every integer of the message the other way round; payloads, which other layers convert, as they are. */
+    /**
+     * Returns a copy of the frame with every integer field byte-swapped. Payloads are left unchanged, because other
+     * layers convert them.
+     */
     public static byte[] swapped(final byte[] frame) {
         final byte[] swapped = frame.clone();
         final Swapper swapper = new Swapper(swapped);

@@ -10,7 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class CliqueSearchTest {
-    /** Vertex 0 reaches only some pairs of vertices, each of which lacks its own link. Nine pairs use up the steps. */
+    /**
+     * Vertex 0 is adjacent only to some pairs of vertices, and the two vertices of each pair are not adjacent. Nine
+     * pairs exhaust the step limit.
+     */
     @ParameterizedTest
     @CsvSource({"32, 8", "32, 9", "64, 10", "384, 100"})
     void shouldFindTheMajorityWhenTheLowestVertexIsBadlyConnected(final int count, final int pairs) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Frames of C nodes are decoded and encoded to the same bytes, as they were captured and in the other byte order. */
+/** Verifies that frames captured from C nodes decode and re-encode to the same bytes, in both input byte orders. */
 final class CodecTest {
     private static final int TARGET_NODE_ID = 9;
 
@@ -212,12 +212,12 @@ final class CodecTest {
                 new OrfToken(MemorySegment.ofArray(new byte[OrfToken.LENGTH_MAX])).decode(s, 0, length, false);
             case TotemHeader.JOIN -> new Join().decode(s, 0, length, false);
             case TotemHeader.COMMIT_TOKEN -> new CommitToken().decode(s, 0, length, false);
-            // The other types have no counts: their users compare with the fixed length.
+            // The other types have no variable-length part. Their handlers check the fixed length.
             default -> false;
         };
     }
 
-    /** The frame in the wanted byte order, at an odd offset. */
+    /** Returns the frame in the given byte order, at an unaligned offset. */
     private static MemorySegment received(final byte[] frame, final boolean big) {
         final MemorySegment s = MemorySegment.ofArray(new byte[frame.length + 1]);
         s.asSlice(1).copyFrom(MemorySegment.ofArray(big ? CapturedFrames.swapped(frame) : frame));
@@ -225,7 +225,7 @@ final class CodecTest {
         return s;
     }
 
-    /** Equal but for the target node id, which C leaves unset. */
+    /** Asserts equality except for the target node id, which C corosync leaves unset. */
     private static void assertEncoded(final byte[] expected, final MemorySegment actual, final int length) {
         MemorySegment.copy(MemorySegment.ofArray(expected), TARGET_NODE_ID, actual, TARGET_NODE_ID, Integer.BYTES);
         assertArrayEquals(expected, actual.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A busy ring in which node 3 receives the token but no messages. */
+/** Tests a busy ring in which node 3 receives the token but no messages. */
 final class FailedToReceiveTest {
     private static RingCluster ringWithDeafNode(final boolean mixed, final int failRecvConst) {
         final RingCluster cluster = new RingCluster(3, RingCluster.defaults().with("fail_recv_const", failRecvConst));

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rings form as those of C nodes do: same ring ids, same messages in the same order, same configurations. */
+/**
+ * Verifies that rings form as they do with C nodes: the same ring ids, the same messages in the same order, and the
+ * same configurations.
+ */
 final class FormationTest {
     @Test
     void shouldFormARingOfOneWhenAlone() {
@@ -79,7 +82,7 @@ final class FormationTest {
         }
     }
 
-    /** It still runs with the old list where it was taken out of the new one, or got another id. */
+    /** The node keeps running with the old nodelist after it was removed from the new one or given another id. */
     @Test
     void shouldNotBeInterruptedByANodeThatIsNotInTheList() {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
@@ -98,8 +101,8 @@ final class FormationTest {
     }
 
     /**
-     * All that a node has heard of is in one join; with one for each node, all together would send as many as there are
-     * pairs of them.
+     * A node batches the nodes that it discovers into one join. With one join per discovered node, the total would grow
+     * quadratically.
      */
     @Test
     void shouldSendFewJoinsWhenManyNodesStartAtOnce() {

@@ -15,7 +15,7 @@ class HistoryExchangeTest {
     private final List<List<Integer>> received = new ArrayList<>();
     private HistoryExchange exchange;
 
-    /** Node 3 stands for a C node. */
+    /** Node 3 simulates a C node. */
     @BeforeEach
     void formMixedRing() {
         cluster.node(3).capabilities.clear();
@@ -53,7 +53,7 @@ class HistoryExchangeTest {
         assertEquals(2, received.size());
     }
 
-    /** A client decides how often this node requests, so requests could fill the transport's queue. */
+    /** Clients control the request rate, so requests could otherwise fill the transport's queue. */
     @Test
     void shouldNotRequestUnderBackPressure() {
         cluster.node(1).waits = true;

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Bytes from anybody. Frames are heap segments of their exact length: a read outside of them is an exception, and none
- * may come out of the ring. Afterwards the nodes still form a ring and deliver.
+ * Feeds the ring malformed and forged frames. Each frame is a heap segment of its exact length, so any out-of-bounds
+ * read throws. No exception may escape, and the nodes must still form a ring and deliver afterwards.
  */
 final class HostileFramesTest {
     private static final List<byte[]> CAPTURED = CapturedFrames.all();
@@ -87,7 +87,7 @@ final class HostileFramesTest {
         }
     }
 
-    /** Some nodes have heard a wrong number, the others have not: their rings meet all the same. */
+    /** Only some nodes have seen a forged ring sequence number. The rings must still merge. */
     @ParameterizedTest
     @ValueSource(longs = {1L << 33, 1L << 40, 1L << 41, 1L << 61, (1L << 62) - 1})
     void shouldGoOnFromARaisedRingSequence(final long ringSeq) {
@@ -127,7 +127,7 @@ final class HostileFramesTest {
         }
     }
 
-    /** Services would count the votes of who is in no ring. */
+    /** Otherwise the services would count the votes of a node that is in no ring. */
     @Test
     void shouldDropMessagesOfWhoIsNoMember() {
         try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
@@ -194,7 +194,7 @@ final class HostileFramesTest {
         }
     }
 
-    /** Only who has set the flag clears it, so one that nobody has set would stay. */
+    /** Normally only the node that set the retransmission flag clears it, so a forged flag would stay set forever. */
     @Test
     void shouldEndARecoveryWhenNobodyHasSetItsFlag() {
         try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
@@ -219,7 +219,10 @@ final class HostileFramesTest {
         }
     }
 
-    /** Each node has other strangers in its full lists: they neither keep telling each other of them, nor keep them. */
+    /**
+     * Each node's lists are filled with different forged node ids. The nodes must neither keep them nor keep exchanging
+     * them.
+     */
     @Test
     void shouldComeToRestWhenJoinsFilledTheLists() {
         try (RingCluster cluster = new RingCluster(8, RingCluster.defaults())) {
@@ -245,7 +248,7 @@ final class HostileFramesTest {
             Join.encode(s, false, nodeId, ringSeq, set, new NodeSet()));
     }
 
-    /** A captured frame with damage: random fields, often with the ring id that the node is in. */
+    /** Returns a captured frame with randomly corrupted fields, often carrying the node's current ring id. */
     private static byte[] forged(final Random random, final RingId ring) {
         byte[] frame = CAPTURED.get(random.nextInt(CAPTURED.size())).clone();
         final MemorySegment s = MemorySegment.ofArray(frame);

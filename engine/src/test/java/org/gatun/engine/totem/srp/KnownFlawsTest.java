@@ -9,13 +9,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Frames that other implementations were or are broken by. A ring drops and counts each of them, and goes on
- * undisturbed.
+ * Tests malformed frames that trigger past or present bugs in other implementations. The ring must drop and count each
+ * one and continue undisturbed.
  */
 final class KnownFlawsTest {
     private static final int TOKEN_LENGTH_HUGE = OrfToken.LENGTH + 4096 * OrfToken.ENTRY_LENGTH;
 
-    /** A frame of zeros with the header and the ring id of a member, and these numbers. */
+    /**
+     * Injects a zero-filled frame with a member's header and ring id and the given field values, and asserts that it is
+     * dropped.
+     */
     private static void assertDropped(final int type, final int ringAt, final int length,
         final boolean big, final int[] offsets, final int[] values) {
         try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
@@ -54,8 +57,8 @@ final class KnownFlawsTest {
     }
 
     /**
-     * CVE-2025-30472: a retransmit list longer than the array that takes it, from a token whose length agrees or whose
-     * size overflows.
+     * CVE-2025-30472: a retransmit list that overflows its array, in a token whose length either matches the count or
+     * overflows.
      */
     @ParameterizedTest
     @CsvSource({"31,false", "31,true", "4096,false", "4096,true", "2147483647,false", "-1,false",
@@ -65,7 +68,7 @@ final class KnownFlawsTest {
             new int[] {1 << 20, entries});
     }
 
-    /** Counts whose sum, or whose size in bytes, overflows 32 bits. */
+    /** Uses entry counts whose sum, or size in bytes, overflows 32 bits. */
     @ParameterizedTest
     @CsvSource({"2147483647,2147483647,false", "2147483647,2147483647,true", "1073741824,0,false",
         "0,1073741824,true", "-1,1,false", "1,-1,true", "536870912,536870912,false", "385,0,false", "0,385,true"})
@@ -73,7 +76,7 @@ final class KnownFlawsTest {
         assertDropped(TotemHeader.JOIN, 0, Join.LENGTH_MAX, big, new int[] {13, 17, 21}, new int[] {2, proc, failed});
     }
 
-    /** 28 bytes a member: 153,391,690 of them are 28 × 153,391,690 = 24 bytes modulo 2³². */
+    /** Each member takes 28 bytes, so a count of 153,391,690 overflows to a size of 24 bytes modulo 2³². */
     @ParameterizedTest
     @CsvSource({"153391690,0,false", "153391690,0,true", "2147483647,0,false", "-1,0,true",
         "385,0,false", "0,0,false", "1,2,false", "1,-1,true"})
@@ -88,7 +91,7 @@ final class KnownFlawsTest {
         assertDropped(TotemHeader.COMMIT_TOKEN, 17, CommitToken.LENGTH_MAX + 28, big, offsets, values);
     }
 
-    /** Corosync 3.1.7 reads the count of such a token from behind it. */
+    /** Corosync 3.1.7 reads the member count of such a token from beyond the end of the frame. */
     @ParameterizedTest
     @CsvSource({"13,false", "29,true", "40,false", "40,true"})
     void shouldDropCommitTokenShorterThanItsFixedPart(final int length, final boolean big) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks every view that rings of Gatun nodes install under partial connectivity and loss. */
 final class LinkStateTest {
     private static final int MINUTE = 60_000;
-    /** For forming the ring, and for a held token that moves on after the fault. */
+    /** Allowance for ring formation, and for a held token that is forwarded after the fault. */
     private static final int SLACK_MS = 100;
 
     static RingCluster ring(final int nodes, final TotemParameters.Builder parameters) {
@@ -139,7 +139,7 @@ final class LinkStateTest {
         }
     }
 
-    /** With node 1, the ring would have as many votes as with node 2 or, with node 5 as well, more. */
+    /** Replacing node 2 with node 1 would give the ring as many votes, and adding node 5 as well would give it more. */
     @Test
     void shouldNotSplitAMajorityForNodesThatArrive() {
         try (RingCluster cluster = new RingCluster(5, new TotemParameters.Builder(5))) {
@@ -200,7 +200,10 @@ final class LinkStateTest {
         }
     }
 
-    /** Node 2 follows C corosync's rules, so nothing but silence keeps it from gathering for the deaf node. */
+    /**
+     * Node 2 follows C corosync's rules and would gather for any frame from the node that cannot receive, so that node
+     * must stay silent.
+     */
     @Test
     void shouldNotDisturbOthersWhileDeaf() {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
@@ -397,7 +400,7 @@ final class LinkStateTest {
         }
     }
 
-    /** Pauses a node again and again, as swapping or a CPU quota does. */
+    /** Pauses a node repeatedly, as swapping or a CPU quota does. */
     private static void stall(final RingCluster cluster, final int nodeId, final int pauseMs, final int runMs,
         final int totalMs) {
         for (int ms = 0; ms < totalMs; ms += pauseMs + runMs) {
@@ -463,7 +466,7 @@ final class LinkStateTest {
         }
     }
 
-    /** With {@code two_node}, a view of its own would make the returning node fence the healthy one. */
+    /** With {@code two_node}, installing a singleton view would make the returning node fence the healthy one. */
     @Test
     void shouldReturnFromAPauseWithoutAViewOfItsOwn() {
         try (RingCluster cluster = ring(2)) {

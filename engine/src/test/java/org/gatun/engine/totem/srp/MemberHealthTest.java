@@ -8,7 +8,9 @@ import java.lang.foreign.MemorySegment;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the ring reports to a transport that filters multicasts by their source. */
+/**
+ * Tests the member health and frame originators that the ring reports to a transport that filters multicasts by source.
+ */
 class MemberHealthTest {
     private final RingCluster cluster = new RingCluster(3, RingCluster.defaults());
 

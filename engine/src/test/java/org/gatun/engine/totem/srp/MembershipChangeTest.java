@@ -11,10 +11,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Nodes die, leave, are cut off, stand still, and the rings that follow. Times are those of three nodes with defaults.
+ * Tests the rings that form after nodes crash, leave, are partitioned or are paused. The expected times assume three
+ * nodes with default settings.
  */
 final class MembershipChangeTest {
-    /** So long a join may wait after another one. */
+    /** Maximum batching delay of a join that follows another. */
     private static final int PAUSE_MS = 1;
 
     private static RingCluster ring(final int count) {
@@ -88,7 +89,7 @@ final class MembershipChangeTest {
         assertArrayEquals(new int[] {3}, answer.failed.toArray());
     }
 
-    /** What node 1 answers to a join of node 2 while both recover a ring without node 3. */
+    /** Returns node 1's reply to a join from node 2 while both are recovering a ring without node 3. */
     private static Join answerInRecovery(final NodeSet proc, final NodeSet failed) {
         try (RingCluster cluster = ring(3)) {
             cluster.node(3).kill();
@@ -106,7 +107,7 @@ final class MembershipChangeTest {
         }
     }
 
-    /** A C node that was away fails one node after the other: first this one, and then its neighbour. */
+    /** A C node that returns from an outage fails the others one by one: first this node, then its neighbour. */
     @Test
     void shouldKeepItsRingWhenAStrangerFailsItFirst() {
         try (RingCluster cluster = ring(3)) {
@@ -129,7 +130,7 @@ final class MembershipChangeTest {
         }
     }
 
-    /** The others are gone, and the node has noticed. */
+    /** Kills all other nodes and runs until the given node enters gather. */
     private static void gatherAlone(final RingCluster cluster, final RingCluster.Node node) {
         cluster.nodes.stream().filter(other -> other != node).forEach(RingCluster.Node::kill);
         cluster.runUntil("it gathers", 9000, all -> node.ring.state() == RingState.GATHER);

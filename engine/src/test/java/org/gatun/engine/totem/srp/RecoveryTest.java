@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Messages of the old ring that not all have when the ring changes. */
+/** Tests the recovery of old-ring messages that only some members have when the membership changes. */
 final class RecoveryTest {
     private static RingCluster ring(final int firstSeq) {
         final RingCluster cluster =
@@ -30,7 +30,7 @@ final class RecoveryTest {
         return hop.type() == TotemHeader.MCAST && hop.bytes()[5] == originator;
     }
 
-    /** Before node 3 is killed, node 1 misses what node 2 sent; 2 has it. */
+    /** Makes node 1 miss three messages from node 2, then kills node 3. */
     private static void loseAndKill(final RingCluster cluster) {
         cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 1;
         cluster.node(2).send(1, 2, 3);
@@ -165,10 +165,10 @@ final class RecoveryTest {
         try (RingCluster cluster = ring(0xffff_ff80)) {
             cluster.loss = hop -> isMcastFrom(hop, 2) && hop.to().id == 1;
             cluster.node(2).send(IntStream.range(0, 300).toArray());
-            // Sending them again to node 1 uses up what each visit allows, so the rest waits in node 2's queue.
+            // Retransmissions to node 1 use up each visit's allowance, so the rest stays in node 2's queue.
             cluster.runUntil("delivery", 1000, all -> all.node(2).events.size() >= 17);
             cluster.node(3).kill();
-            // Each second frame of a regular traffic may be the same one for ever.
+            // Drop at random: with regular traffic, dropping every second frame could hit the same message forever.
             final Random random = new Random(oneIn);
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && random.nextInt(oneIn) == 0;
             cluster.runUntil("a ring of two", 40_000, all -> all.node(1).operational(1, 2)
@@ -185,8 +185,8 @@ final class RecoveryTest {
     }
 
     /**
-     * Two members have all numbers of the window, a third lacks an early one: each of the two alone can send them all
-     * again, not both.
+     * Two members hold a full window of messages, and a third lacks an early one. The recovery window can take the
+     * retransmissions of either member, but not of both.
      */
     @ParameterizedTest
     @CsvSource({"0, 0", "0x7fff_fff8, 0", "0, 7", "0, 3"})
@@ -216,7 +216,7 @@ final class RecoveryTest {
             assertTrue(window > SortQueue.SIZE - 100, "messages in the window: " + window);
             cluster.node(4).kill();
             cluster.runUntil("gather", 5000, all -> all.node(1).ring.state() == RingState.GATHER);
-            // Not one in so many: where as many frames make a rotation, that would be the same message each time.
+            // Drop at random: a fixed period equal to the frames per rotation would hit the same message every time.
             final Random random = new Random(1);
             cluster.loss = hop -> lossOneIn > 0 && hop.type() == TotemHeader.MCAST && random.nextInt(lossOneIn) == 0;
             cluster.runUntil("a ring of three", 60_000, all -> all.node(1).operational(1, 2, 3)
@@ -230,7 +230,7 @@ final class RecoveryTest {
         }
     }
 
-    /** A second copy of each message would not fit into the memory that there is for large frames. */
+    /** A second copy of each message would not fit into the pool of large frames. */
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
     void shouldSendAgainLargeMessagesThatFillTheStore(final int lossOneIn) {

@@ -11,7 +11,10 @@ import org.gatun.engine.totem.SilentHost;
 import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.Test;
 
-/** A ring of two whose other member is played by the test: once warm, no message and no token allocates. */
+/**
+ * Verifies that messages and tokens allocate nothing after warm-up, on a two-node ring whose other member is simulated
+ * by the test.
+ */
 final class RingAllocationTest extends SilentHost implements RingListener {
     private static final int OTHER = 2;
     private static final int MESSAGES_PER_VISIT = 5;
@@ -44,7 +47,7 @@ final class RingAllocationTest extends SilentHost implements RingListener {
         assertTrue(allocated < 1000, "allocated " + allocated + " bytes");
     }
 
-    /** Lets the ring of one form, joins as the second member and plays the commit token's two rotations. */
+    /** Forms a singleton ring, joins it as the second member and simulates both rotations of the commit token. */
     private void form() {
         work();
         final NodeSet both = new NodeSet();

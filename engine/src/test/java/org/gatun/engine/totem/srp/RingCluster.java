@@ -25,25 +25,25 @@ import org.gatun.ipc.message.RingId;
 import org.gatun.sim.SimWorld;
 
 /**
- * Rings on a virtual clock and a network of 50 µs per hop that records every frame. A payload is one number; with
- * {@link #grouped} the group layer packs and takes apart what it is. Each node leaves the synchronisation phase as soon
- * as its ring is operational.
+ * A simulated cluster of {@link SingleRing} nodes with a virtual clock and a network that takes 50 µs per hop and
+ * records every frame. Each payload is a single int, unless {@link #grouped} adds the process group layer. Nodes
+ * complete synchronisation as soon as their ring is operational.
  */
 final class RingCluster implements AutoCloseable {
     static final long MS = 1_000_000;
-    /** How long a node's clock says that it keeps a token. */
+    /** The simulated token processing time that each node's counters report. */
     static final int TOKEN_KEPT_MS = 3;
     private static final long LATENCY_NS = 50_000;
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
 
     final List<Node> nodes = new ArrayList<>();
-    /** Every frame sent to another node; one entry for a multicast. */
+    /** Every frame sent to another node. A multicast is one entry. */
     final List<Sent> wire = new ArrayList<>();
-    /** Whether a frame is lost between two nodes. */
+    /** Decides whether a frame is dropped between two nodes. */
     Predicate<Hop> loss = hop -> false;
-    /** Whether {@link #wire} grows. */
+    /** Whether frames are recorded in {@link #wire}. */
     boolean recording = true;
-    /** Whether nodes that start have a group layer on their ring. */
+    /** Whether nodes started from now on run a process group layer. */
     boolean grouped;
     final int firstSeq;
     private final Arena arena = Arena.ofConfined();
@@ -61,7 +61,9 @@ final class RingCluster implements AutoCloseable {
         }
     }
 
-    /** Of three nodes, whose token times out after 3650 ms, however many there are. */
+    /**
+     * Returns the default parameters for three nodes (token timeout 3650 ms), regardless of the actual cluster size.
+     */
     static TotemParameters.Builder defaults() {
         return new TotemParameters.Builder(3);
     }
@@ -80,7 +82,7 @@ final class RingCluster implements AutoCloseable {
         return nodes.get(id - 1);
     }
 
-    /** Starts the given nodes one after the other, a second apart, and forms one ring of them. */
+    /** Starts the given nodes one second apart, so that they form one ring. */
     void form(final int... ids) {
         for (final int id : ids) {
             node(id).start();
@@ -99,7 +101,7 @@ final class RingCluster implements AutoCloseable {
         }
     }
 
-    /** Runs until the condition holds; the virtual milliseconds it took. */
+    /** Runs until the condition holds and returns the elapsed virtual time in milliseconds. */
     long runUntil(final String what, final long limitMs, final Predicate<RingCluster> condition) {
         final long start = nowNs();
         final long end = nowNs() + limitMs * MS;
@@ -111,17 +113,17 @@ final class RingCluster implements AutoCloseable {
         return (nowNs() - start) / MS;
     }
 
-    /** As {@link SimWorld#step}. */
+    /** Runs one simulation step, see {@link SimWorld#step}. */
     boolean step(final long end) {
         return world.step(end);
     }
 
-    /** Frames that are under way. */
+    /** Returns the number of frames in flight. */
     int inFlight() {
         return world.underWay();
     }
 
-    /** Frames of a type sent since an index of {@link #wire}. */
+    /** Returns the frames of the given type, starting at the given index of {@link #wire}. */
     List<Sent> sent(final int from, final int type) {
         return wire.subList(from, wire.size()).stream().filter(sent -> sent.type() == type).toList();
     }
@@ -131,7 +133,7 @@ final class RingCluster implements AutoCloseable {
         arena.close();
     }
 
-    /** A frame as it left a node; {@code to} is 0 for a multicast. */
+    /** A recorded outgoing frame. The destination is 0 for a multicast. */
     record Sent(long timeNs, int from, int to, byte[] bytes) {
         int type() {
             return bytes[3];
@@ -166,18 +168,18 @@ final class RingCluster implements AutoCloseable {
         }
     }
 
-    /** A ring that a node installed. */
+    /** A membership that a node installed, with the time of installation. */
     record View(long timeNs, List<Integer> members) {
     }
 
-    /** A frame on its way. */
+    /** A frame in flight from one node to another. */
     record Hop(long timeNs, long id, int from, Node to, int incarnation, byte[] bytes) {
         int type() {
             return bytes[3];
         }
     }
 
-    /** One node: the ring, what it stores and what its application sees. */
+    /** A simulated node: its ring, its persistent state and the events that its application sees. */
     final class Node implements TotemTransport, TotemNetwork, RingListener, GroupListener, RingIdStore, RingTrace,
         SimWorld.Host {
         final int id;
@@ -186,26 +188,26 @@ final class RingCluster implements AutoCloseable {
         TotemParameters parameters;
         RingCounters counters;
         SingleRing ring;
-        /** {@code null} without {@link #grouped}. */
+        /** The process group layer, or {@code null} unless {@link #grouped} is set. */
         GroupLayer layer;
         long stored;
         boolean diskFull;
-        /** Offered from the next start on. */
+        /** The capabilities that the node offers from its next start. */
         Set<Capability> capabilities = EnumSet.allOf(Capability.class);
-        /** Of the current incarnation. */
+        /** The exit notice of the current incarnation. */
         ExitNotice exitNotice;
-        /** Its host's network has no room for what it sends. */
+        /** Whether the transport reports back pressure. */
         boolean waits;
-        /** A node that is not in this one's list, 0 = none. */
+        /** A node id that is missing from this node's nodelist, or 0 for none. */
         int stranger;
         boolean alive;
         boolean paused;
         int incarnation;
-        /** Token callbacks that came. */
+        /** Number of token callbacks received. */
         int tokenCallbacks;
         int pauses;
         int interfaceChecks;
-        /** When the transport was told that the token seems to be unanswered. */
+        /** The times at which the ring reported an overdue token to the transport. */
         final List<Long> doubts = new ArrayList<>();
         /** Token warnings: milliseconds since the last token. */
         final List<Long> warnings = new ArrayList<>();
@@ -214,9 +216,9 @@ final class RingCluster implements AutoCloseable {
         final List<View> views = new ArrayList<>();
         final List<String> missingLinks = new ArrayList<>();
         final List<Integer> duplicates = new ArrayList<>();
-        /** The line of the last membership. */
+        /** A description of the last installed membership. */
         String formed;
-        /** The token sequence sent last before the ring became operational. */
+        /** The sequence number of the last ORF token sent. */
         int lastTokenSeqSent;
         int tokenSeqWhenOperational;
         boolean failedToReceive;
@@ -271,7 +273,10 @@ final class RingCluster implements AutoCloseable {
             paused = true;
         }
 
-        /** Runs again; what has been received waits in the socket. The timers come first when the thread was late. */
+        /**
+         * Resumes a paused node and processes the frames buffered meanwhile. If {@code timersFirst} is set, expired
+         * timers fire before those frames are read.
+         */
         void resume(final boolean timersFirst) {
             paused = false;
             if (timersFirst) {
@@ -293,12 +298,16 @@ final class RingCluster implements AutoCloseable {
             return runs() && ring.state() == RingState.OPERATIONAL && Arrays.equals(members, ring.members());
         }
 
-        /** Queues numbers as messages; {@code false} when the queue is full. */
+        /**
+         * Queues each value as a message.
+         *
+         * @return {@code false} if the queue is full
+         */
         boolean send(final int... values) {
             return send(false, values);
         }
 
-        /** The same, as safe messages. */
+        /** Queues each value as a safe message. */
         boolean sendSafe(final int... values) {
             return send(true, values);
         }
@@ -316,7 +325,7 @@ final class RingCluster implements AutoCloseable {
             return true;
         }
 
-        /** Delivered messages and configurations since the last call. */
+        /** Returns and clears the messages and configuration changes delivered since the last call. */
         List<String> takeEvents() {
             final List<String> taken = List.copyOf(events);
             events.clear();

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Safe messages are delivered when all members have them, also when the ring changes. */
+/** Verifies that safe messages are delivered only once all members have them, including across membership changes. */
 final class SafeDeliveryTest {
     private static RingCluster ring(final int nodes, final int firstSeq) {
         final RingCluster cluster =
@@ -48,7 +48,7 @@ final class SafeDeliveryTest {
         }
     }
 
-    /** Also for the representative, which does not know that all wait. */
+    /** Also covers loss at the representative, which does not know that delivery is blocked. */
     @ParameterizedTest
     @CsvSource({"1, 20", "1, 300", "3, 20", "3, 300"})
     void shouldWaitNoLongerThanTwiceTheTimeInWhichNothingCame(final int deaf, final int lostMs) {
@@ -64,8 +64,8 @@ final class SafeDeliveryTest {
     }
 
     /**
-     * With the token on its way all the time, the visits that a member may take to receive a message would be used up
-     * in less than a second.
+     * If the token rotated at full speed, the visits allowed for receiving a message would be used up in less than a
+     * second.
      */
     @Test
     void shouldGiveAMemberAsMuchTimeForASafeMessageAsForAnother() {
@@ -123,7 +123,7 @@ final class SafeDeliveryTest {
         }
     }
 
-    /** Node 2 has it, but the token with which it would know that all have does not come: node 1 knows. */
+    /** Node 2 has the message but never gets the token that confirms it as safe. Node 1 does. */
     @Test
     void shouldDeliverInTheOldRingWhatAMemberKnowsToBeSafe() {
         try (RingCluster cluster = ring(3, 0)) {
@@ -144,9 +144,9 @@ final class SafeDeliveryTest {
     }
 
     /**
-     * Node 4 takes a message with it that nobody else has. Node 1 installs the ring of the others, and delivers its
-     * safe message behind the gap; node 2 had agreed to that ring, but loses the token with which it would install it.
-     * Node 5, if there is one, stands still meanwhile.
+     * Sets up a delivery after a gap. Node 4 crashes with a message that no other node has. Node 1 installs the
+     * survivors' ring and delivers its own safe message after the gap. Node 2 has committed to that ring but loses the
+     * token that would install it. Node 5, if present, is paused throughout.
      */
     private static void deliverBehindAGap(final RingCluster cluster, final int losesMessages) {
         cluster.loss = hop -> hop.type() == TotemHeader.MCAST && (hop.bytes()[5] == 4 || hop.to().id == losesMessages);
@@ -165,7 +165,7 @@ final class SafeDeliveryTest {
         loseToken(cluster);
     }
 
-    /** Node 2 does not get the token with which it would install the ring that it has agreed to. */
+    /** Drops the token with which node 2 would install the ring that it has committed to. */
     private static void loseToken(final RingCluster cluster) {
         cluster.node(2).pause();
         cluster.run(1);
@@ -174,8 +174,8 @@ final class SafeDeliveryTest {
     }
 
     /**
-     * Node 2 has the message from the recovery of a ring that it does not install. Those who do so deliver it, which
-     * binds node 2 if it was safe.
+     * Node 2 receives the message during the recovery of a ring that it never installs. The nodes that do install it
+     * deliver the message, so node 2 must too if it was safe.
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -214,7 +214,7 @@ final class SafeDeliveryTest {
         }
     }
 
-    /** Node 5 knows nothing of that ring, and comes from the same one as nodes 2 and 3. */
+    /** Node 5 never saw the interrupted ring, and comes from the same old ring as nodes 2 and 3. */
     @ParameterizedTest
     @ValueSource(ints = {0, 2, 5})
     void shouldTellOthersWhatIsToBeDeliveredOverAGap(final int losesMessages) {

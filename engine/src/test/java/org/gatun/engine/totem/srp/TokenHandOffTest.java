@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Hand-off and relay of a held token, when paths that the ring itself does not use are dead. */
+/** Tests the hand-off and relay of a held token when network paths that the ring itself does not use are dead. */
 final class TokenHandOffTest {
     private static final int IDLE_MS = 1500;
     private static final int PROMPT_MS = 5;
@@ -37,7 +37,10 @@ final class TokenHandOffTest {
         return cluster;
     }
 
-    /** Every direction in rings of 4 and 5, except from a member to its successor: no ring survives without that. */
+    /**
+     * Returns every link direction in rings of 4 and 5 nodes, except from a member to its successor, without which no
+     * ring survives.
+     */
     static List<Arguments> directions() {
         final List<Arguments> directions = new ArrayList<>();
         for (int size = 4; size <= 5; size++) {
@@ -60,7 +63,7 @@ final class TokenHandOffTest {
             hop -> hop.from() == from && hop.to().id == to && !(toPredecessor && hop.type() == TotemHeader.MCAST);
     }
 
-    /** Sends a message into the idle ring; returns the milliseconds until all members have delivered it. */
+    /** Sends a message on the idle ring and returns the milliseconds until all members have delivered it. */
     private long wake(final RingCluster cluster, final int sender) {
         cluster.run(IDLE_MS);
         final String message = sender + ":" + ++messages;
@@ -186,7 +189,7 @@ final class TokenHandOffTest {
         }
     }
 
-    /** A frame for a non-member would circulate for ever. */
+    /** A relay frame addressed to a non-member would circulate forever. */
     @Test
     void shouldNotForwardAnInvalidRelay() {
         try (RingCluster cluster = ring(4)) {

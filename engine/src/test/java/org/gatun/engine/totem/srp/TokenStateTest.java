@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The transition table of {@link TokenState}, and its enforcement. */
+/** Tests the transition table of {@link TokenState} and its enforcement. */
 final class TokenStateTest {
     @ParameterizedTest
     @CsvSource({

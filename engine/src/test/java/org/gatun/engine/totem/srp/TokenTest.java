@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The token of a ring of three: hold, loss, retransmission of messages, flow control. */
+/** Tests token handling in a three-node ring: hold, linger, token loss, message retransmission and flow control. */
 final class TokenTest {
     private static RingCluster ring(final int firstSeq) {
         final RingCluster cluster = new RingCluster(3, RingCluster.defaults(), firstSeq);
@@ -76,7 +76,8 @@ final class TokenTest {
             for (final RingCluster.Node node : cluster.nodes) {
                 assertEquals(List.of(sender + ":42", sender + ":43"), node.takeEvents());
             }
-            // The representative has the token and asks nobody; another gets it past those between.
+            // The representative holds the token and needs no hold cancel. Any other sender gets the token by direct
+            // hand-off.
             final int asked = sender == 1 ? 0 : 1;
             assertEquals(asked, cluster.sent(from, TotemHeader.HOLD_CANCEL).size());
             assertEquals(asked, cluster.node(sender).counters.tokenHoldCancelTx);
@@ -88,7 +89,7 @@ final class TokenTest {
         }
     }
 
-    /** In a quiet cluster it is mostly the same node that has something to send. */
+    /** In a quiet cluster, the next sender is usually the node that sent last. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void shouldRestWhereTheRingWasWokenLast(final int sender) {
@@ -112,7 +113,7 @@ final class TokenTest {
         }
     }
 
-    /** Its answer comes before the token does, which need not be asked for. */
+    /** The reply is queued before the token arrives, so the responder needs no hold cancel. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void shouldRestWithWhoAsksAndNotWithWhoAnswers(final int asker) {
@@ -133,7 +134,7 @@ final class TokenTest {
         }
     }
 
-    /** A client had nothing more to send. */
+    /** The token lingers, but the client has nothing more to send. */
     @Test
     void shouldRestWhereATokenWasKeptInVain() {
         try (RingCluster cluster = ring(0)) {
@@ -153,7 +154,7 @@ final class TokenTest {
         }
     }
 
-    /** Whoever speaks, and whoever else has the token go on meanwhile. */
+    /** Uses random senders, and random other nodes that cancel the hold in between. */
     @Test
     void shouldKeepNoMessageWaitingWhileTheTokenRests() {
         final Random random = new Random(7);
@@ -171,7 +172,7 @@ final class TokenTest {
         }
     }
 
-    /** Whoever represents the ring. */
+    /** Covers a sender that is the representative and one that is not. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void shouldKeepTheTokenForAClientThatGoesOnWhileOthersAreSilent(final int sender) {
@@ -203,7 +204,7 @@ final class TokenTest {
         }
     }
 
-    /** The token of a ring of one comes back by itself, past those who would pass it on. */
+    /** A singleton ring's token is looped back internally and bypasses the caller that would end a linger. */
     @Test
     void shouldKeepNoTokenOfALaterRing() {
         try (RingCluster cluster = ring(0)) {
@@ -221,7 +222,7 @@ final class TokenTest {
         }
     }
 
-    /** Or more messages than the window has would go between two of its visits. */
+    /** Otherwise more than a window of messages could be sent between two visits to the skipped member. */
     @Test
     void shouldPassNobodyByWhenMessagesWentWithTheHeldToken() {
         try (RingCluster cluster = ring(0)) {

@@ -14,15 +14,15 @@ import org.gatun.engine.totem.GroupName;
 import org.gatun.ipc.message.RingId;
 
 /**
- * Anybody's frames, in every state of the ring. The input is a list of steps: what the attacker sends to whom, and what
- * the cluster does meanwhile. Frames are heap segments of their exact length: a read outside of them is an exception,
- * and none may come out.
+ * Fuzzes the ring with untrusted frames in every protocol state. The input is a sequence of steps: frames that an
+ * attacker injects, and cluster activity in between. Each frame is a heap segment of its exact length, so any
+ * out-of-bounds read throws. No exception may escape.
  */
 final class TotemFrameFuzzTest {
     private static final int NODES = 2;
     private static final int STEPS_MAX = 64;
     private static final TotemParameters.Builder PARAMETERS = new TotemParameters.Builder(NODES).with("token", 1000);
-    /** Steps of the cluster during one input. */
+    /** Maximum number of simulation steps per fuzz input. */
     private static final int WORK_MAX = 400_000;
     private static final int IN_FLIGHT_MAX = 50_000;
     private static final int TAPPED = 16;
@@ -33,9 +33,9 @@ final class TotemFrameFuzzTest {
     private static final List<byte[]> CAPTURED = CapturedFrames.all();
 
     private final MemorySegment message = MemorySegment.ofArray(new byte[MESSAGE_MAX]);
-    /** Messages that each node still wants to send. */
+    /** Number of messages that each node has yet to send. */
     private final int[] toSend = new int[NODES + 1];
-    /** Whether all that a node sends is lost. */
+    /** Whether all frames sent by each node are dropped. */
     private final boolean[] cut = new boolean[NODES + 1];
     private RingCluster cluster;
     private int work;
@@ -58,7 +58,7 @@ final class TotemFrameFuzzTest {
         }
     }
 
-    /** Runs until the first node is in this state: a ring of all, or on the way to it. */
+    /** Starts all nodes and runs until node 1 is in the given state. */
     private void reach(final RingState state) {
         cluster.nodes.forEach(RingCluster.Node::start);
         while (cluster.node(1).ring.state() != state) {
@@ -92,7 +92,7 @@ final class TotemFrameFuzzTest {
             ? new byte[0] : cluster.wire.get(cluster.wire.size() - 1 - age % cluster.wire.size()).bytes().clone();
     }
 
-    /** A damaged frame, or one for the ring of a node that may be damaged elsewhere. */
+    /** Corrupts a frame, optionally after giving it the node's current ring id. */
     private static byte[] patched(final byte[] frame, final RingCluster.Node node, final FuzzInput input) {
         final int how = input.u8();
         if ((how & 8) != 0 && frame.length > 41) {

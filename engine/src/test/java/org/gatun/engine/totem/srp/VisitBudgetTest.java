@@ -25,7 +25,7 @@ class VisitBudgetTest {
         return frames;
     }
 
-    /** All nodes send as much as they may; a rotation takes so long, and each frame. */
+    /** All nodes send their full budget. A rotation takes the path latency plus a fixed time per frame. */
     @ParameterizedTest
     @CsvSource({"250, 2000, 1, 1", "3000, 500, 1, 3", "20000, 500, 8, 17"})
     void shouldSendLongFramesOneByOneUnlessTheyTakeLessThanTheWay(final long wayUs, final long frameUs, final int least,
@@ -43,7 +43,7 @@ class VisitBudgetTest {
         assertTrue(sent >= 600L * least, "sent=" + sent);
     }
 
-    /** The way is long, and much would be under way at a time. */
+    /** The path latency is high, so many frames would otherwise be in flight at once. */
     @Test
     void shouldSendNoMoreThanOthersHaveRoomFor() {
         room = 3 * LONG;

@@ -22,7 +22,7 @@ class UdpSocketsTest {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
     private static final int NOBODY = 1;
 
-    /** Each try for as long as a flood may last would take minutes. */
+    /** Would take minutes if each call retried up to the flood limit. */
     @Test
     @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldNotInsistWhereNothingCanBeRead() {

@@ -29,7 +29,7 @@ class CbcHmacCipherTest {
     private final byte[] opened = new byte[KnetFrame.DATAGRAM_MAX];
     private final byte[] sealed = new byte[KnetFrame.DATAGRAM_MAX];
 
-    /** Frames that two nodes of libknet 1.25 exchanged. */
+    /** The test vectors are frames exchanged by two libknet 1.25 nodes. */
     @ParameterizedTest
     @CsvSource({
         "aes256, sha256, 018100010000006d0700000000000042fca90500000000000001, "
@@ -100,7 +100,7 @@ class CbcHmacCipherTest {
         final FrameCrypto crypto = create(library, "aes256", "sha256");
         final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
         long allocated = Long.MAX_VALUE;
-        // The compiler may allocate on this thread's account while it settles; one clean run is the proof.
+        // JIT warm-up may allocate on this thread, so one allocation-free run is sufficient.
         for (int attempt = 0; attempt < 10 && allocated != 0; attempt++) {
             final long before = threads.getCurrentThreadAllocatedBytes();
             for (int i = 0; i < 2000; i++) {

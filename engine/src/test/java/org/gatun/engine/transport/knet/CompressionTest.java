@@ -31,7 +31,7 @@ class CompressionTest {
         return compression.decompress(method, MemorySegment.ofArray(bytes), bytes.length, MemorySegment.ofArray(opened));
     }
 
-    /** What libknet 1.25 makes of a message of 600 bytes. */
+    /** The test vectors are a 600-byte message compressed by libknet 1.25. */
     @ParameterizedTest
     @CsvSource({
         "1, 789c0b35721c05a380ea0000ebd9985e",
@@ -104,7 +104,7 @@ class CompressionTest {
         assertEquals(0, open(1, deflated(128 << 10)));
     }
 
-    /** Each stream or block may want megabytes or microseconds, and thousands of them fit a message. */
+    /** Each stream or block can cost megabytes or microseconds, and thousands of them fit in one message. */
     @ParameterizedTest
     @CsvSource({
         "5, fd377a585a000000ff12d941, 020021011c00000010cf58cc00000000",
@@ -118,7 +118,7 @@ class CompressionTest {
         assertTimeout(Duration.ofMillis(100), () -> assertEquals(0, open(method, bytes)));
     }
 
-    /** The header may ask for blocks of 900,000 bytes, as it does with level 9 of libknet. */
+    /** The bzip2 header may request 900,000-byte blocks, as it does at libknet's level 9. */
     @Test
     void shouldMakeNoRoomForMoreThanAMessage() {
         final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();

@@ -10,7 +10,7 @@ import java.util.Queue;
 import java.util.Random;
 import org.gatun.engine.config.LinkSettings;
 
-/** The network of one node, which queues what the node sends. */
+/** An in-memory {@link DatagramNetwork} for one node, which queues the datagrams that the node sends. */
 final class FakeNetwork implements DatagramNetwork {
     record Address(InetSocketAddress address) implements Endpoint {
         static Address of(final String ip) {

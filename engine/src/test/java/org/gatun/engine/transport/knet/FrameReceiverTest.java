@@ -14,7 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 class FrameReceiverTest {
     private static final long S = 1_000_000_000;
 
-    /** By addresses that have changed, or a router that changes them; administrators look for libknet's words. */
+    /**
+     * Happens after an address change or with NAT. The log line uses libknet's wording, which administrators search
+     * for.
+     */
     @Test
     void shouldLogWhoseFramesComeFromAnotherAddress(@TempDir final Path directory) {
         final TotemSettings settings = KnetNode.settings(directory, 1, 2, 5405, "");

@@ -35,7 +35,7 @@ class KeyRingTest {
         return KnetNode.settings(directory, 1, 2, 5405, totem).knet().crypto();
     }
 
-    /** The first use of a library may wait for a disk, and the ring's thread must not. */
+    /** The first use of a crypto provider may block on disk I/O, which the ring thread must never do. */
     @Test
     void shouldAskTheLibraryForNothingWhenSettingsWerePrepared() throws GeneralSecurityException {
         final KeyRing sealing = new KeyRing(new FakeNetwork().ports(1, library), settings(""));

@@ -58,7 +58,7 @@ class KnetPeerTest {
         return link;
     }
 
-    /** How many of the node's first messages are new. */
+    /** Feeds sequence numbers 1 to {@code count} to the peer and returns how many were accepted as new. */
     private int taken(final int count) {
         int taken = 0;
         for (int sequence = 1; sequence <= count; sequence++) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class LinkHealthTest {
     private static final long MS = 1_000_000;
 
-    /** Pings every 500 ms, down after 1000 ms, up at the third answer. */
+    /** Ping interval 500 ms, ping timeout 1000 ms; the link comes up on the third pong. */
     private final LinkHealth health =
         new LinkHealth(new LinkSettings(0, InetAddress.getLoopbackAddress(), null, false, 5405, 0, 1,
         false, 500, 1000, 2048, 2), 0);

@@ -38,7 +38,7 @@ class LinkMonitorTest {
         monitor.onPong(link, pong);
     }
 
-    /** Nothing that is sent arrives; the tests supply the replies. */
+    /** No datagram is delivered; the tests supply the replies. */
     @BeforeEach
     void bringUp(@TempDir final Path directory) throws GeneralSecurityException {
         final TotemSettings settings = KnetNode.settings(directory, 1, 2, PORT, "");
@@ -95,7 +95,9 @@ class LinkMonitorTest {
         assertEquals(1, link.peer.inUse);
     }
 
-    /** libknet on node 2 needs two ping intervals, rounded up to its tick of 200 ms, before it hears node 3. */
+    /**
+     * libknet on node 2 needs two ping intervals, rounded up to its 200 ms tick, before it accepts frames from node 3.
+     */
     @ParameterizedTest
     @CsvSource({"false, 0, 10", "true, 800, 1200"})
     void shouldReachANewPeerNoSoonerThanALibknetPeerDoes(final boolean libknet, final long minMs, final long maxMs,
@@ -124,7 +126,7 @@ class LinkMonitorTest {
         assertTrue(elapsedMs >= minMs && elapsedMs <= maxMs, elapsedMs + " ms");
     }
 
-    /** Meanwhile it may have sent as many as there are numbers. */
+    /** While it was unreachable, the peer's sequence number may have wrapped around. */
     @Test
     void shouldTakeTheMessagesOfANodeThatWasAwayWhateverTheirNumbers() {
         final long number = link.peer.onData(100);
@@ -137,7 +139,7 @@ class LinkMonitorTest {
         assertTrue(link.peer.window.isNew(link.peer.onData(100)));
     }
 
-    /** Administrators look for libknet's words. */
+    /** The log lines use libknet's wording, which administrators search for. */
     @Test
     void shouldLogWhichLinksAreInUse() {
         monitor.doWork(nowNs);
@@ -155,7 +157,7 @@ class LinkMonitorTest {
         }
     }
 
-    /** The host sends longer packets than the network takes. */
+    /** The interface MTU is larger than the path MTU. */
     @Test
     void shouldLogOnceInASearchThatPacketsAreLost() {
         monitor.doWork(nowNs);

@@ -18,7 +18,9 @@ class LinkTableTest {
         return Arena.ofAuto().allocate(bytes, alignment);
     }, 1);
 
-    /** A reload has so many nodes and this port; each node begins as many messages as there is room for. */
+    /**
+     * Reloads with the given node count and port, then starts the maximum number of incomplete messages for each peer.
+     */
     private void reload(final int nodes, final int port) {
         table.apply(KnetNode.settings(directory, 1, nodes, port, ""), 0);
         final byte[] frame = new byte[KnetFrame.PAYLOAD + 1];

@@ -15,7 +15,7 @@ class LinksViewTest {
     @TempDir
     Path directory;
 
-    /** The first node of a cluster is alone until others are added, and its administrator looks at it. */
+    /** The first node of a cluster runs alone until others are added, and its link status must still be visible. */
     @Test
     void shouldShowTheLinkOfANodeToItselfWhenItIsTheOnlyOne() {
         final LinkTable table = new LinkTable(new FakeNetwork(), Arena.ofAuto(), 1);

@@ -18,8 +18,7 @@ class PathMtuDiscoveryTest {
     private long pingNs;
 
     /**
-     * Searches on a way that takes so much, of which the host itself refuses what is longer than its interface takes;
-     * probes sent.
+     * Runs a search with the given path MTU and interface MTU ({@code host}), and returns the number of probes sent.
      */
     private int search(final int path, final int host, final int step) {
         int sent = 0;
@@ -62,7 +61,7 @@ class PathMtuDiscoveryTest {
         assertTrue(before != now || sent <= 1, () -> "probes: " + sent);
     }
 
-    /** {@code knet_mtu} may be any number, also by a client's hand. */
+    /** {@code knet_mtu} can have any value, and a client can also set it at runtime. */
     @ParameterizedTest
     @CsvSource({"-27, 508", "0, 508", "60, 508", "1472, 1472", "4294967267, 65507"})
     void shouldUseTheNearestLengthThatADatagramCanHaveWhenItIsSet(final long wanted, final int used) {
@@ -90,7 +89,7 @@ class PathMtuDiscoveryTest {
         assertEquals(1472, search.length());
     }
 
-    /** A filter drops it, or the shaper of the interface takes shorter ones only. */
+    /** A packet filter drops the probe, or the interface's traffic shaper accepts only smaller packets. */
     @Test
     void shouldTakeWhatNeverHasRoomForTooLong() {
         final int shaper = 1000;
@@ -121,7 +120,7 @@ class PathMtuDiscoveryTest {
         assertFalse(search.isDue(Long.MAX_VALUE - 1));
     }
 
-    /** Room in a frame, as libknet reckons it for packets of 1500 bytes and for the shortest. */
+    /** The expected values are libknet's payload sizes for 1500-byte packets and for the minimum packet size. */
     @ParameterizedTest
     @CsvSource({"none, none, 1446, 482", "none, sha256, 1414, 450", "aes256, sha1, 1397, 437",
         "aes256, sha256, 1397, 421", "aes128, sha512, 1365, 389"})
@@ -134,7 +133,7 @@ class PathMtuDiscoveryTest {
         assertTrue(crypto.sealedLength(crypto.payloadOf(1472) + KnetFrame.PING_LENGTH) <= 1472);
     }
 
-    /** The other end may be reached by another way than before. */
+    /** The route to the peer may have changed. */
     @Test
     void shouldForgetTheLengthUnlessItWasSet() {
         search(8972, 8972, 1);

@@ -70,7 +70,7 @@ class ReassemblyTest {
         assertEquals(20, add(Reassembly.MESSAGES + 1, 2, 2, bytes, 0, 10));
     }
 
-    /** Room for all that may be in hand would be 2 MiB for each node. */
+    /** Allocating a buffer for every slot would take 2 MiB per peer. */
     @Test
     void shouldMakeRoomOnceForMessagesThatComeOneAfterTheOther() {
         final byte[] bytes = new byte[10];

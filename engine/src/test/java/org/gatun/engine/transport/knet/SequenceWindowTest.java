@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class SequenceWindowTest {
     private final SequenceWindow window = new SequenceWindow();
 
-    /** Numbers as they were sent to libknet 1.25, and what it delivered. */
+    /** The test vectors are sequence numbers sent to libknet 1.25, and whether it delivered them. */
     @Test
     void shouldTakeWhatLibknetTakes() {
         final int[] sent = {10, 10, 8, 8, 5010, 5009, 10, 5010, 5010};

@@ -8,8 +8,8 @@ import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.transport.RingTransport;
 
 /**
- * Nodes 2 and 3 of a ring on the loopback interface, in clear, whose node 1 is played by somebody who sends any
- * packets. One thread.
+ * A plaintext knet test cluster on the loopback interface: nodes 2 and 3 are real, and node 1 is an attacker that sends
+ * arbitrary packets. Not thread-safe.
  */
 final class ForgedRing implements AutoCloseable {
     private static final int PACKETS_MAX = 500;
@@ -18,7 +18,7 @@ final class ForgedRing implements AutoCloseable {
     private final KnetNode two;
     private final KnetNode three;
 
-    /** @param transport makes what both nodes speak knet with */
+    /** @param transport creates the knet transport of both real nodes */
     ForgedRing(final Path directory, final int port, final Function<TotemSettings, RingTransport> transport) {
         forger = new KnetForger(1, port);
         two = new KnetNode(transport.apply(KnetNode.settings(directory, 2, 3, port, "")));
@@ -27,8 +27,8 @@ final class ForgedRing implements AutoCloseable {
     }
 
     /**
-     * Forges packets as {@code bytes} say: each begins with a byte whose lowest bits are its kind. Node 2 must still
-     * hear its other neighbour after them.
+     * Sends forged packets generated from {@code bytes}, then asserts that node 2 still receives from node 3. The low
+     * bits of each packet's first input byte select its kind.
      */
     void survive(final byte[] bytes, final Consumer<byte[]> sender) {
         final FuzzInput input = new FuzzInput(bytes);
@@ -48,7 +48,10 @@ final class ForgedRing implements AutoCloseable {
         two.assertHears(three);
     }
 
-    /** Data are taken of reachable nodes only, and control packets can have made one unreachable. */
+    /**
+     * Waits until the nodes are reachable. Data is accepted only from reachable nodes, and forged control packets may
+     * have taken a link down.
+     */
     private void awaitReachable() {
         KnetNode.await(() -> {
             forger.answer();

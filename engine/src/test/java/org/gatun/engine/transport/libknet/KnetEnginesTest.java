@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One ring of nodes that speak knet by themselves (1 and 3), and one through libknet (2). */
+/** Interoperability of the Java knet implementation (nodes 1 and 3) with libknet (node 2). */
 @Tag("slow")
 @Timeout(120)
 class KnetEnginesTest {

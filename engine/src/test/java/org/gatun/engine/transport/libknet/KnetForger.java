@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 
 /**
- * A node on 127.0.0.ID that answers pings and questions for the MTU, so that its links are up, and sends any packets in
- * clear. One thread.
+ * A fake knet node on 127.0.0.ID that sends arbitrary plaintext packets. It replies to pings and MTU probes to keep its
+ * links up. Not thread-safe.
  */
 final class KnetForger implements AutoCloseable {
     static final int DATA = 0x00;
@@ -42,7 +42,7 @@ final class KnetForger implements AutoCloseable {
         }
     }
 
-    /** Answers what came since the last time. */
+    /** Replies to all pending pings and MTU probes. */
     void answer() {
         try {
             for (SocketAddress from = receive(); from != null; from = receive()) {
@@ -73,18 +73,18 @@ final class KnetForger implements AutoCloseable {
         }
     }
 
-    /** A packet of this node: its header and these bytes. */
+    /** Returns a packet with this node's header, followed by the given bytes. */
     byte[] packet(final int type, final byte... rest) {
         return ByteBuffer.allocate(HEADER + rest.length).put((byte)VERSION).put((byte)type).putShort((short)id)
             .putShort((short)0).put(rest).array();
     }
 
-    /** Goes on to the next message. */
+    /** Advances to the next message sequence number. */
     void next() {
         sequence++;
     }
 
-    /** A fragment of the message that is being sent. */
+    /** Returns a fragment of the current message. */
     byte[] fragment(final int compression, final int fragments, final int fragment, final int dataChannel,
         final int length) {
         final ByteBuffer rest = ByteBuffer.allocate(DATA_HEADER - HEADER + length).putShort((short)sequence)
@@ -102,7 +102,7 @@ final class KnetForger implements AutoCloseable {
         }
     }
 
-    /** The packet as one of a node of the ring. */
+    /** Overwrites the version and sender so that the packet appears to come from node 1, and returns it. */
     static byte[] ofRing(final byte[] packet) {
         if (packet.length >= KnetForger.DATA_HEADER) {
             ByteBuffer.wrap(packet).put(0, (byte)1).putShort(NODE_AT, (short)1);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A thousand starts and stops in one process leave no thread, descriptor or memory of libknet behind. */
+/** Verifies that 1000 starts and stops in one process leak no libknet threads, file descriptors or memory. */
 @Tag("slow")
 @Timeout(900)
 class KnetLeakTest {
@@ -33,11 +33,11 @@ class KnetLeakTest {
     private static final int AT_ONCE = 20;
     private static final int FIRST = 200;
     private static final int ALL = 1000;
-    /** The VM starts some of its own as it likes; a handle has seven. */
+    /** Tolerance for threads that the JVM starts by itself. A leaked handle would add seven. */
     private static final int THREADS_OF_VM = 7;
-    /** What the VM itself may use more of; one kept handle is 33 MiB. */
+    /** Tolerance for the JVM's own memory growth, in KiB. A leaked handle would add 33 MiB. */
     private static final long GROWTH_KIB_MAX = 16 * 1024;
-    /** {@code struct mallinfo2}: ten numbers, these two of them. */
+    /** The number of fields in {@code struct mallinfo2}. The next two constants are field indexes. */
     private static final int MALLINFO_FIELDS = 10;
     private static final int MAPPED = 4;
     private static final int IN_USE = 7;
@@ -59,7 +59,7 @@ class KnetLeakTest {
         final long memory = allocatedKib();
         startAndStop(settings, ALL - FIRST);
         assertTrue(count("fd") <= descriptors, () -> "descriptors before, and now: " + descriptors + ", " + count("fd"));
-        // A thread that has ended for Java is there for a moment more.
+        // A native thread briefly outlives its terminated Java thread.
         KnetNode.await(() -> count("task") < threads + THREADS_OF_VM);
         final long growth = allocatedKib() - memory;
         assertTrue(growth < GROWTH_KIB_MAX, () -> "allocated KiB before, and growth: " + memory + ", " + growth);
@@ -91,10 +91,10 @@ class KnetLeakTest {
         }
     }
 
-    /** What is allocated, without what the C library's allocator keeps for later: that comes and goes by 100 MiB. */
+    /** Returns the allocated native memory in KiB. Excludes malloc's free lists, which fluctuate by 100 MiB. */
     @SuppressWarnings("restricted")
     private static long allocatedKib() {
-        // Segments that are freed with their owners.
+        // Frees the segments of automatic arenas.
         System.gc();
         final Linker linker = Linker.nativeLinker();
         final MethodHandle mallinfo = linker.downcallHandle(linker.defaultLookup().findOrThrow("mallinfo2"),

@@ -24,7 +24,7 @@ import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.RingTransport;
 
-/** A transport on 127.0.0.ID that records what it receives. One thread. */
+/** A test node: a knet transport on 127.0.0.ID that records what it receives. Not thread-safe. */
 public final class KnetNode implements AutoCloseable, TotemInput {
     static final String KEY = "key: " + "0123456789abcdef".repeat(10);
     public static final String SEALED = "crypto_cipher: aes256\ncrypto_hash: sha256\n" + KEY;
@@ -36,7 +36,7 @@ public final class KnetNode implements AutoCloseable, TotemInput {
 
     final List<byte[]> frames = new ArrayList<>();
     final List<String> reports = new ArrayList<>();
-    /** {@code null} if another transport was given. */
+    /** The libknet transport, or {@code null} if the node was given another transport. */
     final LibknetTransport transport;
     private final RingTransport wire;
     boolean recording = true;
@@ -49,7 +49,7 @@ public final class KnetNode implements AutoCloseable, TotemInput {
         this(libknet, libknet);
     }
 
-    /** A node that speaks knet by itself, or through libknet. */
+    /** Creates a node on the given transport, which may be either knet implementation. */
     KnetNode(final RingTransport wire) {
         this(wire, null);
     }
@@ -60,7 +60,10 @@ public final class KnetNode implements AutoCloseable, TotemInput {
         wire.start(this, System.nanoTime());
     }
 
-    /** A ring of the nodes 1 to {@code nodes} as node {@code id} reads it; link 1 exists if it is configured. */
+    /**
+     * Returns the settings of node {@code id} in a cluster of nodes 1 to {@code nodes}. Link 1 exists only if
+     * {@code totem} configures it.
+     */
     public static TotemSettings settings(final Path directory, final int id, final int nodes, final int port,
         final String totem) {
         final StringBuilder text = new StringBuilder("totem {\nversion: 2\ntoken: 1000\ntransport: knet\n")
@@ -79,7 +82,7 @@ public final class KnetNode implements AutoCloseable, TotemInput {
         }
     }
 
-    /** Lets nodes work until something is so. */
+    /** Polls the nodes until the condition holds, and fails after 30 seconds. */
     static void await(final BooleanSupplier wanted, final KnetNode... nodes) {
         final long end = System.nanoTime() + TIMEOUT_NS;
         while (!wanted.getAsBoolean()) {
@@ -87,12 +90,12 @@ public final class KnetNode implements AutoCloseable, TotemInput {
             for (final KnetNode node : nodes) {
                 node.work();
             }
-            // libknet's threads, and other nodes, need the processor.
+            // Yield the CPU to libknet's threads and the other nodes.
             LockSupport.parkNanos(PAUSE_NS);
         }
     }
 
-    /** A frame of the other node, another one each time, arrives here. */
+    /** Asserts that a unique frame sent by the other node arrives at this node. */
     void assertHears(final KnetNode other) {
         final byte[] frame = new byte[MARK_LENGTH];
         ByteBuffer.wrap(frame).putInt(MARK_AT, ++marks);
@@ -143,7 +146,7 @@ public final class KnetNode implements AutoCloseable, TotemInput {
         arena.close();
     }
 
-    /** A host with one address and no name. */
+    /** A fake host with one address and no reverse DNS name. */
     private record OneAddress(String address) implements HostNames {
         @Override
         public String nodeName() {

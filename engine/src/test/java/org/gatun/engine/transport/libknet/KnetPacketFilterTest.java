@@ -23,9 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Packets in clear that no node sends, against libknet itself: what it counts as received is what the filter has taken.
- */
+/** Sends malformed plaintext packets to a real libknet. Its receive counters show which packets passed the filter. */
 @Tag("slow")
 @Timeout(120)
 class KnetPacketFilterTest {
@@ -66,7 +64,7 @@ class KnetPacketFilterTest {
         return packet;
     }
 
-    /** Of the link to node 1. */
+    /** Returns a statistic of the link to node 1. */
     private long received(final String figure) {
         return two.transport.knetLinks().figure(new KnetLink(1, 0), figure);
     }
@@ -75,7 +73,7 @@ class KnetPacketFilterTest {
         return received("rx_data_packets");
     }
 
-    /** Sends a message and waits for it, so that all packets before it were processed. */
+    /** Sends a valid message and waits for it, which proves that all earlier packets have been processed. */
     private void assertCarries() {
         final int before = two.frames.size();
         one.next();
@@ -88,10 +86,7 @@ class KnetPacketFilterTest {
         assertEquals(WHOLE, two.frames.getLast().length);
     }
 
-    /**
-     * What CVE-2026-15813 is about among them: numbers of fragments outside of the message, which libknet 1.25 copies
-     * by.
-     */
+    /** Includes CVE-2026-15813: fragment numbers outside the message, which libknet 1.25 uses as copy offsets. */
     @Test
     void shouldThrowAwayDataThatLibknetWouldCopyAnywhere() {
         open("");
@@ -146,7 +141,7 @@ class KnetPacketFilterTest {
         assertEquals(254 * 258, two.frames.getLast().length);
     }
 
-    /** libknet 1.25 answers such pings with what it has in memory, and takes links modulo 8. */
+    /** libknet 1.25 replies to short pings with stale memory contents, and takes link numbers modulo 8. */
     @Test
     void shouldAnswerWholePingsOfItsLinksOnly() {
         open("");

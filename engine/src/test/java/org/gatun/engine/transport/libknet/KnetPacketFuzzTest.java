@@ -9,8 +9,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Packets in clear of a node of the ring to knet in Java: captured ones that were damaged, data with any numbers, and
- * anything. The node hears its other neighbour afterwards.
+ * Fuzzes the Java knet implementation with plaintext packets from a configured node: mutated captures, data frames with
+ * arbitrary header fields, and random bytes. Afterwards the node must still receive from its other peer.
  */
 final class KnetPacketFuzzTest {
     private static final int PORT = 24_707;
@@ -19,7 +19,7 @@ final class KnetPacketFuzzTest {
     private static Path directory;
     private static ForgedRing ring;
 
-    /** One ring for all inputs: what they leave behind is a part of the test. */
+    /** All inputs share one cluster, so state left by earlier inputs is part of the test. */
     @BeforeAll
     static void open() {
         ring = new ForgedRing(directory, PORT,

@@ -8,26 +8,31 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Packets in clear of a node of the ring: captured ones that were damaged, data with any numbers, and anything, to
- * libknet behind the filter. The process goes on, and the node hears its other neighbour afterwards. Left out is what
- * no filter of single packets can see, and libknet 1.25 does not: fragments of one message that do not fit each other,
- * what was not compressed by LZO, and messages that are longer than its buffers once they are decompressed.
+ * Fuzzes libknet behind the packet filter with plaintext packets from a configured node: mutated captures, data frames
+ * with arbitrary header fields, and random bytes. The process must survive, and the node must still receive from its
+ * other peer.
+ *
+ * <p>Excludes inputs that neither a stateless filter nor libknet 1.25 detects: inconsistent fragments of one message,
+ * invalid LZO data, and messages that overflow libknet's buffers when decompressed.
  */
 final class LibknetPacketFuzzTest {
     private static final int PORT = 24_705;
     private static final int COMPRESSION_AT = 8;
     private static final int FRAGMENTS_AT = 11;
     private static final int LZO = 4;
-    /** 254 of these are less than the longest message. */
+    /** Maximum fragment payload in bytes. 254 such fragments stay below the maximum message size. */
     private static final int FRAGMENT_MAX = 250;
-    /** Deflate makes at most 1032 bytes of each of these, which is less than the longest message, too. */
+    /**
+     * Maximum compressed payload in bytes. Deflate expands each byte at most 1032-fold, which stays below the maximum
+     * message size.
+     */
     private static final int COMPRESSED_MAX = 60;
 
     @TempDir
     private static Path directory;
     private static ForgedRing ring;
 
-    /** One ring for all inputs: what they leave behind is a part of the test. */
+    /** All inputs share one cluster, so state left by earlier inputs is part of the test. */
     @BeforeAll
     static void open() {
         ring = new ForgedRing(directory, PORT, settings -> new LibknetTransport(settings, true));
@@ -43,7 +48,7 @@ final class LibknetPacketFuzzTest {
         ring.survive(bytes, LibknetPacketFuzzTest::send);
     }
 
-    /** Sends the packet without what is left out. */
+    /** Sends the packet after altering it to avoid the excluded inputs. */
     private static void send(final byte[] packet) {
         if (packet.length < KnetForger.DATA_HEADER || packet[1] != KnetForger.DATA) {
             ring.forger.send(2, packet);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Frames between transports in one process. */
+/** Exchanges frames between several libknet transports in one process. */
 @Tag("slow")
 @Timeout(120)
 class LibknetTransportTest {
@@ -82,7 +82,7 @@ class LibknetTransportTest {
             .allMatch(link -> node.transport.knetLinks().isReachable(link.nodeId()))), all());
     }
 
-    /** A frame with a Totem header: of a sender, with the target that it would have on the wire. */
+    /** Returns a frame whose Totem header has the given sender and on-wire target. */
     private static byte[] frame(final int sender, final int target, final int length) {
         final ByteBuffer frame = ByteBuffer.allocate(length).order(ByteOrder.nativeOrder());
         return frame.putShort((short)0xC070).put((byte)3).put((byte)1).put((byte)2)
@@ -199,8 +199,8 @@ class LibknetTransportTest {
     }
 
     /**
-     * The next node has forgotten the old settings before this one was told to use the new ones, or has not loaded the
-     * new ones yet.
+     * The next node has either discarded the old key before this node activated the new one, or not loaded the new key
+     * yet.
      */
     @Test
     void shouldTryBothSettingsWhenATokenIsNotAnswered() {
@@ -292,8 +292,8 @@ class LibknetTransportTest {
     }
 
     /**
-     * Calls everything as often as the compiler wants it, without waiting for libknet's threads: as long as each frame
-     * is waited for, a slow machine may take half a minute to get there.
+     * Triggers JIT compilation without waiting for libknet's threads. Waiting for each frame could take half a minute
+     * on a slow machine.
      */
     private static void warmUp(final KnetNode one, final KnetNode two, final MemorySegment frame) {
         for (int i = 0; i < WARM_UP; i++) {
@@ -326,7 +326,7 @@ class LibknetTransportTest {
             send(one, frame);
             while (two.transport.counters().received() < wanted) {
                 if (two.transport.receive(0, i) + one.transport.receive(0, i) == 0) {
-                    // libknet's threads and the compiler need the processors, too.
+                    // Yield the CPU to libknet's threads and the JIT compiler.
                     Thread.yield();
                 }
             }

@@ -8,7 +8,7 @@ import org.gatun.engine.config.NozzleSettings;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Addresses and refusals as C corosync 3.1.7 was seen to have them. */
+/** The expected addresses and error messages were observed with C corosync 3.1.7. */
 class NozzleAddressTest {
     private static NozzleSettings settings(final String ip, final String prefix, final String mac) {
         return new NozzleSettings("noz0", ip, prefix, mac, Path.of("/etc/corosync/updown.d"));

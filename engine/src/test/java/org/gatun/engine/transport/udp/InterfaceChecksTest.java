@@ -221,7 +221,7 @@ class InterfaceChecksTest {
 
     @Test
     void shouldTryAgainWhenASocketCannotBeWatched() {
-        // No epoll instance.
+        // Descriptor 0 is not an epoll instance.
         node.transport.register(0, 42, () -> { });
         node.start();
         assertFalse(node.transport.isUp());

@@ -17,7 +17,7 @@ import org.gatun.engine.transport.udp.InterfaceLookup.LocalInterface;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
 
-/** A transport on the loopback interface with an interface lookup that the test controls and a clock of its own. */
+/** A test node: a UDP transport on the loopback interface, with a fake interface lookup and a manual clock. */
 final class Node implements AutoCloseable {
     static final long MS = 1_000_000L;
     static final int DOWNCHECK = 1000;
@@ -25,8 +25,7 @@ final class Node implements AutoCloseable {
     private static final AtomicInteger NEXT_PORT =
         new AtomicInteger((int) (ProcessHandle.current().pid() * 2 % 20_000));
     /**
-     * Sockets of TCP, which keep the numbers of our ports from other Java VMs with the same tests as long as this one
-     * runs.
+     * TCP sockets that reserve the chosen port numbers against other JVMs running the same tests, until this JVM exits.
      */
     private static final List<ServerSocket> RESERVED = new CopyOnWriteArrayList<>();
 
@@ -58,7 +57,7 @@ final class Node implements AutoCloseable {
         return new UdpMember(nodeId, InetAddress.ofLiteral(address));
     }
 
-    /** A port that is free with the one below it, outside of the range from which the kernel gives ports away. */
+    /** Returns a port outside the ephemeral range such that both it and the port below it are free. */
     static int freePort() throws IOException {
         for (int attempt = 0; attempt < 1000; attempt++) {
             final int port = 10_000 + NEXT_PORT.getAndAdd(2) % 20_000;
@@ -71,7 +70,7 @@ final class Node implements AutoCloseable {
                     }
                 }
             } catch (final IOException e) {
-                // Taken: the next.
+                // In use: try the next port.
                 continue;
             }
         }
@@ -83,14 +82,14 @@ final class Node implements AutoCloseable {
         return advance(100);
     }
 
-    /** Moves the clock and runs the timers. */
+    /** Advances the clock and runs the timers that are due. */
     Node advance(final long ms) {
         nowNs += ms * MS;
         transport.doWork(nowNs);
         return this;
     }
 
-    /** A frame that begins with {@code kind}. */
+    /** Returns a frame whose first byte is {@code kind}. */
     MemorySegment frame(final int kind, final int length) {
         final MemorySegment frame = arena.allocate(length);
         for (int i = 0; i < length; i++) {
@@ -107,7 +106,7 @@ final class Node implements AutoCloseable {
         transport.sendToken(nodeId, frame(kind, length), 0, length);
     }
 
-    /** Polls until so many frames are there. */
+    /** Polls until the given number of frames has been received. */
     void await(final int frames) {
         await("frames=" + frames, () -> input.frames.size() >= frames);
     }

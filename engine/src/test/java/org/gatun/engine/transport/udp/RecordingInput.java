@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.totem.TotemInput;
 
-/** Keeps what a transport hands in: frames as bytes, reports as text; and lets a test act inside of a frame. */
+/**
+ * Records the frames and interface reports that a transport delivers, and lets a test run code during frame delivery.
+ */
 class RecordingInput implements TotemInput {
     final List<byte[]> frames = new ArrayList<>();
     final List<String> reports = new ArrayList<>();
@@ -38,7 +40,7 @@ class RecordingInput implements TotemInput {
         reports.add(up ? "up" : "down");
     }
 
-    /** The first byte of each frame. */
+    /** Returns the first byte of each frame. */
     List<Integer> kinds() {
         return frames.stream().map(f -> f[0] & 0xff).toList();
     }

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Only after the second compiler of the Java VM: the linker makes a short-lived object for each system call. */
+/**
+ * Verifies allocation-free sending and receiving after C2 compilation. Before that, the FFM linker allocates a
+ * short-lived object per system call.
+ */
 @Tag("slow")
 @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UdpAllocationTest {

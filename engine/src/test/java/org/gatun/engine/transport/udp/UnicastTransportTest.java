@@ -166,7 +166,7 @@ class UnicastTransportTest {
     void shouldHandInAFloodInBoundedSteps() throws IOException {
         final Node one = node(1);
         final Node two = node(2);
-        // Ever longer frames, which the kernel cannot hand over together.
+        // Increasing lengths prevent the kernel from coalescing the frames.
         for (int i = 0; i < 100; i++) {
             one.multicast(i, 20 + i);
         }

@@ -6,7 +6,7 @@ import org.gatun.engine.transport.knet.JavaCrypto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** OpenSSL, and where it is missing or refuses, the Java runtime. */
+/** Uses OpenSSL, and falls back to the JDK if OpenSSL is missing or rejects an algorithm. */
 final class AvailableCrypto implements CryptoLibrary {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 

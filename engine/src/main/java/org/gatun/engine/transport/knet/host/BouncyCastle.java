@@ -4,7 +4,10 @@ import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.gatun.engine.transport.knet.CryptoLibrary;
 import org.gatun.engine.transport.knet.JavaCrypto;
 
-/** Apart from {@link CryptoLibrary}, so that its thousands of classes are there for those only who ask for them. */
+/**
+ * Creates the Bouncy Castle {@link CryptoLibrary}. A separate class, so that the library's thousands of classes are
+ * loaded only when it is selected.
+ */
 final class BouncyCastle {
     private BouncyCastle() {
     }

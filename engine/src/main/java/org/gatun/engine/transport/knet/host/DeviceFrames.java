@@ -11,12 +11,13 @@ import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Files;
 
 /**
- * Carries the frames of the network device: those of this host to the nodes that they are for, those of others to the
- * device. On the ring's thread, but for the methods of {@link NozzleCarrier}. That thread never waits for the lock: a
- * frame that finds it taken is lost, as on a wire.
+ * Forwards Ethernet frames between the nozzle (TAP) device and the other nodes.
+ *
+ * <p>Confined to the ring thread, except for the {@link NozzleCarrier} methods. The ring thread never blocks on the
+ * lock: if it is held, the frame is dropped, as on a real network.
  */
 final class DeviceFrames implements NozzleCarrier, KnetProtocol.ChannelListener {
-    /** Among the numbers of links in the data of an epoll event. */
+    /** Marks the device's epoll events. It shares the low bits of the event data with the link numbers. */
     static final int EVENT = KnetProtocol.LINKS;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -25,7 +26,7 @@ final class DeviceFrames implements NozzleCarrier, KnetProtocol.ChannelListener 
     private final int nodeId;
     private int epollFd = -1;
     private long epollData;
-    /** Under the lock. */
+    /** The device's file descriptor, or -1. Guarded by {@link #lock}. */
     private int fd = -1;
 
     DeviceFrames(final Arena arena, final int nodeId, final KnetProtocol protocol) {
@@ -61,7 +62,7 @@ final class DeviceFrames implements NozzleCarrier, KnetProtocol.ChannelListener 
         }
     }
 
-    /** A frame waits in the device. */
+    /** Reads one pending frame from the device and sends it. */
     void take() {
         if (!lock.tryLock()) {
             return;
@@ -70,7 +71,7 @@ final class DeviceFrames implements NozzleCarrier, KnetProtocol.ChannelListener 
         try {
             length = fd < 0 ? 0 : Files.read(fd, frame, 0, frame.byteSize());
             if (length < 0 && length != -Errno.EAGAIN && length != -Errno.EINTR) {
-                // It is gone, or was set down: nothing more is to wake the ring for it.
+                // The device was removed or set down: stop polling it.
                 Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_DEL, fd, 0, 0);
             }
         } finally {
@@ -100,7 +101,7 @@ final class DeviceFrames implements NozzleCarrier, KnetProtocol.ChannelListener 
         if (isOurs && lock.tryLock()) {
             try {
                 if (fd >= 0) {
-                    // What comes for a device that is not up is lost.
+                    // The frame is dropped if the device is down.
                     Files.write(fd, bytes, offset, length);
                 }
             } finally {

@@ -53,7 +53,7 @@ public final class KnetTransport implements RingTransport {
         nozzle = new Nozzle(device, nodeId);
     }
 
-    /** Whether settings want what only libknet has: links over SCTP. */
+    /** Returns whether the settings use SCTP links, which only libknet supports. */
     public static boolean lacks(final TotemSettings settings) {
         return settings.links().stream().anyMatch(LinkSettings::knetSctp);
     }

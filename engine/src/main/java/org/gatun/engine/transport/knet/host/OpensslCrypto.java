@@ -7,9 +7,9 @@ import org.gatun.engine.transport.knet.CryptoLibrary;
 import org.gatun.natives.crypto.CbcCipher;
 import org.gatun.natives.crypto.HmacHash;
 
-/** OpenSSL's library: as quick for the first frame as for the last. */
+/** Ciphers and MACs from OpenSSL's libcrypto, which need no JIT warm-up. */
 final class OpensslCrypto implements CryptoLibrary {
-    /** @throws LinkageError if it is not installed */
+    /** @throws LinkageError if the library is not installed */
     OpensslCrypto() {
         HmacHash.load();
     }
@@ -40,7 +40,7 @@ final class OpensslCrypto implements CryptoLibrary {
         };
     }
 
-    /** The segment of an array, made anew only when another one comes: callers have few. */
+    /** Caches the {@link MemorySegment} of the most recently used array. Callers use only a few arrays. */
     private static final class View {
         private byte[] array;
         private MemorySegment segment;

@@ -8,7 +8,10 @@ import org.gatun.natives.linux.SocketAddresses;
 /** A {@code sockaddr} in native memory. Not thread-safe. */
 final class SocketEndpoint implements Endpoint {
     final MemorySegment segment;
-    /** Changes only for the endpoint that stands for the source of each received datagram in turn. */
+    /**
+     * Offset of the address in the segment. Changes only for the endpoint that is reused as the source of each received
+     * datagram.
+     */
     long offset;
 
     SocketEndpoint(final MemorySegment segment) {

@@ -35,7 +35,7 @@ final class UdpPort implements DatagramPort {
 
     private final SendBatch sending;
     private final SocketErrors errors;
-    /** {@code null} after {@link #close}. */
+    /** The link's settings, or {@code null} after {@link #close}. */
     private LinkSettings link;
     /** The batch that {@link #sending} was last filled from. */
     private DatagramBatch batch;
@@ -100,7 +100,10 @@ final class UdpPort implements DatagramPort {
         return fd;
     }
 
-    /** The kernel reports twice the usable size, to account for its own bookkeeping. */
+    /**
+     * Returns the usable receive buffer size in bytes. The kernel reports twice that, to account for its own
+     * bookkeeping.
+     */
     int receiveBufferBytes() {
         return Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_RCVBUF) / 2;
     }
