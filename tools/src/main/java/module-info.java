@@ -1,4 +1,4 @@
-/** The {@code gatun} command and the tools under it. */
+/** The {@code gatun} command and its subcommands. */
 module org.gatun.tools {
     requires io.prometheus.metrics.model;
     requires io.prometheus.writer.text;

@@ -8,7 +8,7 @@ import org.gatun.bench.micro.Micro;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The {@code bench} command: how fast it is, whole or in parts. */
+/** The {@code bench} command, which runs end-to-end benchmarks and microbenchmarks. */
 @Command(name = "bench", description = "Benchmarks Gatun against C corosync, and its components against "
     + "baselines.",
     mixinStandardHelpOptions = true, subcommands = {Compare.class, Failover.class, Scale.class, Local.class,
@@ -17,7 +17,7 @@ public final class Bench implements Runnable {
     private Bench() {
     }
 
-    /** Runs one command and ends the process with its exit status. */
+    /** Runs one command and exits with its status. */
     public static void main(final String[] args) {
         System.exit(new CommandLine(new Bench()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
     }

@@ -21,8 +21,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * One request through a shared-memory queue, written by the client's end and read by the engine's end on the same
- * thread, so that nobody waits and the semaphore costs no system call; beside a copy into native memory.
+ * Measures one request through a shared-memory queue. One thread acts as both client and engine, so nothing blocks and
+ * the semaphore needs no system call. The baseline is a copy into native memory.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

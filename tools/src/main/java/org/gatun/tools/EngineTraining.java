@@ -12,9 +12,9 @@ import org.gatun.engine.transport.udp.UdpMember;
 import org.gatun.engine.transport.udp.UdpTransportParameters;
 
 /**
- * The engine in the run from which the build makes its ahead-of-time cache. It is in a ring over knet there, so that
- * {@code udpu} has to be learned before: two transports send frames to each other. Arguments: the port for them, and
- * the engine's.
+ * The engine's training run for the ahead-of-time cache, started by the build. The training ring uses knet, so this
+ * class first exercises {@code udpu} with two transports that exchange frames. Arguments: the port for these
+ * transports, then the engine's arguments.
  */
 final class EngineTraining {
     private static final int FRAMES = 3000;
@@ -40,7 +40,7 @@ final class EngineTraining {
 
                 @Override
                 public void onInterfaceChange(final boolean up, final long nowNs) {
-                    // Nobody waits for it.
+                    // Not needed for training.
                 }
             };
             for (final UdpMember member : members) {
@@ -48,7 +48,7 @@ final class EngineTraining {
                     UdpTransportParameters.unicast(member.nodeId(), member.address(), port, members, true, CHECK_MS));
                 final long nowNs = System.nanoTime();
                 transport.start(ring, nowNs);
-                // The time of the first check of the interface, which opens the socket.
+                // Advances to the first interface check, which opens the socket.
                 transport.doWork(nowNs + CHECK_MS * 1_000_000L);
                 transports[member.nodeId() - 1] = transport;
             }

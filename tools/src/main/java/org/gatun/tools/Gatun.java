@@ -31,7 +31,7 @@ import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine;
 
-/** The {@code gatun} command: the entry to every tool. */
+/** The {@code gatun} command, which is the entry point of every tool. */
 @Command(name = "gatun", description = "The Corosync Cluster Engine for the JVM.", mixinStandardHelpOptions = true,
     versionProvider = Gatun.Version.class,
     subcommands = {Gatun.VersionCommand.class, Demo.class, SamCommand.class, Gatun.CompletionCommand.class},
@@ -39,7 +39,7 @@ import picocli.CommandLine;
         "If the engine sets gatun.ipc_name_suffix, set GATUN_IPC_NAME_SUFFIX to the same value."})
 public final class Gatun implements Runnable {
     private static final String C_PREFIX = "corosync-";
-    /** Those that corosync has, too. */
+    /** The tools that have a C corosync counterpart, by name. */
     private static final Map<String, Supplier<Tool>> TOOLS = new TreeMap<>(Map.of("blackbox", BlackboxTool::new,
         "cfgtool", CfgTool::new, "cmapctl", CmapTool::new, "cpgtool", CpgTool::new, "keygen",
         KeygenTool::new, "notifyd", NotifyTool::new, "quorumtool", QuorumTool::new, "xmlproc", XmlTool::new));
@@ -52,14 +52,14 @@ public final class Gatun implements Runnable {
     private Gatun() {
     }
 
-    /** Runs one command and ends the process with its exit status. */
+    /** Runs one command and exits with its status. */
     public static void main(final String[] args) {
         System.exit(execute(args));
     }
 
     /**
-     * Runs one command; answers its exit status. The first argument may be a tool's name in C, which then stands in
-     * every message.
+     * Runs one command and returns its exit status. The first argument may be a tool's corosync name, which messages
+     * then use.
      */
     static int execute(final String... args) {
         final String first = args.length == 0 ? "" : args[0];
@@ -69,19 +69,19 @@ public final class Gatun implements Runnable {
         if (tool == null) {
             return whole().execute(args);
         }
-        // Only the one tool is looked at, which is a good part of the time that a command takes.
+        // Builds only this tool's command model, which saves much of the startup time.
         final String[] rest = Arrays.copyOfRange(args, 1, args.length);
         return tool.get().execute(isC ? first : "gatun " + first, rest);
     }
 
-    /** Whether corosync has the tool, too. */
+    /** Returns true if C corosync has a tool of this name. */
     static boolean isInCorosync(final String tool) {
         return TOOLS.containsKey(tool);
     }
 
-    /** With all commands. */
+    /** Returns the command line with all subcommands. */
     static CommandLine whole() {
-        // What stands behind the first word that is none of ours, or behind --, belongs to the command that sam runs.
+        // Everything after the first positional argument, or after --, belongs to the command that sam runs.
         final CommandLine line = new CommandLine(new Gatun()).setExpandAtFiles(false);
         line.getSubcommands().get("sam").setStopAtPositional(true);
         TOOLS.forEach((name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));

@@ -17,12 +17,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Writes the manual pages for packages of this software, below the directory that is the argument: one for each
- * command, from what {@code --help} shows, too, corosync.conf(5) from the engine's list of keys, and cmap_keys(7) from
- * that and the list of its statistics.
+ * Generates the man pages in the directory given as its argument. It writes one page per command from the
+ * {@code --help} text, corosync.conf(5) from the engine's key list, and cmap_keys(7) from the key list and the
+ * statistics.
  */
 final class ManPages {
-    /** The widest line that picocli breaks none in. */
+    /** A usage width large enough that picocli wraps no lines. */
     private static final int WIDTH = 1000;
 
     private final Path directory;
@@ -41,7 +41,7 @@ final class ManPages {
     private void writeCommands() throws IOException {
         final CommandSpec gatun = Gatun.whole().getCommandSpec();
         final StringBuilder commands = new StringBuilder(".SH COMMANDS\n");
-        // Each once, not under its other names, too.
+        // The set removes the duplicates caused by aliases.
         for (final CommandLine command : new LinkedHashSet<>(gatun.subcommands().values())) {
             final CommandSpec spec = command.getCommandSpec();
             final boolean isInCorosync = Gatun.isInCorosync(spec.name());
@@ -228,7 +228,7 @@ final class ManPages {
         put("cmap_keys", 7, page);
     }
 
-    /** A description from the list of keys. */
+    /** Converts a key description to roff, with backquoted text in bold. */
     private static String words(final String description) {
         return text(description).replaceAll("`([^`]*)`", "\\\\fB$1\\\\fP") + "\n";
     }
@@ -244,7 +244,7 @@ final class ManPages {
             page);
     }
 
-    /** Plain text, as it has to stand in a page. */
+    /** Escapes plain text for roff. */
     private static String text(final String plain) {
         final String escaped = plain.replace("\\", "\\e").replace("-", "\\-");
         return escaped.startsWith(".") || escaped.startsWith("'") ? "\\&" + escaped : escaped;

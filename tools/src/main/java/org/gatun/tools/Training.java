@@ -12,22 +12,26 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.tools.admin.Tool;
 
 /**
- * Runs several commands in one process: the run from which the build makes the ahead-of-time cache of the {@code gatun}
- * command, and the engine beside it learns what it does most. Arguments: the words of the commands, with {@code ,}
- * between two of them. Two are of its own: {@code load} sends messages of several sizes, as many as the engine takes;
- * {@code talk SUFFIX} sends one now and then, and has another client answer, of the engine whose names end in that.
- * Exit status 0 if these two succeeded.
+ * The training run for the ahead-of-time cache of the {@code gatun} command. It runs several commands in one process,
+ * which also warms up the engine's hot paths for its own cache.
+ *
+ * <p>The arguments are command lines separated by {@code ,}. Two commands are built in. {@code load} sends messages of
+ * several sizes as fast as the engine accepts them. {@code talk SUFFIX} exchanges occasional requests and replies with
+ * a client of the engine that has this IPC name suffix. The exit status is 0 if these two succeed.
  */
 final class Training {
     private static final String GROUP = "training";
     private static final String LOAD = "load";
     private static final String TALK = "talk";
-    /** Questions of {@link #TALK}, and how long the ring has to itself between two: enough for it to rest. */
+    /**
+     * Number of requests that {@link #TALK} sends. The next constant is the pause between them, long enough for the
+     * ring to hold the token.
+     */
     private static final int QUESTIONS = 300;
     private static final int REST_MS = 8;
-    /** Messages of each size: 20,000 of 64 bytes, and so on. */
+    /** Pairs of message size in bytes and message count. */
     private static final int[][] LOADS = {{64, 20_000}, {1400, 4000}, {65_536, 100}};
-    /** Messages on their way at a time. */
+    /** Maximum number of in-flight messages. */
     private static final int WINDOW = 16;
     private static final int PATIENCE_MS = 10_000;
 
@@ -54,7 +58,7 @@ final class Training {
                 case LOAD -> load();
                 case TALK -> talk(command.getLast());
                 default -> {
-                    // Refusals are part of what they do.
+                    // The exit status is ignored, because error paths are part of the training.
                     Gatun.execute(command.toArray(new String[0]));
                     yield 0;
                 }
@@ -65,7 +69,7 @@ final class Training {
         }
     }
 
-    /** Joins the group as soon as the ring has synchronised. */
+    /** Joins the group, retrying until the ring has synchronized. */
     private static CsError join(final Cpg cpg) throws CsException {
         CsError error = cpg.join(GROUP);
         for (int waited = 0; error == CsError.TRY_AGAIN && waited < PATIENCE_MS; waited += REST_MS) {
@@ -84,7 +88,7 @@ final class Training {
             final MemorySegment message = arena.allocate(Long.BYTES, Long.BYTES);
             CsError error = join(here);
             error = error == CsError.OK ? join(there) : error;
-            // Who is no member yet would miss the first question.
+            // A client that has not joined yet would miss the first request.
             for (int waited = 0; here.membership(GROUP).size() < 2 && waited < PATIENCE_MS; waited += REST_MS) {
                 LockSupport.parkNanos(REST_MS * 1_000_000L);
             }

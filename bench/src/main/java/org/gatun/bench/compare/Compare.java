@@ -10,15 +10,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bench compare}: a ring of C engines and a ring of Gatun engines, in turn, several times, under the same load.
- * The engines run as they do by default, with real-time priority, on hosts that a bridge of the kernel joins.
+ * {@code bench compare}: measures a C corosync ring and a Gatun ring alternately under the same load, for several
+ * rounds. The engines run with their defaults, including real-time priority, on hosts connected by a Linux bridge.
  */
 @Command(name = "compare", mixinStandardHelpOptions = true,
     description =
         "Runs the same libcpg load on a C ring and on a Gatun ring, alternately, and prints medians and ratios. "
             + "Needs root.")
 public final class Compare implements Callable<Integer> {
-    /** Seconds of a load that do not count when it is measured: until it is steady. */
+    /** Seconds discarded at the start of a measurement, until the load is steady. */
     private static final double SETTLE_S = 0.5;
 
     @Option(names = "--engines", split = ",", defaultValue = "corosync,gatun", paramLabel = "NAME",
@@ -104,10 +104,10 @@ public final class Compare implements Callable<Integer> {
         final Wakefulness wakefulness = new Wakefulness(awake);
         try {
             for (int round = 1; round <= rounds; round++) {
-                // Each goes first in every other round.
+                // Alternate the order in each round.
                 for (final Contender contender : round % 2 == 1 ? contenders : contenders.reversed()) {
                     System.out.println("round " + round + " of " + rounds + ": " + contender.text());
-                    // An idle token rests at one node, which need not wait for it.
+                    // Rotate the sender: the node that holds the idle token does not have to wait for it.
                     measure(contender, options, 1 + (round - 1) % nodes, loads, results);
                 }
             }
@@ -159,7 +159,7 @@ public final class Compare implements Callable<Integer> {
         final double before = measured.processorMs();
         final Map<String, Double> numbers = new HashMap<>(measured.measure(load, settle, load.seconds(seconds)));
         final double usedMs = measured.processorMs() - before;
-        // What was sent before it counted has cost as much.
+        // The CPU time includes the messages sent during the settling period.
         final Double rate = numbers.get("rate");
         if (rate != null) {
             numbers.put(Load.Metric.PROCESSOR, usedMs * 1000 / (rate * (settle + seconds)));
@@ -167,12 +167,12 @@ public final class Compare implements Callable<Integer> {
         return numbers;
     }
 
-    /** Brings the ring into a state. */
+    /** Puts the ring into the given state and warms it up. */
     private void prepare(final Load.State state, final MeasuredRing measured, final List<Load> loads) {
         if (state == Load.State.BUSY) {
             measured.saturate();
         }
-        // Virtual machines compile what they run often; all contenders get the same time before they are measured.
+        // Give every contender the same warm-up time, for JIT compilation.
         for (final Load load : loads) {
             if (load.state() == state) {
                 measured.measure(load, 0, warm);

@@ -5,17 +5,17 @@ import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.Mix;
 
-/** What is measured, in the order of the tables. */
+/** The implementations being compared, in table column order. */
 enum Contender {
     /** C corosync, from the distribution's package. */
     COROSYNC("C corosync", EngineKind.COROSYNC),
     /** The engine of this checkout. */
     GATUN("Gatun", EngineKind.GATUN),
-    /** A library in the load programs, with totally ordered messages. */
+    /** JGroups with total ordering, embedded in the load generators. */
     JGROUPS("JGroups", null);
 
     private final String text;
-    /** Null where there are no engines. */
+    /** The kind of engine, or null if the contender has no separate engine. */
     private final EngineKind kind;
 
     Contender(final String text, final EngineKind kind) {
@@ -23,7 +23,11 @@ enum Contender {
         this.kind = kind;
     }
 
-    /** @param sender the node from which loads come */
+    /**
+     * Creates a ring to measure.
+     *
+     * @param sender the node that generates the load
+     */
     MeasuredRing ring(final Ring ring, final RingOptions options, final int sender) {
         return hasEngines() ? new LibcpgRing(cluster(ring.settings(), options), sender)
             : new JGroupsRing(options, sender);
@@ -33,7 +37,7 @@ enum Contender {
         return kind != null;
     }
 
-    /** A ring of its engines, not started. */
+    /** Creates a cluster of this contender's engines without starting it. */
     Cluster cluster(final ClusterSettings settings, final RingOptions options) {
         final Cluster cluster = Cluster.bridged(new Mix(Character.toString(kind.letter()).repeat(options.nodes())),
             settings.withRealTime(options.realTime()));

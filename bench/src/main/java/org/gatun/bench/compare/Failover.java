@@ -19,8 +19,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bench failover}: what happens to a node of a ring of C engines and of one of Gatun engines, in turn, and how
- * long the others need until their libcpg programs are told of a ring without it.
+ * {@code bench failover}: injects node failures into a C corosync ring and a Gatun ring alternately, and measures how
+ * long it takes until libcpg clients on the surviving nodes see the new ring.
  */
 @Command(name = "failover", mixinStandardHelpOptions = true,
     description =
@@ -28,10 +28,10 @@ import picocli.CommandLine.Option;
             + "form a new ring. Needs root.")
 public final class Failover implements Callable<Integer> {
     private static final String GROUP = "gatun-bench";
-    /** As where the configuration names none. */
+    /** The default token timeout. */
     private static final int TOKEN_MS = 3000;
     private static final ClusterSettings SETTINGS = Ring.SEALED.settings().withTokenMs(TOKEN_MS);
-    /** What is added to that for each node from the third on. */
+    /** Added to the token timeout for each node beyond the second. */
     private static final int TOKEN_COEFFICIENT_MS = 650;
     private static final int PAUSE_S = 2;
 
@@ -56,11 +56,11 @@ public final class Failover implements Callable<Integer> {
 
     private final Map<Event, Map<Contender, Samples>> results = new EnumMap<>(Event.class);
 
-    /** What happens to a node. */
+    /** The fault injected into a node. */
     private enum Event {
         KILL("an engine is killed", true, Engine::kill),
         HOST("a host is dead", true, engine -> {
-            // First, or the exit notice would reach the others.
+            // Take the interface down first, or the peers would be notified of the process exit.
             engine.host().setInterfaceUp(false);
             engine.kill();
         }),
@@ -75,7 +75,11 @@ public final class Failover implements Callable<Integer> {
         private final boolean leaves;
         private final Consumer<Engine> action;
 
-        /** @param leaves whether the others are to have a ring without the node */
+        /**
+         * Creates an event.
+         *
+         * @param leaves whether the node is expected to be removed from the ring
+         */
         Event(final String text, final boolean leaves, final Consumer<Engine> action) {
             this.text = text;
             this.leaves = leaves;
@@ -90,7 +94,7 @@ public final class Failover implements Callable<Integer> {
             return 2;
         }
         for (int round = 1; round <= kills; round++) {
-            // Each goes first in every other round.
+            // Alternate the order in each round.
             for (final Contender contender : round % 2 == 1 ? contenders : contenders.reversed()) {
                 System.out.println("round " + round + " of " + kills + ": " + contender.text());
                 measure(contender, round);
@@ -121,28 +125,28 @@ public final class Failover implements Callable<Integer> {
         }
     }
 
-    /** After so long a token is lost. */
+    /** Returns the effective token timeout in seconds. */
     private double tokenS() {
         return (TOKEN_MS + Math.max(0, nodes - 2) * TOKEN_COEFFICIENT_MS) / 1e3;
     }
 
     /**
-     * The token of a quiet ring stays for so long at a node, and timeouts begin with it: so rounds differ in when an
-     * event meets it.
+     * Returns the token hold time of an idle ring. Timeouts start with the token, so each round injects its fault at a
+     * different phase of the hold.
      */
     private double holdNs() {
         return tokenS() / 4.2 * 0.8e9;
     }
 
     /**
-     * For how long a program looks at the ring: longer than it takes to lose a token and to find consensus after that,
-     * which is 2.2 times the token's timeout.
+     * Returns how many seconds to observe the ring. This exceeds token loss plus consensus, which is 2.2 times the
+     * token timeout.
      */
     private int lookS(final Event event) {
         return (int)(tokenS() * (event.leaves ? 10 : 3.3));
     }
 
-    /** Brings back the node that has gone. */
+    /** Restarts the failed node and waits for the full ring. */
     private static void restore(final Cluster cluster) {
         for (final Engine engine : cluster.engines()) {
             if (!engine.isRunning()) {
@@ -154,8 +158,7 @@ public final class Failover implements Callable<Integer> {
     }
 
     /**
-     * From the event to the moment at which the last of the others is told of a new ring; none when there is no new
-     * one.
+     * Returns the time from the fault until the last survivor sees a new ring, or empty if the ring does not change.
      */
     private OptionalDouble changeMs(final Path program, final Cluster cluster, final int nodeId, final Event event,
         final long delayNs) {
@@ -164,7 +167,7 @@ public final class Failover implements Callable<Integer> {
             .toList();
         try {
             LockSupport.parkNanos(delayNs);
-            // On Linux this is the clock of the programs.
+            // On Linux, the load generators use the same clock.
             final long sinceNs = System.nanoTime();
             event.action.accept(cluster.engine(nodeId));
             final OptionalDouble lastNs =
@@ -175,7 +178,10 @@ public final class Failover implements Callable<Integer> {
         }
     }
 
-    /** When a program was told of the ring that the event leads to; none when it was told of no ring for a while. */
+    /**
+     * Returns when the program saw the ring that results from the fault, or empty if it saw none within the observation
+     * time.
+     */
     private OptionalDouble ringNs(final LoadProgram program, final Event event) {
         for (Optional<Map<String, Double>> ring = program.report(); ring.isPresent(); ring = program.report()) {
             if (!event.leaves || ring.get().get("nodes") == nodes - 1) {
@@ -208,7 +214,7 @@ public final class Failover implements Callable<Integer> {
         return text.toString();
     }
 
-    /** What an event did to a ring; where it was to stay, also how often it did not. */
+    /** Formats a table cell with the median and maximum, and the number of ring changes if only some rounds had one. */
     private String cell(final Samples samples) {
         if (samples.count() == 0) {
             return "ring unchanged";

@@ -13,14 +13,14 @@ import org.gatun.test.engines.ProcessFigures;
 import org.gatun.test.hosts.BridgedNetwork;
 import org.gatun.test.hosts.Host;
 
-/** Java programs that have JGroups inside, on hosts like those of the engines. */
+/** A ring of Java processes that embed JGroups, on the same kind of hosts as the engines. */
 final class JGroupsRing implements MeasuredRing {
     private final BridgedNetwork network;
     private final RingOptions options;
     private final int sender;
     private final List<Member> members = new ArrayList<>();
 
-    /** A program, and both ends of the talk with it. */
+    /** A member process with its standard input and output. */
     private record Member(Process process, BufferedWriter input, BufferedReader output) {
         void say(final String line) throws IOException {
             input.write(line);
@@ -73,7 +73,7 @@ final class JGroupsRing implements MeasuredRing {
 
     @Override
     public void join() {
-        // They are members as soon as they run.
+        // The processes join on startup.
     }
 
     private Member sender() {

@@ -8,14 +8,14 @@ import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.ProcessFigures;
 
-/** Engines that serve programs linked to libcpg. */
+/** A ring of engines driven by load generators linked to libcpg. */
 final class LibcpgRing implements MeasuredRing {
     private static final String GROUP = "gatun-bench";
 
     private final Path program = LoadProgram.build();
     private final Cluster cluster;
     private final Engine sender;
-    /** Answers what is sent. */
+    /** The engine whose client echoes the sender's messages. */
     private final Engine echo;
     private final List<LoadProgram> companions = new ArrayList<>();
 

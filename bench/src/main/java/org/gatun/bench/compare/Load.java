@@ -4,41 +4,38 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One kind of load on a ring, in one state of it, and what is read off it. See {@code cpgload.c} for the modes.
+ * A workload, the ring state in which it runs, and the metrics that it yields. See {@code cpgload.c} for the modes.
  *
- * @param bytes size of each message
+ * @param bytes the size of each message
  */
 record Load(State state, Mode mode, int bytes) {
     /** What is measured. */
     enum Mode {
-        /** The ring itself, without a load. */
+        /** Startup time and resource usage of the ring, without load. */
         RING,
-        /** From a message to its own delivery, one message after the other. */
+        /** Closed-loop latency from sending a message to its local delivery. */
         OWN,
-        /** The same to the delivery of another node's answer. */
+        /** Closed-loop latency from sending a message to the delivery of another node's reply. */
         TRIP,
-        /**
-         * Messages at a fixed rate, whatever becomes of those before: from the time at which each was due to its own
-         * delivery.
-         */
+        /** Open-loop latency at a fixed rate, from each message's scheduled send time to its local delivery. */
         OPEN,
-        /** As many messages as the ring takes. */
+        /** Maximum throughput. */
         RATE;
 
-        /** As the load programs call it. */
+        /** Returns the mode's name on the load generator's command line. */
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** What a ring is doing beside the load. */
+    /** The state of the ring while the workload runs. */
     enum State {
-        /** It has just started, and gets 20 messages a second: as clusters live. */
+        /** Just started, with 20 messages per second, as is typical in production. */
         COLD("just started, 20 messages a second"),
-        /** It has had load for a while, and has no other. */
+        /** Warmed up, with no background load. */
         WARM("after some load"),
-        /** Programs on all other nodes send as much as it takes. */
+        /** Saturated by senders on all other nodes. */
         BUSY("while the others saturate it");
 
         private final String text;
@@ -53,13 +50,10 @@ record Load(State state, Mode mode, int bytes) {
         }
     }
 
-    /**
-     * How long a ring takes from the start of its engines to quorum, and what they need then; and their memory after all
-     * loads.
-     */
+    /** The time from engine start to quorum, the resources used by then, and the memory after all workloads. */
     static final Load RING = new Load(State.COLD, Mode.RING, 0);
 
-    /** What the comparison measures, in this order. */
+    /** All workloads, in execution order. */
     static final List<Load> ALL = List.of(RING, new Load(State.COLD, Mode.OWN, 64), new Load(State.COLD, Mode.TRIP, 64),
         new Load(State.WARM, Mode.OWN, 64), new Load(State.WARM, Mode.TRIP, 64), new Load(State.WARM, Mode.OPEN, 64),
         new Load(State.WARM, Mode.RATE, 64), new Load(State.WARM, Mode.RATE, 1400),
@@ -68,7 +62,7 @@ record Load(State state, Mode mode, int bytes) {
     private static final List<Metric> LATENCY =
         List.of(latency("p50", true), latency("p90", false), latency("p99", true),
         latency("p99.9", false), latency("max", false));
-    /** Of some hundred messages, or a few thousand. */
+    /** The latency metrics for runs of only a few hundred or thousand messages. */
     private static final List<Metric> LATENCY_OF_FEW =
         List.of(latency("p50", true), latency("p90", false), latency("p99", true), latency("max", false));
     private static final List<Metric> RATE = List.of(new Metric("rate", "msg/s", 1, true, true),
@@ -78,14 +72,14 @@ record Load(State state, Mode mode, int bytes) {
         new Metric(Metric.PROCESSOR, "ms", 1, false, false), new Metric(Metric.LOADED, "MiB", 1, false, false));
 
     /**
-     * A number that is measured.
+     * A measured quantity.
      *
-     * @param divisor       from the measured number to the unit it is printed in
-     * @param moreIsBetter  true of rates
-     * @param required      whether it counts when the comparison is a test
+     * @param divisor converts the raw value to the printed unit
+     * @param moreIsBetter true for throughput
+     * @param required whether {@code --require} checks this metric
      */
     record Metric(String name, String unit, double divisor, boolean moreIsBetter, boolean required) {
-        /** Processor time of an engine, or of all for each message. */
+        /** The CPU time per engine, or of all engines per message. */
         static final String PROCESSOR = "processor";
         static final String LOADED = "memory after all loads";
 
@@ -107,12 +101,12 @@ record Load(State state, Mode mode, int bytes) {
         };
     }
 
-    /** Whether a ring of a single node cannot have it. */
+    /** Returns whether this workload needs more than one node. */
     boolean needsOthers() {
         return mode == Mode.TRIP || state == State.BUSY;
     }
 
-    /** Microseconds from a delivery to the next message, or of {@link Mode#OPEN} from one message to the next. */
+    /** Returns the microseconds between a delivery and the next send or, for {@link Mode#OPEN}, between sends. */
     int pause() {
         if (mode == Mode.OPEN) {
             return 1000;
@@ -121,14 +115,14 @@ record Load(State state, Mode mode, int bytes) {
     }
 
     /**
-     * How long to measure when {@code seconds} are wanted: for more than a hundred messages, or p99 would be the
-     * slowest of them.
+     * Returns the measurement time, extended if necessary to cover over 100 messages so that p99 is not simply the
+     * maximum.
      */
     double seconds(final double seconds) {
         return Math.max(seconds, 150 * pause() / 1e6);
     }
 
-    /** What is done, without the state. */
+    /** Returns a description of the workload without the ring state. */
     String task() {
         return switch (mode) {
             case OWN -> "self-delivery";

@@ -14,9 +14,9 @@ import org.gatun.test.engines.CPrograms;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.hosts.Layout;
 
-/** {@code cpgload.c}, built for this machine, as a process on an engine's host. One thread. */
+/** A {@code cpgload.c} load generator process, built locally and run on an engine's host. Not thread-safe. */
 final class LoadProgram implements AutoCloseable {
-    /** It says so, followed by milliseconds, where no message came back for long. */
+    /** Prefix of the line printed when delivery times out, followed by the milliseconds waited. */
     private static final String STALLED = "error=no delivery within ";
 
     private final Process process;
@@ -40,7 +40,7 @@ final class LoadProgram implements AutoCloseable {
         return CPrograms.buildLibcpgProgram(Layout.root().resolve("bench/src/main/c/cpgload.c"));
     }
 
-    /** Starts a program in a mode in which it sends nothing by itself, and waits until it has joined its group. */
+    /** Starts the program in a passive mode and waits until it has joined its group. */
     static LoadProgram companion(final Path program, final Engine engine, final String... arguments) {
         final LoadProgram companion = new LoadProgram(program, engine, List.of(arguments));
         final String line = companion.line();
@@ -51,12 +51,12 @@ final class LoadProgram implements AutoCloseable {
         return companion;
     }
 
-    /** Starts a program that sends messages of 64 KiB, as many as the ring takes. */
+    /** Starts a program that sends 64 KiB messages at the maximum rate. */
     static LoadProgram saturate(final Path program, final Engine engine, final String group) {
         return new LoadProgram(program, engine, List.of("rate", group, "65536", "0", "3600"));
     }
 
-    /** Runs a load to its end; returns the numbers it reports. */
+    /** Runs a workload to completion and returns the reported metrics. */
     static Map<String, Double> measure(final Path program, final Engine engine, final Load load, final String group,
         final double warmS, final double seconds) {
         try (LoadProgram run = new LoadProgram(program, engine,
@@ -69,13 +69,15 @@ final class LoadProgram implements AutoCloseable {
         }
     }
 
-    /** A ring that others saturate may keep a message for longer than the program waits: so long at least. */
+    /**
+     * Returns the timeout as a lower bound for every metric, when a saturated ring did not deliver a message in time.
+     */
     private static Map<String, Double> stalled(final Load load, final String line) {
         final double ns = Integer.parseInt(line.substring(STALLED.length()).split(" ")[0]) * 1e6;
         return load.metrics().stream().collect(Collectors.toMap(Load.Metric::name, metric -> ns));
     }
 
-    /** The numbers it reports next; none when it has ended. */
+    /** Returns the next reported metrics, or empty if the program has exited. */
     Optional<Map<String, Double>> report() {
         return report(line());
     }
@@ -87,7 +89,7 @@ final class LoadProgram implements AutoCloseable {
         return Optional.ofNullable(line).map(LoadProgram::numbers);
     }
 
-    /** Those of a line of NAME=VALUE. */
+    /** Parses a line of NAME=VALUE pairs. */
     static Map<String, Double> numbers(final String line) {
         final Map<String, Double> numbers = new HashMap<>();
         for (final String part : line.split(" ")) {

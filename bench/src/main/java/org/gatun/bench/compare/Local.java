@@ -17,8 +17,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bench local}: what a Java program waits for its engine where the network takes no time, as the ring has one
- * node.
+ * {@code bench local}: measures the round-trip latency between a Java client and its engine on a single-node ring,
+ * without network delay.
  */
 @Command(name = "local", mixinStandardHelpOptions = true,
     description = "Measures the round-trip latency of 64-byte messages that a Java program sends to itself, one "
@@ -53,7 +53,7 @@ public final class Local implements Callable<Integer> {
     public Integer call() {
         final Map<Way, Map<String, Samples>> results = new EnumMap<>(Way.class);
         for (int round = 0; round < rounds; round++) {
-            // Each goes first in every other round.
+            // Alternate the order in each round.
             for (final Way way : round % 2 == 0 ? ways : ways.reversed()) {
                 final Map<String, Samples> samples = results.computeIfAbsent(way, key -> new HashMap<>());
                 measure(way).forEach((name, value) ->
@@ -100,7 +100,7 @@ public final class Local implements Callable<Integer> {
     private List<String> command(final Way way) {
         return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
-            // Aeron's buffers.
+            // Required by Aeron's buffers.
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
             LocalProgram.class.getName(), way.name(), Integer.toString(BYTES), Double.toString(warm),
             Double.toString(seconds));

@@ -14,8 +14,8 @@ import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Processes;
 
 /**
- * What this program, and so all that it starts, runs on: it may use fewer processors than there are, after {@code
- * taskset}. Stateless.
+ * Describes the hardware and software that the benchmark runs on, taking CPU affinity ({@code taskset}) into account.
+ * Stateless.
  */
 final class Machine {
     private static final int MASK_BYTES = 1024;
@@ -23,7 +23,7 @@ final class Machine {
     private Machine() {
     }
 
-    /** The numbers of the processors that may be used, ascending. */
+    /** Returns the CPUs in this process's affinity mask, in ascending order. */
     static List<Integer> processors() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment mask = arena.allocate(MASK_BYTES, Long.BYTES);
@@ -32,7 +32,7 @@ final class Machine {
         }
     }
 
-    /** As "1 of 4 processors". */
+    /** Returns a description of the usable and total number of CPUs. */
     static String hardware() {
         final int used = processors().size();
         try (Stream<String> lines = Files.lines(Path.of("/proc/cpuinfo"))) {

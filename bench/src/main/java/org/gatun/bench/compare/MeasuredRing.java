@@ -2,33 +2,33 @@ package org.gatun.bench.compare;
 
 import java.util.Map;
 
-/** A ring that loads are put on. One thread. */
+/** A ring under benchmark. Not thread-safe. */
 interface MeasuredRing extends AutoCloseable {
-    /** The node that answers the one that sends. */
+    /** Returns the node that echoes the given sender's messages. */
     static int echo(final int sender, final int nodes) {
         return sender % nodes + 1;
     }
 
-    /** Starts it, and returns when all nodes are one ring. */
+    /** Starts all nodes and waits until they form one ring. */
     void start();
 
-    /** Starts the programs that answer or listen on the nodes that do not send. */
+    /** Starts the echo and sink programs on the nodes other than the sender. */
     void join();
 
     /**
-     * Has the sender send, and returns what it reports.
+     * Runs a workload on the sender and returns the reported metrics.
      *
-     * @param warmS seconds of the load before those that count
+     * @param warmS the warm-up time in seconds
      */
     Map<String, Double> measure(Load load, double warmS, double seconds);
 
-    /** From now on all other nodes send messages of 64 KiB, as many as the ring takes. */
+    /** Makes all nodes except the sender start sending 64 KiB messages at the maximum rate. */
     void saturate();
 
-    /** What all nodes have taken of the processors so far. */
+    /** Returns the total CPU time used by all nodes so far. */
     double processorMs();
 
-    /** The largest resident size of a node. */
+    /** Returns the largest resident set size of any node. */
     long residentKib();
 
     @Override

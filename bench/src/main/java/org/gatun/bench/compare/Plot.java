@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
 
-/** Draws how many times better or worse Gatun is than the others. Stateless. */
+/** Draws an SVG bar chart of Gatun's performance relative to the other contenders. Stateless. */
 final class Plot {
     private static final int WIDTH = 1000;
     private static final int ROW = 20;
     private static final int TOP = 84;
     private static final int LABEL = 16;
-    /** Where equal is, and how far a factor of two is from there. */
+    /** The x coordinate of ratio 1, followed by the bar length for a factor of two. */
     private static final int AXIS = 560;
     private static final int DOUBLE = 30;
     private static final int FIGURES = 790;
-    /** Further bars end at the edge of their room. */
+    /** Longer bars are clipped. */
     private static final double DOUBLINGS_MAX = 5;
     private static final double WORSE_MAX = 2;
     private static final List<String> BETTER = List.of("#2a9d8f", "#8ecfc6");
@@ -27,7 +27,11 @@ final class Plot {
     private Plot() {
     }
 
-    /** @param conditions of the measurement, and the machine */
+    /**
+     * Writes the chart to a file.
+     *
+     * @param conditions a description of the measurement and the machine
+     */
     static void write(final Path file, final Results results, final String conditions) {
         final StringBuilder body = new StringBuilder();
         int y = TOP;

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** What every round measured, for each contender, and the medians and ratios of it. One thread. */
+/** The samples of all rounds for each contender, with their medians and ratios. Not thread-safe. */
 final class Results {
     private final List<Load> loads;
     private final Map<Contender, Map<String, Samples>> values = new EnumMap<>(Contender.class);
@@ -36,14 +36,14 @@ final class Results {
         return loads;
     }
 
-    /** Those that Gatun is compared with; none where it was not measured itself. */
+    /** Returns the contenders that Gatun is compared with, or an empty list if Gatun was not measured. */
     List<Contender> others() {
         final Set<Contender> measured = values.keySet();
         return measured.contains(Contender.GATUN)
             ? measured.stream().filter(contender -> contender != Contender.GATUN).toList() : List.of();
     }
 
-    /** The middle of all rounds, NaN when there is none. */
+    /** Returns the median of all rounds, or NaN if there are no samples. */
     double median(final Contender contender, final Load load, final Load.Metric metric) {
         return samples(contender, load, metric).median();
     }
@@ -52,18 +52,18 @@ final class Results {
         return values.getOrDefault(contender, Map.of()).getOrDefault(key(load, metric), new Samples());
     }
 
-    /** Median of Gatun over that of another; NaN when one of them was not measured. */
+    /** Returns Gatun's median divided by the other's, or NaN if either was not measured. */
     double ratio(final Contender other, final Load load, final Load.Metric metric) {
         return median(Contender.GATUN, load, metric) / median(other, load, metric);
     }
 
-    /** Whether Gatun is at least as good. */
+    /** Returns whether Gatun is at least as good as the other contender. */
     boolean isMet(final Contender other, final Load load, final Load.Metric metric) {
         final double ratio = ratio(other, load, metric);
         return metric.moreIsBetter() ? ratio >= 1.0 : ratio <= 1.0;
     }
 
-    /** The required ratios to C corosync that are missed, described. */
+    /** Returns a description of each required metric in which Gatun is worse than C corosync. */
     List<String> missed() {
         final List<String> missed = new ArrayList<>();
         for (final Load load : loads) {
@@ -77,7 +77,7 @@ final class Results {
         return missed;
     }
 
-    /** Medians with the range of the rounds, and Gatun's ratios to the others, as a table. */
+    /** Returns a table of medians, ranges and Gatun's ratios to the other contenders. */
     String table() {
         final StringBuilder text =
             new StringBuilder(String.format(Locale.ROOT, "%-64s %6s %-9s %-6s", "load", "bytes", "", "unit"));

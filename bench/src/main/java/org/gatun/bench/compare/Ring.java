@@ -3,11 +3,11 @@ package org.gatun.bench.compare;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.Transport;
 
-/** What joins the nodes of a measured ring. */
+/** The transport and encryption of a benchmarked ring. */
 enum Ring {
     UDPU("udpu", ClusterSettings.DEFAULT.withTransport(Transport.UDPU_IPV4)),
     KNET("knet, not encrypted", ClusterSettings.DEFAULT.withTransport(Transport.KNET_IPV4)),
-    /** As with {@code secauth: on}. */
+    /** Encrypted knet, as with {@code secauth: on}. */
     SEALED("knet, aes256 and sha256 by nss", KNET.settings.with(ClusterSettings.crypto("nss", "aes256", "sha256")));
 
     private final String description;

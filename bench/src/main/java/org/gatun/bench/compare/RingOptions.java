@@ -3,13 +3,13 @@ package org.gatun.bench.compare;
 import java.util.List;
 
 /**
- * How the nodes of a ring run.
+ * The size and scheduling options of a benchmarked ring.
  *
- * @param realTime engines have real-time priority
- * @param pinned   each node has one processor, the first the first, as far as there are some
+ * @param realTime whether the engines run with real-time priority
+ * @param pinned whether each node is pinned to one CPU, assigned round-robin
  */
 record RingOptions(int nodes, boolean realTime, boolean pinned) {
-    /** A command before that of node {@code nodeId}, or none. */
+    /** Returns the command prefix that pins the node to its CPU, or an empty array without pinning. */
     String[] wrapper(final int nodeId) {
         final List<Integer> processors = Machine.processors();
         return pinned ? new String[] {"taskset", "-c", processors.get((nodeId - 1) % processors.size()).toString()}

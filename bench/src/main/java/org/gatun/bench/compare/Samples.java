@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** What several rounds measured of one thing. One thread. */
+/** The values of one metric over several rounds. Not thread-safe. */
 final class Samples {
     private final List<Double> ascending = new ArrayList<>();
 
@@ -17,18 +17,18 @@ final class Samples {
         return ascending.size();
     }
 
-    /** The middle, NaN when there is none. */
+    /** Returns the median, or NaN if there are no samples. */
     double median() {
         final int count = ascending.size();
         return count == 0 ? Double.NaN : (ascending.get((count - 1) / 2) + ascending.get(count / 2)) / 2;
     }
 
-    /** The smallest, NaN when there is none. */
+    /** Returns the minimum, or NaN if there are no samples. */
     double min() {
         return ascending.isEmpty() ? Double.NaN : ascending.getFirst();
     }
 
-    /** The largest, NaN when there is none. */
+    /** Returns the maximum, or NaN if there are no samples. */
     double max() {
         return ascending.isEmpty() ? Double.NaN : ascending.getLast();
     }

@@ -13,8 +13,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bench scale}: the memory of an engine by the number of nodes in its list. Only that one runs, so any machine
- * has room for large clusters.
+ * {@code bench scale}: measures an engine's memory usage as a function of the node list size. Only one engine runs, so
+ * large clusters can be measured on any machine.
  */
 @Command(name = "scale", mixinStandardHelpOptions = true,
     description =
@@ -22,9 +22,9 @@ import picocli.CommandLine.Option;
             + "memory use. Needs root. To measure whole rings by size, use compare or failover with --nodes, or "
             + "gatun sim --scale.")
 public final class Scale implements Callable<Integer> {
-    /** As the last byte of an address tells nodes apart. */
+    /** Limited because node addresses differ only in their last byte. */
     private static final int NODES_MAX = 254;
-    /** Until an engine has tried to reach all others. */
+    /** Time for the engine to try to contact all other nodes. */
     private static final int SETTLE_S = 5;
 
     @Option(names = "--nodes", split = ",", defaultValue = "3,32,64,128", paramLabel = "N",
@@ -68,7 +68,7 @@ public final class Scale implements Callable<Integer> {
         }
     }
 
-    /** All nodes but the first, whose hosts do not exist. */
+    /** Returns node list entries for all nodes except the first. Their hosts do not exist. */
     private static String others(final int nodes) {
         final StringBuilder text = new StringBuilder();
         for (int id = 2; id <= nodes; id++) {

@@ -5,14 +5,15 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps the processors from sleeping, without taking time that anybody else wants. One thread. */
+/** Keeps CPUs out of sleep states by running an idle-priority busy loop on each. Not thread-safe. */
 final class Wakefulness {
     private final List<Process> spinners = new ArrayList<>();
 
     Wakefulness(final boolean wanted) {
         for (final int processor : wanted ? Machine.processors() : List.<Integer>of()) {
             try {
-                // SCHED_IDLE, in a session of its own: sessions share the processors equally, whatever runs in them.
+                // Use SCHED_IDLE in a separate session: autogrouping shares CPU time equally between sessions,
+                // regardless of priority.
                 spinners.add(new ProcessBuilder("setsid", "taskset", "-c", Integer.toString(processor),
                     "chrt", "-i", "0", "sh", "-c", "echo 19 >/proc/self/autogroup 2>/dev/null; while :; do :; done")
                     .start());

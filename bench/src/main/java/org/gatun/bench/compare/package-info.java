@@ -1,6 +1,5 @@
 /**
- * The comparison of engines: rings of each kind in turn, of the same shape and under the same load, or the same
- * failures, by the same libcpg program.
- * One thread; uses the kit of the whole-system tests for hosts and engines.
+ * Benchmarks that compare engines. Rings of each kind run alternately with the same topology, workload or faults,
+ * driven by the same libcpg program. Single-threaded. Hosts and engines come from the system test kit.
  */
 package org.gatun.bench.compare;

@@ -21,12 +21,11 @@ import org.jgroups.Receiver;
 import org.jgroups.View;
 
 /**
- * A node of a JGroups cluster in which all get all messages in one order (SEQUENCER), with the stack that JGroups comes
- * with, and the loads that {@code cpgload.c} puts on a group of libcpg.
+ * A JGroups node that uses the bundled total-order stack (SEQUENCER) and runs the same workloads as {@code cpgload.c}.
  *
- * <p>Arguments: the number of nodes, and {@code echo} for the node that answers. It prints {@code ready} when all nodes
- * are there. Each line of its input is then a load, {@code own|trip|open|rate SIZE WARM SECONDS PAUSE} with seconds and
- * microseconds, answered by one line of NAME=VALUE; it ends with its input.
+ * <p>The arguments are the number of nodes and, for the echoing node, {@code echo}. It prints {@code ready} once all
+ * nodes have joined. Each input line then specifies a workload, {@code own|trip|open|rate SIZE WARM SECONDS PAUSE},
+ * with the pause in microseconds, and produces one line of NAME=VALUE pairs. It exits at end of input.
  */
 public final class JGroupsMember implements Receiver {
     private static final String STACK = "sequencer.xml";
@@ -34,7 +33,7 @@ public final class JGroupsMember implements Receiver {
     private static final byte OWN = 1;
     private static final byte REQUEST = 2;
     private static final byte REPLY = 3;
-    /** An own one that counts in an open loop; its number is the time at which it was due. */
+    /** A measured open-loop message, whose index is its scheduled send time. */
     private static final byte DUE = 4;
     private static final int PR_SET_TIMERSLACK = 29;
     private static final double NS_PER_S = 1e9;
@@ -46,9 +45,9 @@ public final class JGroupsMember implements Receiver {
     private final boolean echoes;
     private final Thread sender = Thread.currentThread();
     private final ExecutorService answering = Executors.newSingleThreadExecutor();
-    /** Of the messages of one load. */
+    /** The latencies of the current workload. */
     private final Histogram samples = new Histogram(3);
-    /** Own messages that came back, and the numbers of the last own message and the last answer. */
+    /** The number of own messages delivered, followed by the indexes of the last own message and the last reply. */
     private volatile long delivered;
     private volatile long lastOwn;
     private volatile long lastReply;
@@ -61,10 +60,10 @@ public final class JGroupsMember implements Receiver {
         channel.connect(CLUSTER);
     }
 
-    /** See the class. */
+    /** Runs the node; the class comment describes the arguments. */
     public static void main(final String[] args) throws Exception {
         final PrintStream answers = System.out;
-        // JGroups writes there, too.
+        // JGroups also writes to standard output.
         System.setOut(System.err);
         final JGroupsMember member = new JGroupsMember(Integer.parseInt(args[0]), args.length > 1);
         member.complete.await();
@@ -96,7 +95,7 @@ public final class JGroupsMember implements Receiver {
             lastReply = index;
             LockSupport.unpark(sender);
         } else if (kind == REQUEST && echoes) {
-            // Not on the thread that delivers: what is sent may wait for what that has to take.
+            // Reply on another thread: a send may block until the delivery thread makes progress.
             answering.execute(() -> send(REPLY, index, message.getLength()));
         }
     }
@@ -145,7 +144,7 @@ public final class JGroupsMember implements Receiver {
     }
 
     private String openLoop(final int size, final long startNs, final long endNs, final long intervalNs) {
-        // The kernel would wake the thread up to 50 us late, to save power.
+        // The default timer slack would delay wake-ups by up to 50 us.
         Errno.check("prctl", Processes.prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0));
         long dueNs = System.nanoTime();
         for (; dueNs - endNs < 0; dueNs += intervalNs) {
@@ -159,7 +158,7 @@ public final class JGroupsMember implements Receiver {
         return percentiles();
     }
 
-    /** Each delivery wakes the thread. */
+    /** Sleeps until the deadline, parking again after each wake-up caused by a delivery. */
     private static void sleepUntil(final long deadlineNs) {
         for (long leftNs = deadlineNs - System.nanoTime(); leftNs > 0; leftNs = deadlineNs - System.nanoTime()) {
             LockSupport.parkNanos(leftNs);
@@ -172,7 +171,11 @@ public final class JGroupsMember implements Receiver {
             + " p99.9=" + samples.getValueAtPercentile(99.9) + " max=" + samples.getMaxValue();
     }
 
-    /** Gives up after ten seconds: {@code false}. */
+    /**
+     * Waits for a message to be delivered.
+     *
+     * @return false if it was not delivered within ten seconds
+     */
     private boolean awaitDelivery(final byte kind, final long index, final long fromNs) {
         while ((kind == OWN ? lastOwn : lastReply) != index) {
             final long leftNs = fromNs + STALL_NS - System.nanoTime();
@@ -185,8 +188,8 @@ public final class JGroupsMember implements Receiver {
     }
 
     /**
-     * The flow control of the stack holds the sender back, but lets others fall behind: what counts is over when
-     * another node, if there is one, answers to the last message.
+     * Measures throughput. Flow control throttles the sender but lets receivers lag, so the measurement ends when
+     * another node, if there is one, has replied to the last message.
      */
     private String rate(final int size, final long startNs, final long endNs) {
         long countedFrom = -1;

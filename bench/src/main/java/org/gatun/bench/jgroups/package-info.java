@@ -1,2 +1,2 @@
-/** A node of JGroups under the load that the engines get. */
+/** A JGroups node that runs the same workloads as the engines, for comparison. */
 package org.gatun.bench.jgroups;

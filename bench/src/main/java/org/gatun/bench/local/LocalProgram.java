@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Sends messages to itself, the next one when the last is back. Arguments: the {@link Way}, bytes of a message, seconds
- * that do not count, and seconds that do. Prints one line of NAME=VALUE in nanoseconds.
+ * Measures closed-loop latency by sending messages to itself. The arguments are the {@link Way}, the message size, the
+ * warm-up seconds and the measurement seconds. Prints one line of NAME=VALUE pairs in nanoseconds.
  */
 public final class LocalProgram {
     private static final double NS_PER_S = TimeUnit.SECONDS.toNanos(1);
@@ -14,10 +14,10 @@ public final class LocalProgram {
     private LocalProgram() {
     }
 
-    /** See the class. */
+    /** Runs the measurement; the class comment describes the arguments. */
     public static void main(final String[] args) {
         final PrintStream answers = System.out;
-        // The engine's log goes there, too.
+        // The engine also logs to standard output.
         System.setOut(System.err);
         final Histogram samples = new Histogram(3);
         try (Way.Trip trip = Way.valueOf(args[0]).open(Integer.parseInt(args[1]))) {

@@ -18,16 +18,16 @@ import org.gatun.embedded.GatunEngine;
 import org.gatun.ipc.ClientEndpoint;
 import org.gatun.ipc.IpcEndpoint;
 
-/** What a message passes on its way from a program to another thread and back. */
+/** The path that a message takes from the benchmark to another thread and back. */
 public enum Way {
-    /** The daemon of this host. */
+    /** Through the local daemon. */
     DAEMON("Gatun's daemon") {
         @Override
         Trip open(final int bytes) {
             return new GroupTrip(IpcEndpoint.abstractNames(), bytes, () -> { });
         }
     },
-    /** An engine in the program. */
+    /** Through an embedded engine. */
     PROCESS("embedded Gatun") {
         @Override
         Trip open(final int bytes) {
@@ -35,7 +35,7 @@ public enum Way {
             return new GroupTrip(engine.endpoint(), bytes, engine::close);
         }
     },
-    /** Aeron's shared memory, and a thread that sends each message back. Who waits there does not sleep at first. */
+    /** Through Aeron IPC and an echo thread. Waiting threads spin before they park. */
     AERON("Aeron IPC (busy spin)") {
         @Override
         Trip open(final int bytes) {
@@ -55,9 +55,9 @@ public enum Way {
 
     abstract Trip open(int bytes);
 
-    /** Sends messages one after the other, each when the last is back. One thread. */
+    /** Performs round trips one at a time. Not thread-safe. */
     interface Trip extends AutoCloseable {
-        /** Sends one and waits until it is back. */
+        /** Sends one message and waits for its return. */
         void make();
 
         @Override

@@ -1,2 +1,2 @@
-/** A Java program that measures the way to its engine and back, without a network. */
+/** A Java program that measures the round trip to its engine without a network. */
 package org.gatun.bench.local;

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code bench micro}: the JMH benchmarks, with the bytes that each operation allocates. */
+/** {@code bench micro}: runs the JMH benchmarks and reports time and allocated bytes per operation. */
 @Command(name = "micro", mixinStandardHelpOptions = true,
     description = "Runs the JMH micro-benchmarks, each against a baseline. Times and allocated bytes are per "
         + "operation.")

@@ -30,8 +30,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Kernel calls by FFM beside the JDK's own way to the same call: clock, a poll that finds nothing, and datagrams of 64
- * bytes to a socket of this process on the loopback interface, which drops them when its buffer is full.
+ * Compares system calls made through FFM with their JDK equivalents: reading the clock, an empty poll, and sending
+ * 64-byte datagrams over loopback to a local socket that drops them once its buffer is full.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -1,5 +1,5 @@
 /**
- * Micro-benchmarks, each beside a baseline that does the least the job could cost. Those of package-private classes
- * stand in the package of their class, below {@code org.gatun.engine} and {@code org.gatun.ipc} of this source tree.
+ * Microbenchmarks, each with a baseline that shows the minimum cost of the operation. Benchmarks of package-private
+ * classes are in those classes' packages, under {@code org.gatun.engine} and {@code org.gatun.ipc} in this source tree.
  */
 package org.gatun.bench.micro;

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import org.gatun.client.Cfg;
 import org.gatun.client.CsException;
 
-/** Addresses of nodes in words. */
+/** Formats node addresses. */
 final class Addresses {
     private Addresses() {
     }
@@ -15,7 +15,7 @@ final class Addresses {
         return addresses.stream().map(InetAddress::getHostAddress).collect(Collectors.joining(" "));
     }
 
-    /** A node's addresses with blanks between them; empty if there is no such node. */
+    /** Returns a node's addresses separated by spaces, or an empty string if there is no such node. */
     static String text(final Cfg cfg, final int nodeId) {
         try {
             return text(cfg.nodeAddresses(nodeId));

@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code gatun adopt}: whether a node that runs C corosync can change to Gatun now, and how. */
+/**
+ * The {@code gatun adopt} command, which checks whether a C corosync node is ready to migrate to Gatun and prints the
+ * commands to do so.
+ */
 @Command(name = "adopt",
     description =
     {"Checks whether this node can migrate from C corosync to Gatun now. Lists the differences in behaviour and "

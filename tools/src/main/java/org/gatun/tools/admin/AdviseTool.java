@@ -9,7 +9,7 @@ import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code gatun advise}: proposes timers that fit what the ring and its nodes take. */
+/** The {@code gatun advise} command, which recommends timeouts based on measured ring latency and node pauses. */
 @Command(name = "advise",
     description =
     {"Measures message latency and process pauses, then proposes a token timeout and shows the resulting time to "

@@ -18,7 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code corosync-blackbox}: has the engine write its last log lines, of every priority, and prints them. */
+/**
+ * The {@code corosync-blackbox} command, which makes the engine dump its recent log records of all priorities, and
+ * prints them.
+ */
 @Command(name = "blackbox", aliases = "corosync-blackbox",
     description =
         "Dumps and prints the engine's most recent log messages, including those below the configured log "
@@ -56,10 +59,10 @@ public final class BlackboxTool extends Tool {
         return 0;
     }
 
-    /** Has the engine write a file, and says which. */
+    /** Makes the engine write a blackbox file and returns the file's path. */
     private static Path trigger() throws CsException {
         try (Cmap cmap = Cmap.open(endpoint(), CmapMap.ICMAP)) {
-            // The engine acts when the value changes.
+            // The engine reacts only when the value changes.
             final CmapValue value = CmapValue.ofString(Instant.now().toString());
             for (final String key : TRIGGERS) {
                 final CsError error = cmap.set(key, value);

@@ -11,7 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code corosync-cfgtool}: links, nodes, reload, shutdown. Of several actions the last one is done. */
+/**
+ * The {@code corosync-cfgtool} command, which shows links and nodes, reloads the configuration and shuts nodes down. If
+ * several actions are given, the last one wins.
+ */
 @Command(name = "cfgtool", aliases = "corosync-cfgtool",
     description = "Shows the status of the engine and controls it. If several actions are given, only the last "
         + "is performed.")

@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code gatun check}: compares configuration files of several nodes with each other and with what runs. */
+/**
+ * The {@code gatun check} command, which compares the configuration files of several nodes with each other and with the
+ * running engine.
+ */
 @Command(name = "check",
     description =
     {"Compares the configuration files and authentication keys of several nodes. Shows what reloading the first "

@@ -10,7 +10,7 @@ import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
-/** Changes of the map by {@code corosync-cmapctl}. One thread. */
+/** The operations of {@code corosync-cmapctl} that modify the map. Not thread-safe. */
 final class CmapEdits {
     private final Cmap cmap;
     private final Output output;
@@ -20,10 +20,14 @@ final class CmapEdits {
         this.output = output;
     }
 
-    /** @throws ToolFailure if the value is wrong or the key cannot be set */
+    /**
+     * Parses a value and sets a key to it.
+     *
+     * @throws ToolFailure if the value is invalid or the key cannot be set
+     */
     void set(final String key, final String type, final String value) {
         final CmapValue parsed = CmapText.parse(type, value);
-        // The C tool cannot map an empty file, and has no value then.
+        // Like the C tool, which cannot mmap an empty file, rejects an empty binary value.
         final boolean isNone = parsed.type() == CmapType.BINARY && parsed.bytes().length == 0;
         final CsError error = isNone ? CsError.INVALID_PARAM : cmap.set(key, parsed);
         if (error != CsError.OK) {
@@ -35,7 +39,11 @@ final class CmapEdits {
         return "Can't delete key " + key + ". Error " + error.symbol();
     }
 
-    /** @throws ToolFailure if the key cannot be deleted */
+    /**
+     * Deletes a key.
+     *
+     * @throws ToolFailure if the key cannot be deleted
+     */
     void delete(final String key) {
         final CsError error = cmap.delete(key);
         if (error != CsError.OK) {
@@ -43,7 +51,7 @@ final class CmapEdits {
         }
     }
 
-    /** Reports those keys that cannot be deleted, and goes on. */
+    /** Deletes all keys with a prefix. Reports each key that cannot be deleted and continues. */
     void deletePrefix(final String prefix) throws CsException {
         for (final String key : cmap.keys(prefix)) {
             final CsError error = cmap.delete(key);
@@ -54,9 +62,9 @@ final class CmapEdits {
     }
 
     /**
-     * Carries out the lines of a settings file; one that cannot be read is reported, no more.
+     * Applies the lines of a settings file. An unreadable file is reported but is not a failure.
      *
-     * @throws ToolFailure at the first line that sets and cannot
+     * @throws ToolFailure at the first line whose key cannot be set
      */
     void load(final String file) throws CsException {
         final String text;

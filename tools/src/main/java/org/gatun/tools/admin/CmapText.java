@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.gatun.client.CmapType;
 import org.gatun.client.CmapValue;
 
-/** Values of the map as {@code corosync-cmapctl} writes and reads them. Stateless. */
+/** Formats and parses cmap values in the syntax of {@code corosync-cmapctl}. Stateless. */
 final class CmapText {
     private static final Pattern INTEGER = Pattern.compile("\\s*([+-]?[0-9]+).*", Pattern.DOTALL);
     private static final Pattern REAL = Pattern.compile(
@@ -22,14 +22,14 @@ final class CmapText {
     private CmapText() {
     }
 
-    /** Prints {@code key (type) = value} and a line end; without key and type if {@code isQuiet}. */
+    /** Prints {@code key (type) = value} and a newline. Omits the key and type if {@code isQuiet} is set. */
     static void print(final Output output, final String key, final CmapValue value, final boolean isQuiet,
         final boolean isBinary) {
         if (!isQuiet) {
             output.print(key).print(" (");
         }
         if (value.type() == CmapType.BINARY) {
-            // Also when only the value is asked for, as the C tool does it.
+            // Printed even in quiet mode, as the C tool does.
             output.print("bin)");
             if (isBinary) {
                 final byte[] bytes = value.bytes();
@@ -59,7 +59,7 @@ final class CmapText {
         }
     }
 
-    /** As C's {@code %lf} prints it. */
+    /** Formats a number like C's {@code %lf}. */
     static String real(final double number) {
         if (Double.isNaN(number)) {
             return "nan";
@@ -71,9 +71,9 @@ final class CmapText {
     }
 
     /**
-     * A value from the words of a command line or a file.
+     * Parses a value from a type name and its text.
      *
-     * @throws ToolFailure if the words are none
+     * @throws ToolFailure if the type is unknown or the text is invalid
      */
     static CmapValue parse(final String typeWord, final String text) {
         final CmapType type = CmapType.ofWord(typeWord);
@@ -113,7 +113,10 @@ final class CmapText {
         return Double.parseDouble(digits.contains("x") && !digits.contains("p") ? digits + "p0" : digits);
     }
 
-    /** As scanf reads it: the digits in front; 64-bit numbers stop at the ends of their range, others must be in it. */
+    /**
+     * Parses the leading digits like scanf. 64-bit values saturate at the limits of their range; smaller types must be
+     * within range.
+     */
     private static long integer(final CmapType type, final String text) {
         final Matcher matcher = INTEGER.matcher(text);
         if (!matcher.matches()) {
@@ -122,7 +125,7 @@ final class CmapText {
         final BigInteger number = new BigInteger(matcher.group(1).replace("+", ""));
         final int bits = 8 * type.length();
         if (type == CmapType.UINT64) {
-            // A sign makes it wrap, as strtoull does.
+            // A negative value wraps around, as with strtoull.
             return number.abs().bitLength() > bits ? -1 : number.longValue();
         }
         final BigInteger max = BigInteger.ONE.shiftLeft(type.isSigned() ? bits - 1 : bits).subtract(BigInteger.ONE);

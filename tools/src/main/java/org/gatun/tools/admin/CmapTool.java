@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code corosync-cmapctl}: reads, writes and watches the maps. */
+/** The {@code corosync-cmapctl} command, which reads, writes and tracks cmap keys. */
 @Command(name = "cmapctl", aliases = "corosync-cmapctl",
     description =
         "Reads, writes and tracks the configuration map. Without an action, lists the keys with the given "
@@ -203,7 +203,7 @@ public final class CmapTool extends Tool {
         for (final String prefix : words.isEmpty() ? List.of("") : words) {
             for (final String key : cmap.keys(prefix)) {
                 isEmpty = false;
-                // A key may go between the list and its value.
+                // A key may be deleted after it was listed.
                 final CmapValue value = retry(() -> cmap.find(key)).orElse(null);
                 if (value != null) {
                     show(key, value, json);
@@ -222,7 +222,7 @@ public final class CmapTool extends Tool {
         json.object().field("key", key).field("type", value.type().word()).name("value");
         switch (value.type()) {
             case STRING, BINARY -> json.value(value.toString());
-            // JSON has no number for these.
+            // JSON cannot represent NaN or infinity as a number.
             case FLOAT, DOUBLE -> {
                 if (Double.isFinite(value.asDouble())) {
                     json.plain(value);

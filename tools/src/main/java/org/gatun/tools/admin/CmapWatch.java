@@ -13,8 +13,8 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
 /**
- * Shows changes until standard input ends or has a line that starts with q. A thread of its own waits for changes and
- * prints them; the caller's waits for input.
+ * Prints changes of cmap keys until standard input is closed or has a line that starts with q. A background thread
+ * prints the changes while the calling thread reads the input.
  */
 final class CmapWatch {
     private final Cmap cmap;
@@ -45,7 +45,7 @@ final class CmapWatch {
         dispatcher.setDaemon(true);
         dispatcher.start();
         awaitEnd();
-        // The dispatcher is inside the connection, which ends with the process.
+        // The dispatcher thread is still using the connection, so exit without closing it.
         output.flush();
         Runtime.getRuntime().halt(0);
     }
@@ -58,7 +58,7 @@ final class CmapWatch {
                 line = in.readLine();
             }
         } catch (final IOException e) {
-            // Input that cannot be read any more has ended.
+            // A read error counts as end of input.
         }
     }
 

@@ -2,7 +2,7 @@ package org.gatun.tools.admin;
 
 import java.util.Locale;
 
-/** How the C tools show bytes that need not be text. */
+/** Escapes binary data for display, in the format of the C tools. */
 final class Escapes {
     private static final int FIRST_PRINTABLE = 0x20;
     private static final int DELETE = 0x7f;
@@ -11,8 +11,8 @@ final class Escapes {
     }
 
     /**
-     * Printable ASCII as it is, the backslash doubled, other bytes as {@code \xHH}. The C tools print a byte as the
-     * number that a signed char is, so that those from 0x80 on have eight digits: {@code \xFFFFFF80}.
+     * Returns printable ASCII unchanged, backslashes doubled, and other bytes as {@code \xHH}. Like the C tools, it
+     * sign-extends bytes, so those from 0x80 have eight digits: {@code \xFFFFFF80}.
      */
     static String escape(final byte[] bytes, final int length) {
         final StringBuilder text = new StringBuilder(length);

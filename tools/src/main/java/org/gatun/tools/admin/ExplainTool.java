@@ -5,20 +5,20 @@ import org.gatun.engine.runtime.logging.LogMessage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code gatun explain}: says what a line of the engine's log means. */
+/** The {@code gatun explain} command, which explains a line of the engine's log. */
 @Command(name = "explain",
     description =
     {"Explains a Gatun or corosync log message and what to do about it. Without an argument, prints all messages "
         + "as Markdown."})
 public final class ExplainTool extends HelpfulTool {
-    /** The subsystem, which stands before the text. */
+    /** Matches the prefix of a log line, up to and including the subsystem name. */
     private static final String HEAD = "^.*?\\[[A-Z]+ *] ";
 
     @Parameters(paramLabel = "<line>", arity = "0..*",
         description = "A log line, with or without its prefix, or a message id.")
     private List<String> words = List.of();
 
-    /** All messages, as {@code docs/MESSAGES.md} has them. */
+    /** Returns the catalog of all log messages, in the Markdown of {@code docs/MESSAGES.md}. */
     static String markdown() {
         final StringBuilder text = new StringBuilder();
         String part = "";
@@ -49,7 +49,7 @@ public final class ExplainTool extends HelpfulTool {
         return 0;
     }
 
-    /** Answers {@code null} if there is none. */
+    /** Returns the message that matches a log line or a message id, or {@code null} if there is none. */
     static LogMessage find(final String line) {
         final LogMessage.Found found = LogMessage.find(line.replaceFirst(HEAD, "").strip());
         return found != null ? found.message()

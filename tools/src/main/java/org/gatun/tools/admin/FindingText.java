@@ -5,14 +5,14 @@ import java.util.Locale;
 import org.gatun.tools.check.Finding;
 import org.gatun.tools.text.Json;
 
-/** Prints findings, for people and for programs. Stateless. */
+/** Prints the findings of a check as text or JSON. Stateless. */
 final class FindingText {
     private static final int LEVEL_WIDTH = 9;
 
     private FindingText() {
     }
 
-    /** Those that are worst come first, below the title. */
+    /** Prints the title and then the findings, most severe first. */
     static void print(final Output output, final String whenEmpty, final String title, final List<Finding> findings) {
         output.line(findings.isEmpty() ? whenEmpty : title);
         for (final Finding.Level level : Finding.Level.values()) {
@@ -21,7 +21,7 @@ final class FindingText {
         }
     }
 
-    /** As an array. */
+    /** Writes the findings as a JSON array. */
     static void print(final Json json, final List<Finding> findings) {
         json.array();
         findings.forEach(finding -> json.object().field("level", word(finding)).field("key", finding.key())

@@ -9,15 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.gatun.ipc.FlightData;
 
-/** The records of a file of log lines, the oldest first, as {@link FlightData} lays them out. One thread. */
+/** Reads the log records of a blackbox file, oldest first. {@link FlightData} defines the format. Not thread-safe. */
 final class FlightRecords {
     private static final int WORD = 4;
 
     /**
-     * A line of the log.
+     * A log record.
      *
-     * @param priority 0..8
-     * @param message as the engine's log had it
+     * @param priority the log priority, 0 to 8
+     * @param message the formatted message text
      */
     record Line(int priority, String function, long line, long tags, long seconds, long nanos, String message) {
     }
@@ -32,7 +32,11 @@ final class FlightRecords {
         this.end = end;
     }
 
-    /** Reads a file; what cannot be one is refused. */
+    /**
+     * Opens a blackbox file.
+     *
+     * @throws IOException if the file cannot be read or its header is invalid
+     */
     static FlightRecords read(final Path file) throws IOException {
         final ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());
         if (bytes.limit() < FlightData.DATA || bytes.getInt(0) != FlightData.START
@@ -52,7 +56,11 @@ final class FlightRecords {
         return new FlightRecords(bytes.slice(FlightData.DATA, words * WORD).order(ByteOrder.nativeOrder()), start, end);
     }
 
-    /** The next one, {@code null} after the last; {@link IOException} if it is damaged. */
+    /**
+     * Returns the next record, or {@code null} after the last one.
+     *
+     * @throws IOException if the record is corrupt
+     */
     Line next() throws IOException {
         if (next == end) {
             return null;

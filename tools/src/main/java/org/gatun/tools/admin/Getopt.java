@@ -6,9 +6,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Takes a command line apart as the C library's getopt_long does and puts it together again so that picocli cannot
- * understand it otherwise: abbreviated names in full, values with their options, and the operands, wherever they stood,
- * behind {@code --}. At the first mistake it stops.
+ * Parses a command line like the C library's getopt_long and rewrites it in a form that is unambiguous for picocli.
+ * Abbreviated names are expanded, values are attached to their options, and all operands are moved after {@code --}.
+ * Parsing stops at the first error.
  */
 final class Getopt {
     private static final String ADDED = "--json";
@@ -34,7 +34,7 @@ final class Getopt {
         return getopt;
     }
 
-    /** What picocli is to parse: everything before the mistake. */
+    /** Returns the rewritten arguments for picocli. Options after the first error are omitted. */
     String[] arguments() {
         final List<String> all = new ArrayList<>(options);
         all.add("--");
@@ -42,12 +42,16 @@ final class Getopt {
         return all.toArray(new String[0]);
     }
 
-    /** What getopt says of the first mistake; {@code null} if there is none. */
+    /** Returns getopt's message for the first error, or {@code null} if there is none. */
     String error() {
         return error;
     }
 
-    /** Takes an argument, and the next one if that is its value; answers how many. */
+    /**
+     * Parses one argument, and the next one if that is its value.
+     *
+     * @return the number of arguments consumed
+     */
     private int take(final String argument, final String next) {
         if (argument.startsWith("--")) {
             return takeLong(argument, next);
@@ -121,7 +125,7 @@ final class Getopt {
             return found.getFirst();
         }
         if (!hasLongNames) {
-            // The C tool has short options only and takes this for one.
+            // The C tool has only short options, so it reads the second dash as an option letter.
             error = "invalid option -- '-'";
         } else if (found.isEmpty()) {
             error = "unrecognized option '" + name + "'";
@@ -139,7 +143,7 @@ final class Getopt {
     }
 
     private void add(final OptionSpec option, final String value) {
-        // An equals sign is what picocli leaves out of an attached value; an empty one cannot be attached.
+        // picocli strips a leading equals sign from an attached value, and an empty value cannot be attached.
         if (value.isEmpty() || value.startsWith("=")) {
             options.add(option.shortestName());
             options.add(value);

@@ -7,8 +7,8 @@ import org.gatun.tools.check.RunningEngine;
 import picocli.CommandLine.Option;
 
 /**
- * A tool that says what to do without an engine, and how it is used for {@code -h} and {@code --help}, whatever else is
- * on the command line.
+ * Base class for tools that support {@code -h} and {@code --help}, which override all other arguments, and that print
+ * advice when the engine is down or hung.
  */
 abstract class HelpfulTool extends Tool {
     private static final String HANGING = "the local engine is not responding: its process exists, but is hung "
@@ -22,9 +22,10 @@ abstract class HelpfulTool extends Tool {
     }
 
     /**
-     * The engine of this host, for what waits as long as it takes. If one runs, it has just answered.
+     * Returns the local engine's endpoint after checking that the engine, if it is running, responds. Use it before
+     * calls that have no timeout.
      *
-     * @throws CsException TIMEOUT = it hangs
+     * @throws CsException with TIMEOUT if the engine is hung
      */
     final IpcEndpoint answeringEndpoint() throws CsException {
         RunningEngine.ask(endpoint());

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code corosync-keygen}: makes the key that the nodes of a cluster share. */
+/** The {@code corosync-keygen} command, which generates the cluster's shared key. */
 @Command(name = "keygen", aliases = "corosync-keygen", description = "Generates an authentication key.")
 public final class KeygenTool extends HelpfulTool {
     private static final int SIZE_MIN = 128;
@@ -66,7 +66,7 @@ public final class KeygenTool extends HelpfulTool {
 
     private void read(final byte[] key) {
         try (InputStream in = Files.newInputStream(Path.of(randomFile))) {
-            // A source that ends before the key is whole would be asked for ever by the C tool.
+            // The C tool loops forever if the source ends before the key is complete.
             if (in.readNBytes(key, 0, key.length) < key.length) {
                 throw new ToolFailure(name() + ": Failed to read random source: end of file");
             }

@@ -13,10 +13,10 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.tools.text.Json;
 
 /**
- * The nodes of the list as this node sees them, and its links.
+ * The status of the links to all configured nodes, as seen by the local node.
  *
- * @param linkTransports what each link runs over, by its number
- * @param nodes by ascending id, this node among them
+ * @param linkTransports the transport protocol of each link, by link number
+ * @param nodes the nodes in ascending id order, including the local node
  */
 record LinkStatus(int localNodeId, String transport, List<String> linkTransports, List<CfgNodeStatus> nodes) {
     private static final int LINKS_MAX = 8;
@@ -62,7 +62,10 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
         return node.nodeId() == localNodeId;
     }
 
-    /** The node whose links stand for those of this one: the last other one; in a list of one node that one. */
+    /**
+     * Returns the node whose entries are used to describe the local links: the last remote node, or the local node if
+     * it is the only one.
+     */
     private CfgNodeStatus representative() {
         CfgNodeStatus found = nodes.getFirst();
         for (final CfgNodeStatus node : nodes) {

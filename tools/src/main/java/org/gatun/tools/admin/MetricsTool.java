@@ -13,17 +13,20 @@ import org.gatun.tools.observe.EngineReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code gatun metrics}: serves the figures of this host's engine to Prometheus, and a page about its ring. */
+/**
+ * The {@code gatun metrics} command, which serves the local engine's metrics to Prometheus, and a status page for its
+ * ring.
+ */
 @Command(name = "metrics",
     description =
     {"Exports the metrics of the local Gatun or corosync engine for Prometheus at http://ADDRESS:PORT/metrics, "
         + "and serves a status page at http://ADDRESS:PORT/. Runs until it is stopped, and reconnects when the "
         + "engine restarts."})
 public final class MetricsTool extends HelpfulTool {
-    /** Of a range that nobody has registered. The last digits are those of corosync's own port. */
+    /** The default port. It is unregistered, and its last digits are those of corosync's port 5405. */
     private static final int PORT = 19405;
     private static final int PORT_MAX = 65_535;
-    /** Prometheus gives up after ten seconds, unless told otherwise. */
+    /** Timeout for reading the engine, below Prometheus's default scrape timeout of ten seconds. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), PORT);

@@ -27,13 +27,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code corosync-notifyd}: tells of what happens in the cluster until the engine or this process is ended. */
+/** The {@code corosync-notifyd} command, which reports cluster events until the engine or this process exits. */
 @Command(name = "notifyd", aliases = "corosync-notifyd",
     description =
         "Reports membership, quorum, client connection and link events to syslog, as SNMP traps or as D-Bus "
             + "signals.")
 public final class NotifyTool extends Tool {
-    /** In the environment: the directory of the image. */
+    /** The environment variable that holds the installation directory. */
     private static final String HOME_VARIABLE = "GATUN_HOME";
     private static final String C_PREFIX = "corosync-";
 
@@ -68,7 +68,7 @@ public final class NotifyTool extends Tool {
     @Option(names = "-h", description = "Show this help.")
     private void help(final boolean isGiven) {
         if (isGiven) {
-            // The C tool's status.
+            // The C tool also exits with status 1.
             decide(this::usage, 1);
         }
     }
@@ -123,7 +123,7 @@ public final class NotifyTool extends Tool {
         }
     }
 
-    /** A Java VM cannot fork: the tool starts itself again, in a session of its own. */
+    /** Starts a copy of this tool in a new session, because a JVM cannot fork. */
     private int startInBackground() {
         final String home = System.getenv(HOME_VARIABLE);
         if (home == null) {

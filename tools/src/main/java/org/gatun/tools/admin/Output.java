@@ -6,7 +6,10 @@ import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/** Standard output and error of a tool, in UTF-8 whatever the locale, in the order of writing. One thread at a time. */
+/**
+ * A tool's standard output and standard error. Text is written as UTF-8 regardless of the locale, and the order between
+ * the two streams is preserved. Not thread-safe.
+ */
 final class Output {
     private final PrintStream out;
     private final PrintStream err;
@@ -39,7 +42,7 @@ final class Output {
         return print(text).print("\n");
     }
 
-    /** A line on standard error. */
+    /** Prints a line to standard error. */
     void error(final String text) {
         out.flush();
         err.print(text + "\n");
@@ -54,13 +57,13 @@ final class Output {
         out.flush();
     }
 
-    /** Text with blanks before it up to a width. */
+    /** Right-aligns a value by padding it with spaces to the given width. */
     static String right(final Object value, final int width) {
         final String text = String.valueOf(value);
         return " ".repeat(Math.max(0, width - text.length())) + text;
     }
 
-    /** Text with blanks behind it up to a width. */
+    /** Left-aligns text by padding it with spaces to the given width. */
     static String left(final String text, final int width) {
         return text + " ".repeat(Math.max(0, width - text.length()));
     }

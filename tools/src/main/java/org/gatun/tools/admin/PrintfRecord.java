@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A format of {@code printf} and its arguments as libqb keeps them, made a text again. Stateless. */
+/** Formats a {@code printf} format string and its arguments, as serialized by libqb in a blackbox record. Stateless. */
 final class PrintfRecord {
     private static final Pattern CONVERSION =
         Pattern.compile("%([-+ #0'I]*)([0-9]*|\\*)(?:\\.([0-9]*|\\*))?(ll|l|z|t|j|hh|h)?([a-zA-Z%])");
@@ -15,7 +15,9 @@ final class PrintfRecord {
     private PrintfRecord() {
     }
 
-    /** The text; moves {@code record} from the format's first byte behind the last argument. */
+    /**
+     * Returns the formatted text. Advances {@code record} from the start of the format to the end of the last argument.
+     */
     static String text(final ByteBuffer record) {
         final String format = string(record);
         final Matcher matcher = CONVERSION.matcher(format);
@@ -63,7 +65,7 @@ final class PrintfRecord {
 
     private static String real(final char type, final String precision, final double number) {
         final int digits = precision == null ? 6 : number(precision);
-        // Java has no %F, and its %a takes no digits.
+        // Java has no %F, and the precision is not applied to %a.
         return type == 'a' || type == 'A' ? Double.toHexString(number)
             : String.format(Locale.ROOT, "%." + digits + (type == 'F' ? 'f' : type), number);
     }
@@ -94,7 +96,7 @@ final class PrintfRecord {
     private static String string(final ByteBuffer record) {
         final int start = record.position();
         while (record.get() != 0) {
-            // up to the zero byte
+            // Skips to the terminating NUL.
         }
         return new String(record.array(), start, record.position() - 1 - start, StandardCharsets.UTF_8);
     }

@@ -18,8 +18,8 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RingId;
 
 /**
- * What {@code corosync-quorumtool} asks of an engine: connections to four services, and what they last told. One
- * thread.
+ * The connections of {@code corosync-quorumtool} to the cmap, quorum, cfg and votequorum services, with the latest
+ * quorum state. Not thread-safe.
  */
 final class QuorumSource implements AutoCloseable, QuorumListener {
     private static final String VOTEQUORUM = "corosync_votequorum";
@@ -63,12 +63,12 @@ final class QuorumSource implements AutoCloseable, QuorumListener {
         return cfg;
     }
 
-    /** The votequorum service, {@code null} if it is not the provider. */
+    /** Returns the votequorum connection, or {@code null} if votequorum is not the quorum provider. */
     VoteQuorum votes() {
         return votes;
     }
 
-    /** Whether some provider is configured. */
+    /** Returns true if a quorum provider is configured. */
     boolean hasProvider() {
         return quorum.hasProvider();
     }
@@ -88,7 +88,7 @@ final class QuorumSource implements AutoCloseable, QuorumListener {
         }
     }
 
-    /** The names of the node list, by node id. */
+    /** Returns the node names from the nodelist, by node id. */
     Map<Integer, String> names() throws CsException {
         final Map<Integer, String> names = new LinkedHashMap<>();
         for (final String key : cmap.keys("nodelist.node.")) {
@@ -101,7 +101,7 @@ final class QuorumSource implements AutoCloseable, QuorumListener {
         return names;
     }
 
-    /** Asks for the present state, if it is not known from changes. */
+    /** Requests the current quorum state, unless a notification has already provided it. */
     void refresh() {
         if (!isTold) {
             track(Tracking.CURRENT);
@@ -109,7 +109,7 @@ final class QuorumSource implements AutoCloseable, QuorumListener {
         }
     }
 
-    /** Asks for the present state and all changes. */
+    /** Subscribes to quorum changes and waits for the current state. */
     void trackChanges() {
         track(Tracking.CHANGES);
         awaitNotice();
@@ -132,7 +132,7 @@ final class QuorumSource implements AutoCloseable, QuorumListener {
         }
     }
 
-    /** Waits for the next change. */
+    /** Blocks until the next quorum change or an error. */
     CsError awaitChange() {
         isTold = false;
         int rc = 0;

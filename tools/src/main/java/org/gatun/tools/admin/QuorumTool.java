@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code corosync-quorumtool}: quorum, votes and members. */
+/** The {@code corosync-quorumtool} command, which shows quorum, votes and members, and changes votes. */
 @Command(name = "quorumtool", aliases = "corosync-quorumtool",
     description = "Shows quorum, votes and members, and changes votes. If several actions are given, only the "
         + "last is performed.")

@@ -16,16 +16,16 @@ import org.gatun.client.VoteQuorumInfo.Flag;
 import org.gatun.ipc.message.CsError;
 import org.gatun.tools.text.Json;
 
-/** The parts of {@code corosync-quorumtool}'s status, at one moment. One thread. */
+/** A snapshot of the quorum status that prints itself in the format of {@code corosync-quorumtool}. Not thread-safe. */
 final class QuorumView {
-    /** How members are ordered. */
+    /** The sort order of the member list. */
     enum Order {
         ADDRESS,
         NAME,
         NODE_ID
     }
 
-    /** How it is shown. */
+    /** The output options. */
     record Style(boolean isHexadecimal, boolean isParsable, boolean isJson, boolean isNumeric, boolean isAll) {
     }
 
@@ -86,7 +86,11 @@ final class QuorumView {
             .collect(Collectors.joining(", "));
     }
 
-    /** Shows everything; answers whether the partition is quorate. */
+    /**
+     * Prints the full status.
+     *
+     * @return true if the partition is quorate
+     */
     boolean printStatus() {
         if (style.isJson()) {
             output.line(json());
@@ -131,7 +135,7 @@ final class QuorumView {
         return local.has(flag) ? word : "";
     }
 
-    /** Shows the members, with an empty line before them. */
+    /** Prints the member list, preceded by an empty line. */
     void printMembers() {
         if (style.isJson()) {
             output.line(json());

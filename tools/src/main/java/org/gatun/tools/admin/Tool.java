@@ -8,11 +8,14 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A tool: options by picocli, parsed as getopt does; a result or a {@link ToolFailure}. Used once, by one thread. */
+/**
+ * Base class of the command-line tools. Options are declared with picocli and parsed by getopt's rules. A tool returns
+ * an exit status or throws a {@link ToolFailure}. Each instance runs once. Not thread-safe.
+ */
 public abstract class Tool implements Callable<Integer> {
     /**
-     * In the environment: text behind the names of the engine's sockets, {@code gatun.ipc_name_suffix} of its
-     * configuration.
+     * The environment variable that holds the suffix of the engine's socket names, matching
+     * {@code gatun.ipc_name_suffix} in its configuration.
      */
     public static final String NAME_SUFFIX_VARIABLE = "GATUN_IPC_NAME_SUFFIX";
 
@@ -31,18 +34,18 @@ public abstract class Tool implements Callable<Integer> {
         return output;
     }
 
-    /** The name that the tool was called by. */
+    /** Returns the name that the tool was invoked with. */
     final String name() {
         return spec.qualifiedName();
     }
 
-    /** Where the engine is. */
+    /** Returns the IPC endpoint of the local engine. */
     public static IpcEndpoint endpoint() {
         final String suffix = System.getenv(NAME_SUFFIX_VARIABLE);
         return suffix == null ? IpcEndpoint.standard() : IpcEndpoint.standard().withNames("", suffix);
     }
 
-    /** Does the work; answers the exit status. */
+    /** Runs the tool and returns its exit status. */
     abstract int run() throws CsException;
 
     /** Prints the usage. */
@@ -72,17 +75,17 @@ public abstract class Tool implements Callable<Integer> {
         }
     }
 
-    /** What to tell of a call to the engine that failed. */
+    /** Returns the error message for a failed call to the engine. */
     String explain(final CsException e) {
         return e.getMessage();
     }
 
-    /** A call that may answer TRY_AGAIN. */
+    /** A call to the engine that may fail with TRY_AGAIN. */
     interface Attempt<T> {
         T run() throws CsException;
     }
 
-    /** Runs again after a second as long as the engine is busy, up to ten times. */
+    /** Runs a call, retrying up to ten times at one-second intervals while it fails with TRY_AGAIN. */
     static <T> T retry(final Attempt<T> attempt) throws CsException {
         for (int i = 0;; i++) {
             try {
@@ -106,8 +109,8 @@ public abstract class Tool implements Callable<Integer> {
     }
 
     /**
-     * A decimal number as the tools take it; where it is none or not in the range this decides for the end with the
-     * message.
+     * Parses a decimal option value. If it is invalid or out of range, schedules an exit with the given message and
+     * returns {@code min}.
      */
     final long number(final String text, final long min, final long max, final String message) {
         try {
@@ -116,18 +119,21 @@ public abstract class Tool implements Callable<Integer> {
                 return number;
             }
         } catch (final NumberFormatException e) {
-            // Not a number: the same answer as for one out of range.
+            // Handled like a number that is out of range.
         }
         decide(message);
         return min;
     }
 
-    /** Reports a wrong command line. */
+    /** Reports an invalid command line. */
     void refuse(final String message) {
         output.error(message);
     }
 
-    /** Decides what the tool does whatever else is on the command line; the first decision stays. */
+    /**
+     * Schedules an action and an exit status that replace the normal run, regardless of the other arguments. Only the
+     * first call has an effect.
+     */
     final void decide(final Runnable next, final int status) {
         if (decision == null) {
             decision = next;
@@ -135,12 +141,16 @@ public abstract class Tool implements Callable<Integer> {
         }
     }
 
-    /** See {@link #decide(Runnable, int)}: the end with a message. */
+    /** Schedules an exit with an error message and status 1. See {@link #decide(Runnable, int)}. */
     final void decide(final String message) {
         decide(() -> output.error(message), 1);
     }
 
-    /** Runs the tool with the options of its C namesake, under a name; answers the exit status. */
+    /**
+     * Parses the arguments by getopt's rules and runs the tool under the given name.
+     *
+     * @return the exit status
+     */
     public final int execute(final String name, final String... args) {
         final CommandLine line = commandLine(name);
         final Getopt getopt = Getopt.parse(line.getCommandSpec(), args);
@@ -148,7 +158,7 @@ public abstract class Tool implements Callable<Integer> {
         return line.execute(getopt.arguments());
     }
 
-    /** The tool for picocli, under a name. */
+    /** Returns the picocli command line of this tool, with the given command name. */
     public final CommandLine commandLine(final String name) {
         final CommandLine line = new CommandLine(this).setExpandAtFiles(false).setOverwrittenOptionsAllowed(true);
         line.getCommandSpec().name(name);

@@ -8,10 +8,10 @@ import java.util.Locale;
 import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
-/** Ends a tool with a line on standard error and an exit status. */
+/** Terminates a tool with a message on standard error and an exit status. */
 final class ToolFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    /** What to do when {@link #isWithoutEngine}. */
+    /** The advice that is printed when {@link #isWithoutEngine} is true. */
     static final String WITHOUT_ENGINE = "cannot connect to the engine on this host. Check its log: journalctl "
         + "-u corosync";
 
@@ -22,12 +22,15 @@ final class ToolFailure extends RuntimeException {
         this.status = status;
     }
 
-    /** With status 1. */
+    /** Creates a failure with exit status 1. */
     ToolFailure(final String message) {
         this(1, message);
     }
 
-    /** The engine cannot be reached: a line as the C tool has it, for programs, and for people one that helps. */
+    /**
+     * Creates a connection failure. The message matches the C tool's, for scripts, and a line of advice is added if no
+     * engine is running.
+     */
     ToolFailure(final String message, final CsException e) {
         this(isWithoutEngine(e) ? message + '\n' + WITHOUT_ENGINE : message);
     }
@@ -40,7 +43,7 @@ final class ToolFailure extends RuntimeException {
         return status;
     }
 
-    /** The names of the C library's {@code strerror} for a file's error. */
+    /** Returns the C library's {@code strerror} text for a file error. */
     static String reason(final IOException e) {
         if (e instanceof NoSuchFileException) {
             return "No such file or directory";
@@ -54,7 +57,9 @@ final class ToolFailure extends RuntimeException {
         return String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
     }
 
-    /** No engine: what the C libraries answer where there is nobody to connect to. */
+    /**
+     * Returns the error of a failed connection as the C libraries report it, which is LIBRARY if no engine is running.
+     */
     static CsError connection(final CsException e) {
         return e.error() == CsError.NOT_EXIST ? CsError.LIBRARY : e.error();
     }

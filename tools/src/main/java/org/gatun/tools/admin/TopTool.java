@@ -10,7 +10,7 @@ import org.gatun.tools.top.Top;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code gatun top}: shows the engine of this host and its ring in the terminal. */
+/** The {@code gatun top} command, which shows a live view of the local engine and its ring in the terminal. */
 @Command(name = "top",
     description =
     "Shows a live view of the local engine and its ring: members, link latency and loss, token rotation, "
@@ -41,7 +41,7 @@ public final class TopTool extends HelpfulTool {
             if (!Screen.isThere()) {
                 throw new ToolFailure(name() + ": not a terminal; use --once to print a snapshot");
             }
-            // Before the terminal is changed, so that it is always put back.
+            // Installed before the terminal mode is changed, so that the mode is always restored.
             for (final String signal : new String[] {"TERM", "INT", "HUP"}) {
                 Signals.handle(signal, number -> top.end());
             }

@@ -10,7 +10,7 @@ import org.gatun.tools.tune.Tunable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code gatun tune}: sets the host for low latency, and measures what that brings. */
+/** The {@code gatun tune} command, which applies low-latency kernel settings to the host and measures their effect. */
 @Command(name = "tune",
     description =
     {"Shows the host settings that affect latency. With --apply, changes them one at a time and measures message "

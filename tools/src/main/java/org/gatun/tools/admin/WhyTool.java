@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code gatun why}: tells what led to the last changes of the membership. */
+/** The {@code gatun why} command, which explains the causes of recent membership changes. */
 @Command(name = "why",
     description =
     {"Explains recent membership changes, oldest first, using the history that each member has recorded since it "

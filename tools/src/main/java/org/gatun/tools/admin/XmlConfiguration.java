@@ -14,8 +14,9 @@ import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
 /**
- * Turns {@code corosync.xml} into the text of {@code corosync.conf}: each element below the root is a section, each
- * attribute a key. Text between elements is left out. Nothing outside the document is read. Used once, by one thread.
+ * Converts {@code corosync.xml} to the text of {@code corosync.conf}. Each element below the root becomes a section,
+ * and each attribute a key. Text content is ignored, and external entities are rejected. Each instance is used once.
+ * Not thread-safe.
  */
 final class XmlConfiguration extends DefaultHandler {
     private static final String ROOT = "corosync";
@@ -32,9 +33,10 @@ final class XmlConfiguration extends DefaultHandler {
     }
 
     /**
-     * The text behind a first line; empty if the root is not {@code corosync} without a namespace.
+     * Returns the title line followed by the configuration, or an empty array if the root element is not
+     * {@code corosync} without a namespace.
      *
-     * @throws SAXException the document is not well-formed or refers to another one
+     * @throws SAXException if the document is not well-formed or refers to an external entity
      */
     static byte[] convert(final Path file, final String title) throws IOException, SAXException {
         final XmlConfiguration configuration = new XmlConfiguration(title);

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code corosync-xmlproc}: makes a {@code corosync.conf} of a {@code corosync.xml}. */
+/** The {@code corosync-xmlproc} command, which converts {@code corosync.xml} to {@code corosync.conf}. */
 @Command(name = "xmlproc", aliases = "corosync-xmlproc",
     description =
         "Converts corosync.xml to corosync.conf. Elements become sections and attributes become keys. External "
@@ -74,7 +74,7 @@ public final class XmlTool extends Tool {
         try {
             Files.write(Path.of(file), text);
         } catch (final IOException e) {
-            // The C tool ends with status 0 here.
+            // Deviation: the C tool exits with status 0 here.
             throw new ToolFailure("Could not write " + file + ": " + ToolFailure.reason(e));
         }
     }

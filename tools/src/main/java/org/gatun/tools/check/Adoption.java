@@ -26,8 +26,8 @@ import org.gatun.engine.service.MemberKeys;
 import org.gatun.engine.service.votequorum.VoteForecast;
 
 /**
- * What there is to say before Gatun takes the place of C corosync on this host: of its configuration, of the host, and
- * of the cluster that has to do without this node for a moment. One thread.
+ * The preflight check for migrating this host from C corosync to Gatun. It covers the configuration, the host, and
+ * whether the cluster can tolerate this node's restart. Not thread-safe.
  */
 public final class Adoption {
     private static final String UNIT = "corosync.service";
@@ -44,7 +44,7 @@ public final class Adoption {
     }
 
     /**
-     * Looks at all of it; nothing is changed.
+     * Runs all checks without changing anything.
      *
      * @param path the configuration file of this host
      */
@@ -69,7 +69,7 @@ public final class Adoption {
         return adoption;
     }
 
-    /** As the engine will read it on this host. */
+    /** Checks the configuration as the engine will read it on this host. */
     private void configuration(final Path path, final HostNames names) throws ConfigurationException {
         final ConfigFile file = ConfigFile.read(path);
         SystemSettings.read(file);
@@ -148,7 +148,7 @@ public final class Adoption {
         }
     }
 
-    /** Whether the others go on while this node is away. */
+    /** Checks whether the other nodes keep quorum while this node restarts. */
     private void quorum(final int ownId, final RunningEngine running) {
         final Set<Integer> others = new HashSet<>(running.members());
         others.remove(ownId);
@@ -182,7 +182,7 @@ public final class Adoption {
         }
     }
 
-    /** Whether it is Gatun that runs here. */
+    /** Returns true if the running engine is already Gatun. */
     public boolean isGatun() {
         return engine.isPresent() && engine.get().isGatun();
     }
@@ -207,20 +207,20 @@ public final class Adoption {
         }
     }
 
-    /** All that was found. */
+    /** Returns all findings. */
     public List<Finding> findings() {
         return List.copyOf(findings);
     }
 
-    /** Whether nothing speaks against it. */
+    /** Returns true if no finding is an error. */
     public boolean isReady() {
         return findings.stream().noneMatch(finding -> finding.level() == Finding.Level.ERROR);
     }
 
     /**
-     * The commands by which this node changes to Gatun.
+     * Returns the shell commands that migrate this node to Gatun.
      *
-     * @param home where this software is, for hosts without Debian's packages
+     * @param home Gatun's installation directory, used on hosts without Debian packages
      */
     public List<String> commands(final Path home) {
         return steps("apt install ./gatun_*.deb", List.of("mkdir -p " + DROP_IN.getParent(),
@@ -228,9 +228,9 @@ public final class Adoption {
             + "/sbin/gatund -f $COROSYNC_OPTIONS\\n' >" + DROP_IN));
     }
 
-    /** The commands by which it goes back. */
+    /** Returns the shell commands that roll this node back to C corosync. */
     public List<String> wayBack() {
-        // Of a package of its own there.
+        // Debian ships corosync-notifyd as a separate package.
         final String notifyd = host.needing().contains("corosync-notifyd.service") ? " corosync-notifyd" : "";
         return steps("apt install corosync" + notifyd, List.of("rm " + DROP_IN));
     }
@@ -240,7 +240,7 @@ public final class Adoption {
         if (host.isDebian()) {
             steps.add(withPackages);
             if (!host.needing().isEmpty()) {
-                // apt stops them with corosync's unit.
+                // apt stops the dependent units together with corosync's.
                 steps.add("systemctl start " + String.join(" ", host.needing()));
             }
         } else {

@@ -9,18 +9,18 @@ import org.gatun.engine.config.ConfigurationException;
 import org.gatun.engine.config.HostNames;
 
 /**
- * What there is to say of configuration files, each of another node; the first is this host's own.
+ * The result of checking the configuration files of several nodes. The first file is the local node's.
  *
- * @param files  of the files by themselves and compared with each other
- * @param reload of a reload of the first one, empty if no engine runs here
+ * @param files the findings from validating each file and comparing them with each other
+ * @param reload the findings about a reload of the first file, or empty if no engine is running here
  */
 public record ConfigurationCheck(List<Finding> files, Optional<List<Finding>> reload) {
     private static final Path NAME = Path.of("corosync.conf");
 
     /**
-     * Reads and compares. Each path may also be the directory that has {@code corosync.conf}.
+     * Reads and compares the files.
      *
-     * @param paths at least one
+     * @param paths at least one path, each a configuration file or a directory that contains {@code corosync.conf}
      */
     public static ConfigurationCheck of(final List<Path> paths, final Optional<RunningEngine> engine,
         final HostNames host) {
@@ -59,7 +59,7 @@ public record ConfigurationCheck(List<Finding> files, Optional<List<Finding>> re
         return Files.isDirectory(path) ? path.resolve(NAME) : path;
     }
 
-    /** Whether anything is worse than good to know. */
+    /** Returns true if there are no errors or warnings. */
     public boolean isGood() {
         return files.stream().allMatch(Finding::isGood)
             && reload.stream().flatMap(List::stream).allMatch(Finding::isGood);

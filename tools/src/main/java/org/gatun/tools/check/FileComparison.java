@@ -9,15 +9,15 @@ import java.util.stream.Collectors;
 import org.gatun.engine.config.KeyRule;
 import org.gatun.tools.check.Settings.Setting;
 
-/** What the files of several nodes have different. Stateless. */
+/** Finds the differences between the configuration files of several nodes. Stateless. */
 final class FileComparison {
-    /** With more places the line says how many there are. */
+    /** Maximum number of locations listed for a value. Further ones are only counted. */
     private static final int PLACES_SHOWN = 3;
 
     private FileComparison() {
     }
 
-    /** A finding for each setting in which the files differ; which of them matters is for {@link KeyRule} to say. */
+    /** Returns one finding for each setting that differs. {@link KeyRule} determines its severity. */
     static List<Finding> compare(final List<NodeFile> files) {
         final TreeSet<String> names = new TreeSet<>();
         files.forEach(file -> names.addAll(file.settings().keySet()));
@@ -29,7 +29,7 @@ final class FileComparison {
             for (final NodeFile file : files) {
                 final Setting setting = file.settings().get(name);
                 if (setting == null && name.equals(NodeFile.KEY)) {
-                    // It is missing, or not needed there, which is told otherwise.
+                    // The key is missing or not needed on that node, which is reported separately.
                     continue;
                 }
                 isSet |= setting != null && file.sets(setting);

@@ -1,19 +1,19 @@
 package org.gatun.tools.check;
 
 /**
- * Something to be told of a configuration.
+ * An error, warning or note produced by a configuration check.
  *
- * @param key what it is about: a key, a node, or the name of a file
- * @param text with the places, as {@code file:line}
+ * @param key the subject: a configuration key, a node or a file name
+ * @param text the description, with locations as {@code file:line}
  */
 public record Finding(Level level, String key, String text) {
-    /** How bad it is. */
+    /** The severity of a finding. */
     public enum Level {
-        /** The cluster, or a part of it, does not work with it. */
+        /** The cluster, or part of it, will not work. */
         ERROR,
-        /** It works, but hardly as meant. */
+        /** The cluster will work, but probably not as intended. */
         WARNING,
-        /** Good to know. */
+        /** For information only. */
         NOTE
     }
 

@@ -12,20 +12,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What else there is on this host. Immutable.
+ * The state of this host that matters for a migration. Immutable.
  *
- * @param unit      what systemd says of {@code corosync.service}: active, inactive and so on; empty without systemd
- * @param isEnabled whether that starts with the host
- * @param needing   the units that run now, and end with that one
- * @param pacemaker empty if it does not run
- * @param udpPorts  those that somebody has
- * @param isDebian  packages are Debian's
+ * @param unit the systemd state of {@code corosync.service}, such as active or inactive; empty without systemd
+ * @param isEnabled whether that unit starts at boot
+ * @param needing the active units that require it and therefore stop with it
+ * @param pacemaker pacemaker's state, or empty if it is not running
+ * @param udpPorts the UDP ports in use
+ * @param isDebian whether the host uses Debian packages
  */
 public record HostState(String unit, boolean isEnabled, List<String> needing, Optional<PacemakerState> pacemaker,
     Set<Integer> udpPorts, boolean isDebian) {
     private static final int HEXADECIMAL = 16;
 
-    /** Looks. */
+    /** Inspects the local host. */
     public static HostState ask() {
         final Set<Integer> ports = new HashSet<>();
         for (final String table : List.of("/proc/net/udp", "/proc/net/udp6")) {
@@ -43,7 +43,7 @@ public record HostState(String unit, boolean isEnabled, List<String> needing, Op
             Files.exists(Path.of("/etc/debian_version")));
     }
 
-    /** Of a table of the kernel; one without IPv6 lacks some. */
+    /** Returns the lines of a /proc file, or an empty list if it is missing, as on a kernel without IPv6. */
     private static List<String> lines(final String table) {
         try {
             return Files.readAllLines(Path.of(table));
@@ -52,7 +52,9 @@ public record HostState(String unit, boolean isEnabled, List<String> needing, Op
         }
     }
 
-    /** What a program prints within ten seconds; nothing if there is no such program. */
+    /**
+     * Runs a program for at most ten seconds and returns its output, which is empty if the program is not installed.
+     */
     private static String output(final String... command) {
         final List<String> all = new ArrayList<>(List.of("timeout", "10"));
         all.addAll(List.of(command));

@@ -2,24 +2,24 @@ package org.gatun.tools.check;
 
 import java.util.regex.Pattern;
 
-/** Keys of the configuration file that Gatun takes otherwise than C corosync does. */
+/** The configuration keys that Gatun interprets differently from C corosync. */
 enum KeyDifference {
-    /** Its own section. */
+    /** The {@code gatun} section. */
     OWN("gatun\\..*", "ignored by C corosync, but takes effect in Gatun"),
-    /** Strangers. */
+    /** Packets from nodes that are not in the nodelist. */
     STRANGERS("totem\\.block_unlisted_ips",
         "over udp and udpu, Gatun always drops packets from nodes that are not in the nodelist, regardless of "
             + "this setting"),
-    /** The kernel's transport, which Java has no sockets of. */
+    /** SCTP links, which Gatun's Java knet does not support. */
     SCTP("totem\\.interface\\.\\d\\.knet_transport", "Gatun needs libknet for sctp"),
-    /** The host's device. */
+    /** The MAC address of the nozzle device. */
     NOZZLE("nozzle\\.macaddr",
         "if it is invalid, Gatun logs this and continues without the device; C corosync exits"),
-    /** What votequorum remembers. */
+    /** Persistent tracking of expected votes. */
     VOTES("quorum\\.expected_votes_tracking",
         "Gatun persists the expected votes when they increase; C corosync writes 0 once, and does not start "
             + "without that file"),
-    /** The limit of a visit. */
+    /** The flow control limits for one token visit. */
     VISIT("totem\\.(max_messages|window_size)",
         "over knet, Gatun also limits how many bytes a node sends per token visit");
 
@@ -31,7 +31,7 @@ enum KeyDifference {
         this.text = text;
     }
 
-    /** What is different with a key with its full name, {@code null} for nothing. */
+    /** Returns a description of the difference for a fully qualified key, or {@code null} if there is none. */
     static String of(final String key) {
         for (final KeyDifference difference : values()) {
             if (difference.keys.matcher(key).matches()) {

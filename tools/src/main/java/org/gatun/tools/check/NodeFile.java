@@ -23,16 +23,16 @@ import org.gatun.engine.config.Value;
 import org.gatun.tools.check.Settings.Setting;
 
 /**
- * The {@code corosync.conf} of a node, found good, with its key. Values are what they come to: a default that is
- * written out is the same as one that is not. One thread.
+ * A node's validated {@code corosync.conf} and authkey, for comparison with other nodes. It holds effective values, so
+ * an explicit default equals an omitted one. Not thread-safe.
  */
 final class NodeFile {
-    /** What stands for the ring's key, which is never shown. */
+    /** The setting under which the authkey's fingerprint is compared. The key itself is never shown. */
     static final String KEY = "totem.key";
 
     private static final String SECAUTH = "totem.secauth";
     private static final String KEY_FILE = "totem.keyfile";
-    /** So long that it passes for a key. */
+    /** A placeholder for a missing authkey, long enough to pass validation. */
     private static final String NO_KEY = "-".repeat(200);
 
     private final ConfigFile file;
@@ -51,10 +51,11 @@ final class NodeFile {
     }
 
     /**
-     * Reads and checks a file, as the first node of its nodelist would. Its key is looked for beside it.
+     * Reads and validates a file from the perspective of the first node in its nodelist. The authkey is looked up in
+     * the file's directory.
      *
-     * @param isInPlace the file is this host's own, so that its key may also be where the file says
-     * @throws ConfigurationException that says what is wrong, with key, file and line
+     * @param isInPlace true for this host's own file, whose authkey may also be at the configured path
+     * @throws ConfigurationException if the file is invalid; the message names the key, file and line
      */
     static NodeFile read(final Path path, final boolean isInPlace, final NodeName names) throws ConfigurationException {
         final ConfigFile file = ConfigFile.read(path);
@@ -70,7 +71,7 @@ final class NodeFile {
             }
             lacksKey = !Files.exists(keyFile);
             if (lacksKey) {
-                // All else can be checked.
+                // Use a placeholder, so that everything else can still be checked.
                 keys.delete(KEY_FILE);
                 keys.put(KEY, Value.ofString(NO_KEY));
             } else {
@@ -85,7 +86,7 @@ final class NodeFile {
     }
 
     private static void putInForce(final TotemSettings totem, final ConfigMap keys, final boolean hasKey) {
-        // As of one node: the token timeout is that of the file then, without what it grows by with the nodes.
+        // Computed for one node, so that the token timeout excludes token_coefficient.
         TotemTunables.of(keys, 1).publish(keys);
         final KeyCursor cursor = keys.iterate(TotemTunables.IN_FORCE);
         for (String key = cursor.next(); key != null; key = cursor.next()) {
@@ -109,7 +110,7 @@ final class NodeFile {
         }
     }
 
-    /** The file's name as it was given. */
+    /** Returns the file name as it was given. */
     String name() {
         return file.name();
     }
@@ -118,24 +119,27 @@ final class NodeFile {
         return settings;
     }
 
-    /** Whether it is the file that has this setting, not a default. */
+    /** Returns true if the file sets this setting explicitly. */
     boolean sets(final Setting setting) {
         return setting.key().equals(KEY) || file.sets(origin(setting));
     }
 
-    /** Where a setting stands. */
+    /** Returns the location where a setting is defined. */
     String where(final Setting setting) {
         return setting.key().equals(KEY) && keyFile != null ? keyFile.toString() : file.where(origin(setting));
     }
 
-    /** The key of the file that a setting comes of: one of them stands for cipher and hash. */
+    /**
+     * Returns the key in the file that determines a setting. Cipher and hash come from secauth unless they are set
+     * explicitly.
+     */
     private String origin(final Setting setting) {
         return setting.key().startsWith("totem.crypto_") && !file.sets(setting.key()) ? SECAUTH : setting.key();
     }
 
     /**
-     * Nodes whose address is one of the loopback interface here, while others on the same link have none of these:
-     * nobody reaches them. Installers write such lines into {@code /etc/hosts} for the host's own name.
+     * Returns a warning for each node whose address resolves to loopback here while others on the same link do not,
+     * which makes it unreachable. OS installers often map the host's own name to loopback in {@code /etc/hosts}.
      */
     List<Finding> hiddenNodes() {
         final List<Finding> findings = new ArrayList<>();
@@ -159,7 +163,7 @@ final class NodeFile {
         return address != null && address.isLoopbackAddress();
     }
 
-    /** Where the key should be that is needed and missing, {@code null} if it is there, or none is needed. */
+    /** Returns the expected path of the authkey if it is required but missing, or else {@code null}. */
     Path missingKey() {
         return lacksKey ? keyFile : null;
     }

@@ -7,7 +7,10 @@ import java.util.Map;
 import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.HostNames;
 
-/** A host that is a certain node of a nodelist. Names are resolved as on this one, each once. One thread. */
+/**
+ * A {@link HostNames} that impersonates a given node of a nodelist. Names are resolved on the local host and cached.
+ * Not thread-safe.
+ */
 final class NodeName implements HostNames {
     private final HostNames names;
     private final Map<String, List<InetAddress>> resolved;
@@ -19,12 +22,12 @@ final class NodeName implements HostNames {
         this.nodeName = nodeName;
     }
 
-    /** No node yet. */
+    /** Returns an instance that matches no node yet. */
     static NodeName nobody(final HostNames names) {
         return new NodeName(names, new HashMap<>(), "");
     }
 
-    /** The node at a position of this nodelist. */
+    /** Returns an instance that impersonates the node at the given position of a nodelist. */
     NodeName at(final ConfigMap keys, final long position) {
         final String prefix = "nodelist.node." + position + '.';
         final String name = keys.getString(prefix + "name");

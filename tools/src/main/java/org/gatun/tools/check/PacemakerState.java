@@ -14,23 +14,25 @@ import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
 /**
- * What pacemaker says of itself. Immutable.
+ * The cluster status as reported by pacemaker. Immutable.
  *
- * @param isInMaintenance it leaves all resources as they are
- * @param nodes           those that it knows
+ * @param isInMaintenance whether maintenance mode is on, in which pacemaker does not touch resources
+ * @param nodes the nodes known to pacemaker
  */
 record PacemakerState(boolean isInMaintenance, List<Node> nodes) {
     /**
-     * A node.
+     * The status of one pacemaker node.
      *
-     * @param id        as the engine has it
-     * @param isClean   it is known what runs there
-     * @param resources how many do
+     * @param id the corosync node id
+     * @param isClean whether pacemaker knows what is running on the node
+     * @param resources the number of resources running on the node
      */
     record Node(String id, String name, boolean isOnline, boolean isClean, int resources) {
     }
 
-    /** Reads what {@code crm_mon --output-as=xml} prints; empty if that is not the state of a cluster. */
+    /**
+     * Parses the output of {@code crm_mon --output-as=xml}. Returns an empty Optional if it is not a cluster status.
+     */
     static Optional<PacemakerState> parse(final String text) {
         final Reader reader = new Reader();
         try {

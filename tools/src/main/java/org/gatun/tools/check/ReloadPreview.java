@@ -26,8 +26,8 @@ import org.gatun.engine.service.votequorum.VoteForecast;
 import org.gatun.tools.check.Settings.Setting;
 
 /**
- * What a reload of a file would do to the engine that runs here. The engine's own reload is made, on copies of its
- * keys. One thread.
+ * Predicts the effect of reloading a file on the local engine, by running the engine's own reload logic on a copy of
+ * its keys. Not thread-safe.
  */
 final class ReloadPreview {
     private static final String VERSION = "totem.config_version";
@@ -52,9 +52,10 @@ final class ReloadPreview {
     }
 
     /**
-     * Tells what would change, and whom that disturbs; nothing if all is in force already.
+     * Returns findings about what would change and which nodes would be disrupted. The list is empty if the file is
+     * already in effect.
      *
-     * @throws ConfigurationException the engine would refuse the file, and why
+     * @throws ConfigurationException if the engine would reject the file
      */
     static List<Finding> of(final RunningEngine engine, final Path path, final NodeName names)
         throws ConfigurationException {
@@ -94,7 +95,7 @@ final class ReloadPreview {
         return setting == null ? "unset" : name.equals(NodeFile.KEY) ? "(secret key)" : setting.text();
     }
 
-    /** The key's file may be another, or have another key, since the engine read it. */
+    /** Detects a changed authkey. Its path or content may have changed since the engine read it. */
     private void key() {
         final KnetSettings knet = reload.inForce().totem().knet();
         final String old = engine.keyFingerprint();
@@ -105,7 +106,7 @@ final class ReloadPreview {
         }
     }
 
-    /** Timers that follow from others. */
+    /** Reports changes of the effective timers, including derived ones. */
     private void inForce() {
         final List<String> changes = new ArrayList<>();
         final KeyCursor cursor = keys.iterate(TotemTunables.IN_FORCE);
@@ -126,7 +127,7 @@ final class ReloadPreview {
         }
     }
 
-    /** What only a start takes. */
+    /** Reports changes that take effect only after a restart. */
     private void restarts() {
         for (final String key : reload.ignoredKeys()) {
             final Value old = engine.keys().get(key);
@@ -151,7 +152,7 @@ final class ReloadPreview {
         }
     }
 
-    /** Nodes of the ring that would be cut off. */
+    /** Reports current members that would be cut off. */
     private void members() {
         final TotemSettings after = reload.inForce().totem();
         for (final int id : engine.members()) {

@@ -12,14 +12,14 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 
 /**
- * Measures how long a ring takes for a message: the token must come, and go round, so what holds up any of its nodes
- * shows. A message is sent when the last has come, some a second, which no other client notices. With engines of both
- * kinds. One thread.
+ * Measures the latency of CPG messages through a ring. Each message needs the token to rotate, so a delay on any node
+ * shows up. One message is in flight at a time, at most 100 per second, in a private group. Works with Gatun and C
+ * corosync. Not thread-safe.
  */
 public final class RotationProbe implements CpgListener {
     private static final String GROUP = "gatun-advise";
     private static final long PACE_NS = 10_000_000;
-    /** Longer than any ring waits for a token. */
+    /** Delivery timeout, longer than any realistic token timeout. */
     private static final int LOST_MS = 60_000;
     private static final int DIGITS = 3;
 
@@ -32,19 +32,19 @@ public final class RotationProbe implements CpgListener {
     }
 
     /**
-     * What a measurement found.
+     * The result of a measurement.
      *
-     * @param messages how many it took
-     * @param usualMs  not exceeded by 99 of 100
-     * @param isDisturbed the membership has changed meanwhile
+     * @param messages the number of messages measured
+     * @param usualMs the 99th percentile of the latency
+     * @param isDisturbed whether the membership changed during the measurement
      */
     public record Rotations(long messages, double medianMs, double usualMs, double longestMs, boolean isDisturbed) {
     }
 
     /**
-     * Measures for so long.
+     * Measures for the given number of seconds.
      *
-     * @throws CsException the engine is gone, or does not let this user in
+     * @throws CsException if the engine is not running or denies access
      */
     public static Rotations measure(final IpcEndpoint endpoint, final long seconds) throws CsException {
         final RotationProbe probe = new RotationProbe();
@@ -54,7 +54,7 @@ public final class RotationProbe implements CpgListener {
             probe.run(cpg, arena.allocate(ValueLayout.JAVA_LONG), seconds);
         }
         final Histogram found = probe.histogram;
-        // The first ring is the one that was there.
+        // The first ring notification only reports the existing ring.
         return new Rotations(found.getTotalCount(), found.getValueAtPercentile(50) / 1e6,
             found.getValueAtPercentile(99) / 1e6, found.getMaxValue() / 1e6, probe.rings > 1);
     }
@@ -72,7 +72,7 @@ public final class RotationProbe implements CpgListener {
 
     private void run(final Cpg cpg, final MemorySegment message, final long seconds) throws CsException {
         final long endNs = System.nanoTime() + seconds * 1_000_000_000;
-        // The first waits for the join.
+        // The first message is not measured, because it waits for the join.
         send(cpg, message, 1);
         for (long number = 2; System.nanoTime() - endNs < 0; number++) {
             final long sentNs = System.nanoTime();

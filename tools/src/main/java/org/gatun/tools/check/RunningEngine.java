@@ -23,23 +23,23 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.tools.observe.EngineReader;
 
 /**
- * What the engine of this host, of either kind, says of itself at one moment.
+ * A snapshot of the state of the local Gatun or C corosync engine.
  *
- * @param keys        its map of configuration and state
- * @param statistics  those of knet's links, of the ring and of the engine itself
- * @param deviceVotes whether a quorum device gives its votes to this partition
+ * @param keys the cmap keys of its configuration and runtime state
+ * @param statistics the statistics of the knet links, the ring and the engine
+ * @param deviceVotes whether a quorum device casts its votes for this partition
  */
 public record RunningEngine(ConfigMap keys, ConfigMap statistics, boolean deviceVotes) {
-    /** Where this node stands in the nodelist. */
+    /** The key that holds this node's position in the nodelist. */
     static final String LOCAL_POSITION = "nodelist.local_node_pos";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * Asks the engine.
+     * Queries the local engine.
      *
-     * @return empty if none runs
-     * @throws CsException it is starting, or this user may not ask it; TIMEOUT = it hangs
+     * @return the snapshot, or empty if no engine is running
+     * @throws CsException if the engine is still starting or denies access, or with TIMEOUT if it is hung
      */
     public static Optional<RunningEngine> ask(final IpcEndpoint endpoint) throws CsException {
         final FutureTask<Optional<RunningEngine>> answer = new FutureTask<>(() -> askAndWait(endpoint));
@@ -78,29 +78,29 @@ public record RunningEngine(ConfigMap keys, ConfigMap statistics, boolean device
             return votes.info(0).has(VoteQuorumInfo.Flag.QDEVICE_CAST_VOTE);
         } catch (final CsException e) {
             if (e.error() == CsError.NOT_EXIST || e.error() == CsError.LIBRARY) {
-                // Another quorum provider, or none.
+                // votequorum is not the quorum provider.
                 return false;
             }
             throw e;
         }
     }
 
-    /** Whether it is Gatun: C corosync has no such figures. */
+    /** Returns true if the engine is Gatun, recognized by statistics that C corosync lacks. */
     boolean isGatun() {
         return statistics.iterate("stats.engine.").next() != null;
     }
 
-    /** Which entry of the nodelist is its node. */
+    /** Returns the local node's position in the nodelist. */
     long localPosition() {
         return keys.getU32(LOCAL_POSITION, 0);
     }
 
-    /** The id of its node; 0 if there is no nodelist. */
+    /** Returns the local node id, or 0 if there is no nodelist. */
     int ownId() {
         return (int)keys.getU32("nodelist.node." + localPosition() + ".nodeid", 0);
     }
 
-    /** The node ids of the ring's members. */
+    /** Returns the node ids of the ring's members. */
     Set<Integer> members() {
         final Set<Integer> members = new HashSet<>();
         final KeyCursor cursor = keys.iterate(MemberKeys.PREFIX);
@@ -113,19 +113,19 @@ public record RunningEngine(ConfigMap keys, ConfigMap statistics, boolean device
         return members;
     }
 
-    /** How many nodes the ring has. */
+    /** Returns the number of nodes in the ring. */
     public int memberCount() {
         return members().size();
     }
 
-    /** How often the ring was lost to this node, as no token came. */
+    /** Returns the number of token timeouts in the operational state. */
     public long lostTokens() {
         return statistics.getU64("stats.srp.operational_token_lost", 0);
     }
 
     /**
-     * The longest time for which the engine did not come to its work, as far as it tells: a C node only tells pauses
-     * that are nearly as long as its token timeout.
+     * Returns the longest pause that the engine has recorded, in milliseconds. C corosync records only pauses that are
+     * close to its token timeout.
      */
     public double longestPauseMs() {
         double longest = statistics.getU64("stats.engine.max_cycle_time_us", 0) / 1000.0;
@@ -139,13 +139,14 @@ public record RunningEngine(ConfigMap keys, ConfigMap statistics, boolean device
     }
 
     /**
-     * Tells which key it has, see {@link CryptoSettings#fingerprint}; {@code null} if it does not tell, as C corosync.
+     * Returns the authkey's {@link CryptoSettings#fingerprint}, or {@code null} if the engine does not publish it, as
+     * with C corosync.
      */
     String keyFingerprint() {
         return statistics.getString("stats.engine.key_fingerprint");
     }
 
-    /** Whether knet reaches a node over a link. */
+    /** Returns true if knet is connected to a node over the given link. */
     boolean isConnected(final int nodeId, final int link) {
         return statistics.getU8("stats.knet.node" + Integer.toUnsignedString(nodeId) + ".link" + link + ".connected",
             0) != 0;

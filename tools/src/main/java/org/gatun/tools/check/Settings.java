@@ -7,17 +7,17 @@ import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.KeyCursor;
 
 /**
- * The keys of a map under names that do not depend on the order of lines: a node of the nodelist is one setting, by its
- * node id.
+ * Normalizes configuration keys for comparison. Each nodelist entry becomes a single setting named by its node id, so
+ * the order of entries does not matter.
  */
 final class Settings {
     private static final String NODES = "nodelist.node.";
 
     /**
-     * One of them.
+     * A comparable setting.
      *
-     * @param key  of the map; of a node the one that its node id has
-     * @param text the value; of a node all its keys
+     * @param key the cmap key; for a node, its nodeid key
+     * @param text the value; for a node, all its keys and values
      */
     record Setting(String key, String text) {
         private Setting and(final Setting more) {
@@ -28,7 +28,7 @@ final class Settings {
     private Settings() {
     }
 
-    /** Those of the keys that {@code isWanted} takes. */
+    /** Returns the settings for the keys that match {@code isWanted}, by name. */
     static SortedMap<String, Setting> of(final ConfigMap keys, final Predicate<String> isWanted) {
         final SortedMap<String, Setting> settings = new TreeMap<>();
         final KeyCursor cursor = keys.iterate("");

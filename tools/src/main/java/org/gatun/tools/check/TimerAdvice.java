@@ -6,17 +6,18 @@ import org.gatun.engine.config.TotemTunables;
 import org.gatun.engine.config.Value;
 
 /**
- * Timers that fit what was measured. Immutable.
+ * Timeouts recommended from latency and pause measurements. Immutable.
  *
- * @param before   those in force
- * @param after    those that are proposed; all but the token timeout follow from it
- * @param reason   what decides
- * @param obsolete keys of the {@code totem} section that would speak against it, without the name of the section
+ * @param before the current timeouts
+ * @param after the recommended timeouts, all derived from the token timeout
+ * @param reason the factor that determined the recommendation
+ * @param obsolete the keys to remove from the {@code totem} section because they would override derived values, without
+ *     the section prefix
  */
 public record TimerAdvice(Timers before, Timers after, String reason, List<String> obsolete) {
     /**
-     * No measurement of some seconds sees what holds up a machine once a month: a backup, a move of a virtual machine.
-     * It was corosync's default for many years, so it is known where it was too short.
+     * Default lower bound of the recommended token timeout, in milliseconds. A short measurement misses rare stalls
+     * such as backups or VM migrations. This was corosync's default for many years, so its limits are well known.
      */
     public static final long LEAST_MS = 1000;
 
@@ -24,18 +25,18 @@ public record TimerAdvice(Timers before, Timers after, String reason, List<Strin
     private static final int STEP_MS = 100;
 
     /**
-     * Works out timers.
+     * Computes the recommended timeouts.
      *
-     * @param keys    of the running engine
-     * @param usualMs what nearly all rotations take at most
-     * @param pauseMs the longest time for which a node was seen to stand still
-     * @param leastMs a shorter token timeout is not proposed
+     * @param keys the keys of the running engine
+     * @param usualMs the 99th percentile of the rotation time
+     * @param pauseMs the longest observed pause of a node
+     * @param leastMs the lower bound of the recommended token timeout
      */
     public static TimerAdvice of(final ConfigMap keys, final double usualMs, final double pauseMs, final long leastMs) {
-        // A token is sent again after its share of the timeout: one that is only as late as usual should not be.
+        // The retransmit timeout is a fraction of the token timeout, and should exceed a normal rotation.
         final double forRotations =
             usualMs * (keys.getU32(TotemTunables.IN_FORCE + "token_retransmits_before_loss_const", 0) + 1);
-        // Two nodes may stand still in one rotation.
+        // Two nodes may pause during one rotation.
         final double forPauses = 2 * pauseMs;
         final double needed = Math.max(leastMs, Math.max(forRotations, forPauses));
         final ConfigMap changed = keys.copy();

@@ -5,26 +5,27 @@ import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.TotemTunables;
 
 /**
- * The timers of a ring by which it notices that a node is gone. In milliseconds.
+ * The failure detection timeouts of a ring, in milliseconds.
  *
- * @param token     after which a token that does not come is lost
- * @param consensus for which the others then wait for the node to join them
+ * @param token the time after which a missing token is declared lost
+ * @param consensus the time that the other nodes then wait for a node's join
  */
 public record Timers(long token, long consensus) {
-    /** Those that an engine publishes. */
+    /** Returns the effective timeouts from an engine's keys. */
     static Timers of(final ConfigMap keys) {
         return new Timers(keys.getU32(TotemTunables.IN_FORCE + "token", 0),
             keys.getU32(TotemTunables.IN_FORCE + "consensus", 0));
     }
 
     /**
-     * How long it takes at most from the end of a node until the others are a ring without it, but for some rotations.
+     * Returns the maximum time from a node's crash until the others form a ring without it, not counting a few
+     * rotations.
      */
     public long failoverMs() {
         return token + consensus;
     }
 
-    /** What they are and come to. */
+    /** Returns the timeouts and the resulting failover time as text. */
     @Override
     public String toString() {
         return String.format(Locale.ROOT,

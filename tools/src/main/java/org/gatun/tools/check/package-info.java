@@ -1,5 +1,5 @@
 /**
- * What can be told of configuration files before engines take them: against those of other nodes, against what runs,
- * and against what the ring takes. It reads them as the engine does ({@code org.gatun.engine.config}).
+ * Checks configuration files before they are applied: against the files of other nodes, the running engine, and the
+ * ring's measured latency. Files are parsed by the engine's own code in {@code org.gatun.engine.config}.
  */
 package org.gatun.tools.check;

@@ -22,9 +22,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code gatun demo}: three nodes on loopback addresses form a ring; messages sent on all of them at once are delivered
- * in one order; a node is killed, and comes back; latency is measured. Needs no rights. Exit status 0 only when all of
- * it was as it should be.
+ * The {@code gatun demo} command. Three nodes on loopback addresses form a ring and deliver concurrently sent messages
+ * in one order. One node is then killed and restarted, and latency is measured. Needs no privileges. Exits with status
+ * 0 only if every step succeeded.
  */
 @Command(name = "demo", mixinStandardHelpOptions = true,
     description = "Runs a three-node cluster on this machine, kills and restarts a node, then exits.")
@@ -120,7 +120,7 @@ public final class Demo implements Callable<Integer> {
         }
     }
 
-    /** A port that is free, with the one below, on all addresses of the nodes. */
+    /** Returns a port that is free on all node addresses, as is the port below it. */
     private static int freePort() throws Story.FailedException {
         for (int attempt = 0; attempt < 100; attempt++) {
             final int port = ThreadLocalRandom.current().nextInt(20_001, 30_000);
@@ -148,7 +148,7 @@ public final class Demo implements Callable<Integer> {
             () -> members.values().stream().allMatch(member -> member.sees(expected)), () -> "some nodes have a different membership");
     }
 
-    /** All members send at once, and then have the same messages in the same order, each sender's own in theirs. */
+    /** Sends from all members concurrently, and checks that all deliver the same sequence in per-sender FIFO order. */
     private void exchange(final int act) throws Story.FailedException, InterruptedException {
         final long startNs = System.nanoTime();
         final List<Thread> senders = new ArrayList<>();
@@ -197,7 +197,7 @@ public final class Demo implements Callable<Integer> {
         }
     }
 
-    /** Runs when the process ends, whatever way the demo went. */
+    /** Kills the nodes and deletes their directory. Runs as a shutdown hook. */
     private void clean(final Path directory) {
         try {
             for (final DemoNode node : nodes.values()) {

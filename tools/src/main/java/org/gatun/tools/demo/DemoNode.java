@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A daemon with a loopback address, a directory and local service names of its own. May be started again after it
- * ended. One thread.
+ * One daemon of the demo cluster, with its own loopback address, directory and IPC names. It can be restarted after it
+ * exits. Not thread-safe.
  */
 final class DemoNode {
     private static final int STOP_TIMEOUT_S = 10;
@@ -21,12 +21,12 @@ final class DemoNode {
     private Process process;
 
     /**
-     * Writes the configuration.
+     * Writes the node's configuration.
      *
-     * @param gatund    the daemon
-     * @param base      existing directory of the demo
-     * @param nodeCount nodes of the cluster, with ids from 1
-     * @param port      of the ring; the one below is used, too
+     * @param gatund the path of the daemon
+     * @param base the demo's directory, which must exist
+     * @param nodeCount the cluster size; node ids start at 1
+     * @param port the ring's UDP port; the port below it is also used
      */
     DemoNode(final int id, final Path gatund, final Path base, final int nodeCount, final int port) throws IOException {
         this.id = id;
@@ -48,8 +48,7 @@ final class DemoNode {
     private String text(final int nodeCount, final int port) throws IOException {
         final StringBuilder nodes = new StringBuilder();
         for (int node = 1; node <= nodeCount; node++) {
-            // A daemon finds itself in the list by its host's name: on a shared host, each file gives it to another
-            // node.
+            // A daemon identifies itself in the nodelist by host name, so each file gives that name to its own node.
             nodes.append("    node {\n        nodeid: ").append(node).append("\n        name: ")
                 .append(node == id ? hostName() : "node" + node)
                 .append("\n        ring0_addr: ").append(address(node)).append("\n    }\n");
@@ -90,7 +89,7 @@ final class DemoNode {
             """.formatted(port, nodes, directory.resolve("state"), uid(), suffix, directory.resolve("pid"));
     }
 
-    /** The user who runs this, who need not be root and is let in by the configuration. */
+    /** Returns the current user's id, which the configuration authorizes so that root is not needed. */
     private static int uid() throws IOException {
         return (Integer)Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     }
@@ -103,7 +102,7 @@ final class DemoNode {
         return id;
     }
 
-    /** What the names of its local services end in. */
+    /** Returns the suffix of the node's IPC names. */
     String serviceSuffix() {
         return suffix;
     }
@@ -119,12 +118,16 @@ final class DemoNode {
         return process != null && process.isAlive();
     }
 
-    /** SIGKILL: the node crashes. */
+    /** Kills the node with SIGKILL and waits for it to exit. */
     void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }
 
-    /** SIGTERM: the node leaves its ring and ends; the exit status, or -1 when it had to be killed. */
+    /**
+     * Stops the node gracefully with SIGTERM.
+     *
+     * @return the exit status, or -1 if it had to be killed
+     */
     int stop() throws InterruptedException {
         process.destroy();
         if (process.waitFor(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
@@ -138,7 +141,7 @@ final class DemoNode {
         return directory.resolve("log");
     }
 
-    /** The end of its log, for a message. */
+    /** Returns the last lines of the node's log. */
     String lastLogLines(final int count) throws IOException {
         if (!Files.exists(log())) {
             return "";

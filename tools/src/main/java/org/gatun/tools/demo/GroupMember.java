@@ -17,10 +17,10 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 
 /**
- * A member of the demonstration's process group, connected to one node. It tells of configuration changes and keeps
- * what is delivered to it; a thread of its own dispatches. Any thread may look; one thread at a time sends.
+ * A member of the demo's process group, connected to one node. It prints configuration changes and records deliveries
+ * on its own dispatch thread. Queries are thread-safe, but only one thread may send at a time.
  *
- * <p>A message is two ints of 4 bytes: the act it belongs to, and its number at the sender.
+ * <p>A message consists of two 4-byte ints: the round and the sender's sequence number.
  */
 final class GroupMember implements CpgListener, AutoCloseable {
     private static final String GROUP = "gatun-demo";
@@ -38,7 +38,7 @@ final class GroupMember implements CpgListener, AutoCloseable {
     private List<Integer> ringNodes = List.of();
     private volatile boolean closing;
 
-    /** One message as it was delivered. */
+    /** A delivered message. */
     record Delivery(int act, int fromNode, int number) {
         @Override
         public String toString() {
@@ -54,7 +54,7 @@ final class GroupMember implements CpgListener, AutoCloseable {
         dispatcher.setDaemon(true);
     }
 
-    /** Connects to a node, as soon as it takes clients, and joins the group. */
+    /** Connects to a node, retrying until it accepts clients, and joins the group. */
     static GroupMember join(final DemoNode node, final Story story, final Duration timeout)
         throws Story.FailedException, InterruptedException {
         final IpcEndpoint endpoint = IpcEndpoint.standard().withNames("", node.serviceSuffix());
@@ -90,7 +90,7 @@ final class GroupMember implements CpgListener, AutoCloseable {
 
     private void dispatch() {
         while (!closing && cpg.dispatch(Integer.MAX_VALUE, DISPATCH_MS) >= 0) {
-            // What there is to do is done by the listener's methods.
+            // The listener methods do the work.
         }
     }
 
@@ -140,26 +140,30 @@ final class GroupMember implements CpgListener, AutoCloseable {
         story.say("  node %d: ring %d.%x has nodes %s", nodeId, ringNodeId, ringSequence, nodes);
     }
 
-    /** Whether these nodes, and no other, have members in the group. */
+    /** Returns true if exactly the given nodes have members in the group. */
     boolean sees(final List<Integer> nodes) {
         synchronized (deliveries) {
             return groupNodes.equals(nodes);
         }
     }
 
-    /** How many messages of an act have been delivered. */
+    /** Returns the number of delivered messages of a round. */
     long delivered(final int act) {
         return deliveries(act).size();
     }
 
-    /** What of an act has been delivered, in order. */
+    /** Returns the delivered messages of a round, in delivery order. */
     List<Delivery> deliveries(final int act) {
         synchronized (deliveries) {
             return deliveries.stream().filter(d -> d.act() == act).toList();
         }
     }
 
-    /** Sends messages with the numbers 1 to {@code count}; the error that ended it, or OK. */
+    /**
+     * Sends messages numbered 1 to {@code count}.
+     *
+     * @return OK, or the error that stopped the sending
+     */
     CsError send(final int act, final int count) {
         for (int number = 1; number <= count; ) {
             outgoing.set(ValueLayout.JAVA_INT, 0, act);

@@ -12,8 +12,8 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 
 /**
- * Messages of 64 bytes, one at a time, from the call to their delivery: to the sender itself, and by way of a reply
- * from another node. The sender runs on the caller's thread, the replier on one of its own.
+ * Measures the latency of 64-byte messages, one at a time: from send to self-delivery, and for a round trip through
+ * another node. The sender runs on the calling thread, and the replier on its own.
  */
 final class LatencyProbe {
     private static final String GROUP = "gatun-demo-latency";
@@ -27,7 +27,7 @@ final class LatencyProbe {
     private LatencyProbe() {
     }
 
-    /** Measures for so long each, after as long a warm-up, and returns a table. */
+    /** Runs a warm-up and both measurements, each for the given time, and returns the results as a table. */
     static String measure(final DemoNode from, final DemoNode replying, final double seconds)
         throws CsException, Story.FailedException, InterruptedException {
         try (Arena arena = Arena.ofShared();
@@ -58,7 +58,7 @@ final class LatencyProbe {
             h.getValueAtPercentile(99) / 1e3, h.getValueAtPercentile(99.9) / 1e3, h.getMaxValue() / 1e3);
     }
 
-    /** One end: a connection and the kind and number of the last message that concerns it. */
+    /** The sender or the replier: a CPG connection with the kind and number of the last message relevant to it. */
     private static final class Party implements CpgListener, AutoCloseable {
         private final Cpg cpg;
         private final MemorySegment message;

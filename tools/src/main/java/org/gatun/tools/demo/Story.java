@@ -5,13 +5,13 @@ import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** What the demonstration tells, with the seconds since it began, and its waiting for things to happen. Any thread. */
+/** Prints the demo's progress with elapsed times, and waits for conditions. Thread-safe. */
 final class Story {
     private static final long INTERVAL_MS = 5;
 
     private final long startNs = System.nanoTime();
 
-    /** Something awaited did not happen in time, or happened otherwise. */
+    /** Thrown when a step of the demo times out or has the wrong result. */
     static final class FailedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -29,12 +29,16 @@ final class Story {
         return (System.nanoTime() - sinceNs) / 1e9;
     }
 
-    /** Seconds since the beginning. */
+    /** Returns the seconds since the demo started. */
     double seconds() {
         return seconds(startNs);
     }
 
-    /** Returns when the condition holds; throws with what was awaited and how things stand when it does not in time. */
+    /**
+     * Waits until a condition holds.
+     *
+     * @throws FailedException on timeout, with the condition's description and the current state
+     */
     static void await(final String what, final Duration timeout, final BooleanSupplier condition,
         final Supplier<String> situation)
         throws FailedException, InterruptedException {

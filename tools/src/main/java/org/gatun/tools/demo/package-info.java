@@ -1,6 +1,6 @@
 /**
- * {@code gatun demo}: a cluster of three nodes on this machine, shown at work. The nodes are daemons of their own, the
- * members of the process group are Java clients; {@link org.gatun.tools.demo.Demo} plays the acts on the main thread,
- * each member dispatches on a thread of its own.
+ * The {@code gatun demo} command, which runs a three-node cluster on this machine. The nodes are separate daemons, and
+ * the group members are Java clients. {@link org.gatun.tools.demo.Demo} runs the steps on the main thread, and each
+ * member dispatches on its own thread.
  */
 package org.gatun.tools.demo;

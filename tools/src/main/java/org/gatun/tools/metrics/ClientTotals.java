@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What clients of each service have counted together. Connections come and go, so the sum keeps what one has counted
- * that has gone, but for what it did after the last look. One thread.
+ * Aggregates per-connection IPC counters into monotonic per-service totals. A closed connection's counts are retained
+ * up to the last scrape that saw it. Not thread-safe.
  */
 final class ClientTotals {
     private final Map<String, Double> totals = new HashMap<>();
@@ -13,19 +13,19 @@ final class ClientTotals {
     private Map<String, Double> now = new HashMap<>();
 
     /**
-     * Takes the counter of one connection.
+     * Adds the current value of one connection's counter.
      *
-     * @param total names the sum that it belongs to
-     * @return the sum so far
+     * @param total the name of the total that it contributes to
+     * @return the updated total
      */
     double add(final String total, final String key, final double value) {
         final double before = last.getOrDefault(key, 0.0);
         now.put(key, value);
-        // Less than before: it was cleared, or is of another connection with the same name.
+        // A lower value means that the counter was cleared, or belongs to a new connection with the same name.
         return totals.merge(total, value < before ? value : value - before, Double::sum);
     }
 
-    /** Ends a look: connections that were not in it are forgotten. */
+    /** Ends a scrape and forgets the connections that it did not include. */
     void endLook() {
         if (!now.isEmpty()) {
             last = now;

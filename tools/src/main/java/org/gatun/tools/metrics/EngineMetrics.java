@@ -11,8 +11,8 @@ import org.gatun.tools.observe.Durations;
 import org.gatun.tools.observe.EngineState;
 
 /**
- * Makes metrics of what an engine tells: of all its statistics, as {@link Figures} describes them, and of its ring,
- * those with the names that ClusterLabs' ha_cluster_exporter gives them. One thread.
+ * Converts an engine's state to Prometheus metrics. It exports all statistics defined in {@link Figures}, and the ring
+ * and quorum state under the names used by ClusterLabs' ha_cluster_exporter. Not thread-safe.
  */
 final class EngineMetrics {
     private static final Family UP = Family.gauge("corosync_up", "", "1 if the engine on this host responds");
@@ -31,17 +31,17 @@ final class EngineMetrics {
     private static final Family RING_ERRORS =
         Family.gauge("ha_cluster_corosync_ring_errors", "", "Links over which at least one node is unreachable");
 
-    /** Those that are made of no single key. */
+    /** The metrics that do not correspond to a single statistics key. */
     static final List<Family> OWN =
         List.of(UP, MEMBER, TOKEN_TIMEOUT, QUORATE, VOTES, MEMBER_VOTES, RINGS, RING_ERRORS);
 
-    /** What a minimum is before the first value: the largest number of its type. */
+    /** The values of a minimum before its first sample: the maximum of the unsigned 32-bit or 64-bit type. */
     private static final List<Double> NO_MINIMUM = List.of(0x1p32 - 1, 0x1p64);
     private static final double MILLIS_PER_S = 1e3;
 
     private final ClientTotals clients = new ClientTotals();
 
-    /** When no engine answers. */
+    /** Returns the metrics to export when the engine does not respond. */
     static MetricSnapshots none() {
         final Families families = new Families();
         families.put(UP, 0);

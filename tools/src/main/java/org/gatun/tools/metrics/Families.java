@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.gatun.tools.observe.Durations;
 
-/** Metrics with their values at one moment. One thread. */
+/** Collects the metric values of one scrape. Not thread-safe. */
 final class Families {
     private final Map<Family, Map<List<String>, Double>> numbers = new LinkedHashMap<>();
     private final Map<Family, Durations> durations = new LinkedHashMap<>();
@@ -39,7 +39,7 @@ final class Families {
         durations.put(family, value);
     }
 
-    /** All of them for the writers of the Prometheus library, which order them by name. */
+    /** Returns the values as snapshots for the Prometheus library, which sorts them by name. */
     MetricSnapshots snapshots() {
         final List<MetricSnapshot> all = new ArrayList<>();
         numbers.forEach((family, values) -> all.add(family.kind() == Family.Kind.COUNTER

@@ -3,17 +3,17 @@ package org.gatun.tools.metrics;
 import java.util.List;
 
 /**
- * A metric.
+ * The metadata of a Prometheus metric family.
  *
- * @param name   without what a counter's has at its end
- * @param unit   with which the name ends; empty for plain numbers
- * @param labels the names of its labels
- * @param help   a sentence without its full stop
+ * @param name the name, without the {@code _total} suffix of a counter
+ * @param unit the unit that the name ends with, or empty for a dimensionless value
+ * @param labels the label names
+ * @param help the help text, without a final period
  */
 record Family(String name, Kind kind, String unit, List<String> labels, String help) {
-    /** What the values are. */
+    /** The Prometheus metric type. */
     enum Kind {
-        /** Grows; starts again at 0 with the engine, and when somebody clears it. */
+        /** Increases monotonically. Resets to 0 when the engine restarts or the statistics are cleared. */
         COUNTER,
         GAUGE,
         HISTOGRAM
@@ -23,7 +23,7 @@ record Family(String name, Kind kind, String unit, List<String> labels, String h
         return new Family(name, Kind.GAUGE, unit, List.of(labels), help);
     }
 
-    /** The name as it is shown. */
+    /** Returns the exported name, including the {@code _total} suffix of a counter. */
     String shownName() {
         return kind == Kind.COUNTER ? name + "_total" : name;
     }

@@ -3,19 +3,20 @@ package org.gatun.tools.metrics;
 import java.util.Optional;
 
 /**
- * Keys of the engine's statistics with the same last word.
+ * The definition of an engine statistic and its metric. It covers all keys of a section that have the same last
+ * component.
  *
- * @param name the last word
- * @param help a sentence without its full stop
+ * @param name the last component of the keys
+ * @param help the help text, without a final period
  */
 record Figure(Section section, String name, Type type, Scale scale, String help) {
-    /** What the values are. */
+    /** The type of a statistic's value. */
     enum Type {
         COUNTER(Family.Kind.COUNTER),
         GAUGE(Family.Kind.GAUGE),
-        /** Text of the engine's {@code DurationCounts}. */
+        /** A latency histogram, which the engine publishes as text. */
         HISTOGRAM(Family.Kind.HISTOGRAM),
-        /** Words, of which no metric is made. */
+        /** A string, which is not exported as a metric. */
         TEXT(null);
 
         private final Family.Kind kind;
@@ -25,7 +26,7 @@ record Figure(Section section, String name, Type type, Scale scale, String help)
         }
     }
 
-    /** What a value is counted in. */
+    /** The unit of a statistic, with its conversion to the Prometheus base unit. */
     enum Scale {
         NONE("", 1),
         BYTES("bytes", 1),
@@ -41,18 +42,18 @@ record Figure(Section section, String name, Type type, Scale scale, String help)
             this.perUnit = perUnit;
         }
 
-        /** A key's value in the metric's unit. */
+        /** Converts a key's value to the metric's unit. */
         double convert(final double value) {
             return value / perUnit;
         }
     }
 
-    /** The key, with a word in braces for each part that differs. */
+    /** Returns the key pattern, with a placeholder in braces for each variable part. */
     String key() {
         return section.keys() + name;
     }
 
-    /** The metric that is made of the keys; empty for words. */
+    /** Returns the metric family for this statistic, or empty for a string. */
     Optional<Family> family() {
         if (type == Type.TEXT) {
             return Optional.empty();

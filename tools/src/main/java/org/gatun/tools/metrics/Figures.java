@@ -25,11 +25,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The engine's statistics, described: keys, metrics and {@code docs/METRICS.md} come from this list. A test compares it
- * with what engines of both kinds have.
+ * The catalog of the engine's statistics, from which the metrics, the man page and {@code docs/METRICS.md} are
+ * generated. A test compares it with the keys of Gatun and C corosync.
  */
 final class Figures {
-    /** In the order in which they are shown. */
+    /** All definitions, in documentation order. */
     static final List<Figure> ALL = List.of(
         new Figure(RING, "orf_token_tx", COUNTER, NONE, "Tokens forwarded to the next node"),
         new Figure(RING, "orf_token_rx", COUNTER, NONE, "Tokens received"),
@@ -188,7 +188,7 @@ final class Figures {
     private Figures() {
     }
 
-    /** What a key tells; empty where it is not described. */
+    /** Returns the definition for a parsed key, or empty if there is none. */
     static Optional<Figure> find(final Section.Place place) {
         return Optional.ofNullable(BY_PLACE.get(place.section()).get(place.name()));
     }

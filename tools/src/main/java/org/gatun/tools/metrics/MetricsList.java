@@ -4,12 +4,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** All metrics, and the keys that they are made of, for manuals. */
+/** Generates the reference documentation of all metrics and statistics keys. */
 public final class MetricsList {
     private MetricsList() {
     }
 
-    /** The metrics in Markdown, with the keys of the engine's statistics that they are made of. */
+    /** Returns a Markdown table of the metrics and the statistics keys that they come from. */
     public static String markdown() {
         final StringBuilder text = new StringBuilder("| metric | labels | key | what |\n|---|---|---|---|\n");
         EngineMetrics.OWN.forEach(family -> row(text, Optional.of(family), "", family.help()));
@@ -17,7 +17,7 @@ public final class MetricsList {
         return text.toString();
     }
 
-    /** What each key of the engine's statistics tells; a word in braces stands for a part that differs. */
+    /** Returns the description of each statistics key. Variable parts of a key are placeholders in braces. */
     public static Map<String, String> keys() {
         final Map<String, String> keys = new LinkedHashMap<>();
         Figures.ALL.forEach(figure -> keys.put(figure.key(), figure.help()));

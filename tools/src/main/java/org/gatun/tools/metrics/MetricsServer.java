@@ -23,12 +23,20 @@ import org.gatun.client.CsException;
 import org.gatun.tools.observe.EngineReader;
 import org.gatun.tools.observe.EngineState;
 
-/** Serves an engine's metrics, and a page about its ring, over HTTP, whether it runs or not. */
+/**
+ * An HTTP server for an engine's metrics and the status page of its ring. It keeps serving while the engine is down.
+ */
 public final class MetricsServer implements AutoCloseable {
     private static final int BACKLOG = 16;
-    /** Whoever reaches the port may ask, but does not decide how hard the engine works for it. */
+    /**
+     * How long a reading of the engine is cached, in nanoseconds. This bounds the load that unauthenticated clients can
+     * put on the engine.
+     */
     private static final long FRESH_NS = 1_000_000_000;
-    /** The page takes nothing from elsewhere, and runs no script but its own, whatever a name says. */
+    /**
+     * The Content-Security-Policy. The page loads no external resources and runs only its own script, even if a node
+     * name contains markup.
+     */
     private static final String POLICY =
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:";
     private static final int OK = 200;
@@ -38,7 +46,7 @@ public final class MetricsServer implements AutoCloseable {
     private final EngineReader reader;
     private final Consumer<String> log;
     private final HttpServer server;
-    /** One for each request, so that who sends his slowly keeps nobody else waiting. */
+    /** One virtual thread per request, so that a slow client does not block others. */
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final ExpositionFormatWriter openMetrics = OpenMetricsTextFormatWriter.builder().build();
     private final ExpositionFormatWriter plain = PrometheusTextFormatWriter.builder().build();
@@ -48,19 +56,19 @@ public final class MetricsServer implements AutoCloseable {
     private String lastTold = "";
 
     static {
-        // Seconds for a request to come, and for an answer to be taken.
+        // Timeouts for receiving a request and sending a response, in seconds.
         System.setProperty("sun.net.httpserver.maxReqTime", "10");
         System.setProperty("sun.net.httpserver.maxRspTime", "10");
         System.setProperty("jdk.httpserver.maxConnections", "64");
-        // All of these together fit into the small heap of this process.
+        // Small enough that the headers of all connections fit into this process's small heap.
         System.setProperty("sun.net.httpserver.maxReqHeaderSize", "16384");
     }
 
     /**
-     * Serves from now on.
+     * Starts the server.
      *
-     * @param log is told when the engine comes and goes
-     * @throws IOException the address cannot be listened on
+     * @param log receives a message when the engine becomes reachable or unreachable, or a request fails
+     * @throws IOException if the address cannot be bound
      */
     public MetricsServer(final InetSocketAddress address, final EngineReader reader, final Consumer<String> log)
         throws IOException {
@@ -76,7 +84,7 @@ public final class MetricsServer implements AutoCloseable {
         server.start();
     }
 
-    /** Where it listens: with the port that the system chose for port 0. */
+    /** Returns the bound address, with the actual port if port 0 was requested. */
     public InetSocketAddress address() {
         return server.getAddress();
     }
@@ -90,10 +98,9 @@ public final class MetricsServer implements AutoCloseable {
 
     private void serve(final String path, final HttpHandler handler) {
         server.createContext(path, exchange -> {
-            // The server takes an answer only when somebody has asked for the request's content, of which there should
-            // be none.
+            // The server accepts a response only after the request body, which should be empty, has been consumed.
             exchange.getRequestBody().close();
-            // A context has all that begins like it.
+            // A context matches every path with its prefix.
             if (!exchange.getRequestURI().getPath().equals(path)) {
                 exchange.sendResponseHeaders(NOT_FOUND, -1);
             } else if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
@@ -102,7 +109,7 @@ public final class MetricsServer implements AutoCloseable {
                 try {
                     handler.handle(exchange);
                 } catch (final RuntimeException e) {
-                    // The server would drop it without a word.
+                    // The server would swallow the exception silently.
                     log.accept(path + ": " + e);
                     throw e;
                 }
@@ -167,7 +174,7 @@ public final class MetricsServer implements AutoCloseable {
         }
     }
 
-    /** Ends it at once. */
+    /** Stops the server immediately. */
     @Override
     public void close() {
         server.stop(0);

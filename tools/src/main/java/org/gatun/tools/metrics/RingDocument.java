@@ -17,20 +17,20 @@ import org.gatun.tools.why.Chapter;
 import org.gatun.tools.why.Chronicle;
 
 /**
- * The ring as the page shows it, in JSON. An engine that records the changes of its ring, as Gatun does, tells them; of
- * others those are shown that were seen by {@link #note}. One thread.
+ * Builds the JSON document for the ring status page. The membership history comes from the engine if it records one, as
+ * Gatun does, and otherwise from the rings observed by {@link #note}. Not thread-safe.
  */
 final class RingDocument {
     private static final int CHANGES_MAX = 32;
     private static final double MICROS_PER_MS = 1e3;
 
-    /** A ring, from a moment on. */
+    /** A membership change, with the time at which the new ring was formed or first observed. */
     private record Change(String ring, Instant at, Collection<Integer> members, String text) {
     }
 
     private final Deque<Change> seen = new ArrayDeque<>();
 
-    /** Remembers the ring if it is a new one. */
+    /** Records the current ring if it has changed. */
     void note(final EngineState state, final Instant now) {
         final String ring = state.ring().map(RingId::toString).orElse("");
         if (seen.isEmpty() || !seen.getLast().ring().equals(ring)) {
@@ -66,7 +66,7 @@ final class RingDocument {
         return json.endArray().endObject().toString();
     }
 
-    /** What the page shows when no engine answers. */
+    /** Returns the error document for an unreachable engine. */
     static String none(final String reason) {
         return new Json().object().field("error", reason).endObject().toString();
     }

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Keys of the engine's statistics that differ in their last word only, and in the node, link or connection that they
- * tell of.
+ * A group of statistics keys that share a prefix pattern. They differ only in their last component and in the node,
+ * link or connection that they describe.
  */
 enum Section {
     RING("stats.srp.", "corosync_srp_"),
@@ -18,7 +18,7 @@ enum Section {
     KNET("stats.knet.handle.", "corosync_knet_"),
     LINK("stats.knet.node{node_id}.link{link}.", "corosync_knet_link_"),
     CONNECTIONS("stats.ipcs.global.", "corosync_ipcs_connections_"),
-    /** Of which the metrics have the sums for each service: clients come and go. */
+    /** Per-connection IPC statistics. Connections are short-lived, so the metrics are sums per service. */
     CONNECTION("stats.ipcs.service{service}.{pid}.{connection}.", "corosync_ipcs_"),
     PAUSE("stats.schedmiss.{number}.", "corosync_schedmiss_");
 
@@ -35,26 +35,26 @@ enum Section {
         pattern = Pattern.compile(label.replaceAll("([^.]+)") + "([^.]+)");
     }
 
-    /** What a key told: the parts in braces, and the last word. */
+    /** A parsed key: its section, the values of the placeholders, and its last component. */
     record Place(Section section, List<String> parts, String name) {
     }
 
-    /** What all keys begin with, a word in braces for each part that differs. */
+    /** Returns the key prefix, with a placeholder in braces for each variable part. */
     String keys() {
         return keys;
     }
 
-    /** What the names of all metrics begin with. */
+    /** Returns the prefix of the metric names. */
     String metrics() {
         return metrics;
     }
 
-    /** The words in braces that the metrics have as labels. */
+    /** Returns the placeholders that become metric labels. */
     List<String> metricLabels() {
         return this == CONNECTION ? labels.subList(0, 1) : labels;
     }
 
-    /** Takes a key apart; empty where it is none of those described. */
+    /** Parses a key, or returns empty if it belongs to no section. */
     static Optional<Place> find(final String key) {
         for (final Section section : values()) {
             final Matcher matcher = section.pattern.matcher(key);

@@ -1,6 +1,6 @@
 /**
- * {@code gatun metrics}: the figures of this host's engine for Prometheus and for people. A process of its own, which
- * costs the engine some requests at each look; threads of the HTTP server call, the state of {@link
- * org.gatun.tools.metrics.ClientTotals} is guarded by its own lock.
+ * The implementation of {@code gatun metrics}, a Prometheus exporter and status page for the local engine. It runs as a
+ * separate process and queries the engine over IPC for each scrape. Requests run on the HTTP server's threads, and the
+ * server's lock guards shared state such as {@link org.gatun.tools.metrics.ClientTotals}.
  */
 package org.gatun.tools.metrics;

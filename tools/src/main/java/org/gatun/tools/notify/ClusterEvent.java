@@ -1,14 +1,14 @@
 package org.gatun.tools.notify;
 
-/** Something that happened in the cluster, as {@code corosync-notifyd} tells it. Node ids are unsigned. */
+/** A cluster event that {@code corosync-notifyd} reports. Node ids are unsigned. */
 public sealed interface ClusterEvent {
-    /** The line of the log. */
+    /** Returns the event as a log line. */
     String text();
 
     /**
-     * A node came or went.
+     * A node joined or left the ring.
      *
-     * @param name of its address, or the address
+     * @param name the host name of its address, or the address itself
      * @param state {@code joined} or {@code left}
      */
     record Node(String name, int nodeId, String address, String state) implements ClusterEvent {
@@ -18,7 +18,7 @@ public sealed interface ClusterEvent {
         }
     }
 
-    /** This node's partition may work, or may not any more. */
+    /** The local partition gained or lost quorum. */
     record Verdict(String host, int localNodeId, boolean isQuorate) implements ClusterEvent {
         @Override
         public String text() {
@@ -27,9 +27,9 @@ public sealed interface ClusterEvent {
     }
 
     /**
-     * A program connected to this node's engine or went.
+     * A client connected to or disconnected from the local engine.
      *
-     * @param client connection, process id and name of the process with dots between them
+     * @param client the connection id, process id and process name, separated by dots
      */
     record Connection(String host, int localNodeId, String client, boolean isConnected) implements ClusterEvent {
         @Override
@@ -40,7 +40,7 @@ public sealed interface ClusterEvent {
         }
     }
 
-    /** A link from this node to another one works, or does not any more. */
+    /** A link from this node to another went up or down. */
     record Link(String host, int localNodeId, int nodeId, int link, boolean isOperational) implements ClusterEvent {
         @Override
         public String text() {
@@ -48,7 +48,7 @@ public sealed interface ClusterEvent {
                 + state();
         }
 
-        /** The state in a word. */
+        /** Returns "operational" or "disconnected". */
         String state() {
             return isOperational ? "operational" : "disconnected";
         }

@@ -4,9 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Events as signals on the system bus, as {@code corosync-notifyd -d} sends them, by {@code dbus-send}. Stateless. */
+/**
+ * Builds the {@code dbus-send} commands that publish events on the system bus, with the same signals as
+ * {@code corosync-notifyd -d}. Stateless.
+ */
 public final class DbusSignals {
-    /** The program, of the package dbus. */
+    /** The program that sends signals, from the dbus package. */
     public static final String PROGRAM = "dbus-send";
 
     private static final String INTERFACE = "org.corosync.";
@@ -15,7 +18,7 @@ public final class DbusSignals {
     private DbusSignals() {
     }
 
-    /** The command that sends the signal of an event. */
+    /** Returns the command that sends the signal for an event. */
     public static Optional<List<String>> command(final ClusterEvent event) {
         return Optional.of(switch (event) {
             case final ClusterEvent.Node node -> signal("NodeStateChange", text(node.name()), number(node.nodeId()),
@@ -25,7 +28,7 @@ public final class DbusSignals {
             case final ClusterEvent.Connection connection -> signal("ConnectionStateChange", text(connection.host()),
                 number(connection.localNodeId()), text(connection.client()),
                 text(connection.isConnected() ? "connected" : "disconnected"));
-            // Under the name of another signal, as corosync sends it.
+            // Like corosync, uses the name of the quorum signal for link events.
             case final ClusterEvent.Link link ->
                 signal("QuorumStateChange", text(link.host()), number(link.localNodeId()), number(link.nodeId()),
                 number(link.link()), text(link.state()));

@@ -17,8 +17,8 @@ import org.gatun.engine.service.MemberKeys;
 import org.gatun.ipc.message.RingId;
 
 /**
- * Follows an engine and tells what happens: members come and go, quorum changes, programs connect, links fail. One
- * thread, which the events come on.
+ * Monitors an engine and reports membership, quorum, client connection and link changes to a listener. Not thread-safe;
+ * the listener is called on the thread that runs the monitor.
  */
 public final class EngineWatch implements QuorumListener {
     private static final String CONNECTIONS = "stats.ipcs.";
@@ -37,10 +37,10 @@ public final class EngineWatch implements QuorumListener {
     private boolean isQuorate;
 
     /**
-     * Made with connections to both maps, which stay the caller's.
+     * Creates a monitor. The caller keeps ownership of the two cmap connections.
      *
-     * @param host this host's name
-     * @param isLookedUp whether names of nodes are looked up by their addresses
+     * @param host the local host name
+     * @param isLookedUp whether to resolve node addresses to names
      */
     public EngineWatch(final Cmap settings, final Cmap statistics, final String host,
         final int localNodeId, final boolean isLookedUp, final Consumer<ClusterEvent> listener) {
@@ -52,7 +52,7 @@ public final class EngineWatch implements QuorumListener {
         this.listener = listener;
     }
 
-    /** Asks both maps for what {@link #run} tells then. */
+    /** Subscribes to the cmap changes that {@link #run} reports. */
     public void track() throws CsException {
         settings.trackPrefix(MemberKeys.PREFIX, EnumSet.of(Cmap.Event.ADD, Cmap.Event.MODIFY),
             (change, key, now, before) -> member(key, now));
@@ -84,7 +84,7 @@ public final class EngineWatch implements QuorumListener {
         try {
             return NodeNames.address(settings.find(key).map(CmapValue::toString).orElse(""));
         } catch (final CsException e) {
-            // The engine goes; the loop finds it out.
+            // The engine is shutting down, which the dispatch loop will detect.
             return "";
         }
     }
@@ -109,7 +109,7 @@ public final class EngineWatch implements QuorumListener {
         try {
             trackLink(key);
         } catch (final CsException e) {
-            // The link went again at once, or the engine goes, which the loop finds out.
+            // Either the link was removed again, or the engine is shutting down, which the dispatch loop will detect.
             links.remove(key);
         }
     }
@@ -130,10 +130,10 @@ public final class EngineWatch implements QuorumListener {
     }
 
     /**
-     * Tells of events until the engine is gone.
+     * Dispatches events until the connection to the engine is lost.
      *
-     * @param quorum a connection with this as its listener, and tracking
-     * @return how the loss showed
+     * @param quorum a quorum connection that has this object as its listener and has tracking started
+     * @return an error message that describes the loss
      */
     public String run(final Quorum quorum) {
         try (ReadyPoll poll = new ReadyPoll(quorum.fd(), settings.fd(), statistics.fd())) {

@@ -5,21 +5,21 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Names of this host and of the addresses of others. Stateless. */
+/** Looks up the local host name and the names of node addresses. Stateless. */
 public final class NodeNames {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
     private NodeNames() {
     }
 
-    /** This host's name. */
+    /** Returns the local host name. */
     public static String local() throws IOException {
         return Files.readString(HOST_NAME).strip();
     }
 
     /**
-     * The address of a member's last link, from text as {@code r(0) ip(10.0.0.1) r(1) ip(10.0.1.1)}; empty if there is
-     * none.
+     * Extracts the last link's address from text such as {@code r(0) ip(10.0.0.1) r(1) ip(10.0.1.1)}. Returns an empty
+     * string if there is none.
      */
     static String address(final String links) {
         final int open = links.lastIndexOf('(');
@@ -27,7 +27,7 @@ public final class NodeNames {
         return open >= 0 && close > open ? links.substring(open + 1, close) : "";
     }
 
-    /** The name of an address, or the address where it has none; may wait for the name service. */
+    /** Returns the host name of an address, or the address itself if it has none. May block on DNS. */
     static String of(final String address) {
         try {
             return InetAddress.ofLiteral(address).getCanonicalHostName();

@@ -9,27 +9,31 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Programs of this machine that tell others of events. Stateless; any thread. */
+/** Runs the external programs that send notifications. Thread-safe. */
 public final class Programs {
     private static final int TIMEOUT_S = 10;
 
     private Programs() {
     }
 
-    /** Whether a program of this name is in a directory of {@code PATH}. */
+    /** Returns true if a program of this name is on the {@code PATH}. */
     public static boolean isInstalled(final String name) {
         final String path = System.getenv("PATH");
         return path != null
             && Stream.of(path.split(":")).anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
     }
 
-    /** Runs a program to its end, at most ten seconds; answers what went wrong, if anything did. */
+    /**
+     * Runs a program for at most ten seconds.
+     *
+     * @return an error message, or empty on success
+     */
     public static Optional<String> run(final List<String> command) {
         final String name = command.getFirst();
         try {
             final Process process = new ProcessBuilder(command).redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile())).start();
-            // What these programs say fits into the pipe.
+            // These programs print too little to fill the pipe, so their output can be read afterwards.
             if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 return Optional.of(name + ": timed out after " + TIMEOUT_S + " s");

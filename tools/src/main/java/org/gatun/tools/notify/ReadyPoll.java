@@ -7,7 +7,7 @@ import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Files;
 import org.gatun.natives.linux.LinuxException;
 
-/** Waits for any of several descriptors. One thread. */
+/** Waits with epoll until one of several file descriptors is readable. Not thread-safe. */
 final class ReadyPoll implements AutoCloseable {
     private static final int FOREVER = -1;
 
@@ -23,7 +23,7 @@ final class ReadyPoll implements AutoCloseable {
         }
     }
 
-    /** Returns when one is readable or at its end. */
+    /** Blocks until a descriptor is readable or closed by its peer, or a signal arrives. */
     void await() {
         final int rc = Epoll.epollWait(epoll, events, FOREVER);
         if (rc != -Errno.EINTR) {

@@ -5,12 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Events as SNMP traps of version 2c, as {@code corosync-notifyd -s} sends them, by {@code snmptrap}. Immutable. */
+/**
+ * Builds the {@code snmptrap} commands that send events as SNMPv2c traps, the same as those of
+ * {@code corosync-notifyd -s}. Immutable.
+ */
 public final class SnmpTraps {
-    /** The program, of the package snmp. */
+    /** The program that sends traps, from the snmp package. */
     public static final String PROGRAM = "snmptrap";
 
-    /** The enterprise of corosync's MIB. */
+    /** The enterprise OID of corosync's MIB. */
     private static final String ENTERPRISE = ".1.3.6.1.4.1.35488";
     private static final int TRAP_NODE = 1;
     private static final int TRAP_QUORUM = 2;
@@ -27,13 +30,13 @@ public final class SnmpTraps {
     private final String manager;
     private final String community;
 
-    /** Traps to a host, with a community, which may be empty. */
+    /** Creates a builder for traps to a manager host. The community may be empty. */
     public SnmpTraps(final String manager, final String community) {
         this.manager = manager;
         this.community = community;
     }
 
-    /** The command that sends the trap of an event; there is none for connections. */
+    /** Returns the command that sends the trap for an event, or empty for connection events, which have no trap. */
     public Optional<List<String>> command(final ClusterEvent event) {
         return switch (event) {
             case final ClusterEvent.Node node -> Optional.of(trap(TRAP_NODE, text(OBJECT_NAME, node.name()),
@@ -49,14 +52,14 @@ public final class SnmpTraps {
         };
     }
 
-    /** The state of quorum in a word. */
+    /** Returns "quorate" or "not quorate". */
     static String word(final ClusterEvent.Verdict verdict) {
         return verdict.isQuorate() ? "quorate" : "not quorate";
     }
 
     @SafeVarargs
     private List<String> trap(final int number, final List<String>... objects) {
-        // No MIB is loaded, and the time is the one of the day in seconds, as corosync has it.
+        // Loads no MIB. As in corosync, the uptime field holds the wall-clock time in seconds.
         final List<String> command = new ArrayList<>(List.of(PROGRAM, "-v", "2c", "-m", "", "-c", community, manager,
             Long.toString(Instant.now().getEpochSecond()), ENTERPRISE + ".0." + number));
         for (final List<String> object : objects) {

@@ -1,2 +1,5 @@
-/** What {@code gatun notifyd} does: events of an engine, and who is told of them. */
+/**
+ * The implementation of {@code gatun notifyd}, which monitors an engine and publishes its events as SNMP traps and
+ * D-Bus signals.
+ */
 package org.gatun.tools.notify;

@@ -10,24 +10,24 @@ import org.gatun.client.CmapValue;
 import org.gatun.engine.totem.srp.DurationCounts;
 
 /**
- * A histogram of lengths of time.
+ * A snapshot of one of the engine's latency histograms. Immutable.
  *
- * @param counts how many were in each of the ranges of {@link #BOUNDS_S}
+ * @param counts the number of samples in each bucket of {@link #BOUNDS_S}
  */
 public record Durations(List<Long> counts, double sumSeconds) {
     private static final double MICROS_PER_S = 1e6;
-    /** What the engine calls the ranges: by their ends in microseconds. */
+    /** The engine's names for the buckets, which are their upper bounds in microseconds. */
     private static final List<String> RANGES = Stream.concat(
         IntStream.rangeClosed(DurationCounts.SHORTEST_BITS, DurationCounts.LONGEST_BITS)
             .mapToObj(bits -> Long.toString(1L << bits)),
         Stream.of("longer")).toList();
     private static final Pattern PART = Pattern.compile("(\\w+):(\\d{1,18})");
 
-    /** The upper ends of the ranges, in seconds. */
+    /** The upper bounds of the buckets, in seconds. */
     public static final List<Double> BOUNDS_S = RANGES.stream()
         .map(name -> "longer".equals(name) ? Double.POSITIVE_INFINITY : Long.parseLong(name) / MICROS_PER_S).toList();
 
-    /** Reads the text of {@link DurationCounts}; nothing is counted where there is none. */
+    /** Parses the text form of a {@link DurationCounts}. Returns an empty histogram for {@code null}. */
     public static Durations parse(final CmapValue text) {
         final Long[] counts = new Long[RANGES.size()];
         Arrays.fill(counts, 0L);
@@ -44,7 +44,7 @@ public record Durations(List<Long> counts, double sumSeconds) {
         return new Durations(List.of(counts), sum);
     }
 
-    /** What came since an earlier look; all of it where the counts began anew meanwhile. */
+    /** Returns the samples added since an earlier snapshot, or all samples if the histogram was reset in between. */
     public Durations since(final Durations before) {
         if (count() < before.count()) {
             return this;
@@ -62,7 +62,7 @@ public record Durations(List<Long> counts, double sumSeconds) {
         return count() == 0 ? 0 : sumSeconds / count();
     }
 
-    /** The end of the range within which this part of them is, in seconds. */
+    /** Returns the upper bound, in seconds, of the bucket that contains a quantile between 0 and 1. */
     public double within(final double part) {
         final double wanted = part * count();
         long sum = 0;

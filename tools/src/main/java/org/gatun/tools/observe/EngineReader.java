@@ -35,8 +35,8 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RingId;
 
 /**
- * Reads an engine again and again, over connections that last as long as it does; the next reading finds a new one. An
- * engine that hangs is given up after a time. Any thread: who asks while another waits gets the same answer.
+ * Takes snapshots of an engine over persistent connections, and reconnects after an engine restart. Reads of a hung
+ * engine time out. Thread-safe; concurrent callers share one read.
  */
 public final class EngineReader implements AutoCloseable {
     private static final List<String> SETTINGS =
@@ -45,7 +45,10 @@ public final class EngineReader implements AutoCloseable {
     private static final List<String> STATISTICS =
         List.of("stats.srp.", "stats.pg.", "stats.engine.", "stats.knet.", "stats.schedmiss.", "stats.ipcs.global.");
     private static final String CLIENTS = "stats.ipcs.service";
-    /** With more connections of clients their figures are left out: each would be a dozen calls to the engine. */
+    /**
+     * Above this many client connections, per-connection statistics are skipped, because each costs a dozen calls to
+     * the engine.
+     */
     private static final int CLIENTS_MAX = 250;
     private static final long BUSY_NS = 20_000_000;
 
@@ -58,10 +61,10 @@ public final class EngineReader implements AutoCloseable {
     private volatile Connections connections;
 
     /**
-     * Connects at the first {@link #read}.
+     * Creates a reader, which connects on the first {@link #read}.
      *
-     * @param timeout    how long that waits
-     * @param withGroups whether the process groups are read, too
+     * @param timeout the maximum duration of a read
+     * @param withGroups whether to read the process groups too
      */
     public EngineReader(final IpcEndpoint endpoint, final Duration timeout, final boolean withGroups) {
         this.endpoint = endpoint;
@@ -70,10 +73,10 @@ public final class EngineReader implements AutoCloseable {
     }
 
     /**
-     * The engine as it is now.
+     * Returns the engine's current state.
      *
-     * @throws CsException LIBRARY or NOT_EXIST = none is there; TIMEOUT = it does not answer; ACCESS = this user may
-     *     not ask
+     * @throws CsException with LIBRARY or NOT_EXIST if no engine is running, TIMEOUT if it does not respond, or ACCESS
+     *     if this user is not authorized
      */
     public EngineState read() throws CsException {
         final Future<EngineState> reading;
@@ -87,8 +90,8 @@ public final class EngineReader implements AutoCloseable {
             return await(reading, timeout);
         } catch (final CsException e) {
             if (e.error() == CsError.TIMEOUT) {
-                // Where the engine does not even answer to a new connection, the worker waits on, and so do others,
-                // each for this time.
+                // Closing the connections unblocks the worker. If it is stuck while connecting, it keeps waiting, and
+                // later reads also time out.
                 disconnect();
             }
             throw e;
@@ -96,9 +99,9 @@ public final class EngineReader implements AutoCloseable {
     }
 
     /**
-     * What another thread learns from the engine.
+     * Waits for the result of an engine query that runs on another thread.
      *
-     * @throws CsException what that thread had; TIMEOUT = the engine does not answer in this time
+     * @throws CsException with the query's error, or with TIMEOUT if it does not complete in time
      */
     public static <T> T await(final Future<T> answer, final Duration timeout) throws CsException {
         try {
@@ -125,7 +128,7 @@ public final class EngineReader implements AutoCloseable {
                 if (e.error() != CsError.TRY_AGAIN || System.nanoTime() - startNs > timeout.toNanos()) {
                     throw e;
                 }
-                // It starts, or its ring changes.
+                // The engine is starting, or its ring is changing.
                 LockSupport.parkNanos(BUSY_NS);
             }
         }
@@ -139,7 +142,7 @@ public final class EngineReader implements AutoCloseable {
                 if (e.error() == CsError.TRY_AGAIN) {
                     throw e;
                 }
-                // That engine has ended, or hung; perhaps there is another one already.
+                // The engine has exited or was hung. A new one may already be running.
                 disconnect();
                 connections = null;
             }
@@ -169,7 +172,7 @@ public final class EngineReader implements AutoCloseable {
         }
     }
 
-    /** Ends the connections. */
+    /** Closes the connections. */
     @Override
     public void close() {
         worker.shutdown();
@@ -177,8 +180,8 @@ public final class EngineReader implements AutoCloseable {
     }
 
     /**
-     * To one engine. The worker opens and uses them; any thread may {@link #close} those that are open, which ends what
-     * the worker waits for.
+     * The connections to one engine process. The worker opens and uses them. Any thread may {@link #close} them, which
+     * unblocks the worker.
      */
     private static final class Connections implements AutoCloseable, QuorumListener {
         private final List<Runnable> closers = new CopyOnWriteArrayList<>();
@@ -249,7 +252,7 @@ public final class EngineReader implements AutoCloseable {
             final SortedMap<String, CmapValue> copy = new TreeMap<>();
             for (final String prefix : prefixes) {
                 for (final String key : map.keys(prefix)) {
-                    // A client may be gone since.
+                    // The key may have disappeared because its client disconnected.
                     map.find(key).ifPresent(value -> copy.put(key, value));
                 }
             }

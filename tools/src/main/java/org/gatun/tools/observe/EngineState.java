@@ -15,15 +15,14 @@ import org.gatun.engine.service.MemberKeys;
 import org.gatun.ipc.message.RingId;
 
 /**
- * An engine at one moment. Immutable.
+ * A snapshot of an engine's configuration, statistics and quorum state. Immutable.
  *
- * @param atNs       clock of {@link System#nanoTime}
- * @param settings   the keys of the nodes and services from its map of configuration and state; clients may have set
- *     some
- * @param statistics its counters
- * @param ring       empty without a quorum provider
- * @param votes      what votequorum knows of each member; empty with another provider
- * @param processes  those of all process groups, if the reader asks for them
+ * @param atNs the {@link System#nanoTime} of the snapshot
+ * @param settings the cmap keys about nodes and services; clients may have set some of them
+ * @param statistics the keys of the stats map
+ * @param ring the ring id, or empty without a quorum provider
+ * @param votes the votequorum state of each member; empty with another provider
+ * @param processes the members of all process groups, if the reader was configured to read them
  */
 public record EngineState(long atNs, SortedMap<String, CmapValue> settings, SortedMap<String, CmapValue> statistics,
     Optional<RingId> ring, boolean isQuorate, SortedSet<Integer> members, int localNodeId,
@@ -31,18 +30,18 @@ public record EngineState(long atNs, SortedMap<String, CmapValue> settings, Sort
 
     private static final String NODES = "nodelist.node.";
 
-    /** The text of a setting; empty if it is not there. */
+    /** Returns a setting as text, or an empty string if it is absent. */
     public String text(final String key) {
         final CmapValue value = settings.get(key);
         return value == null ? "" : value.toString();
     }
 
-    /** A number of the statistics; 0 if it is not there or is none. */
+    /** Returns a statistic as a number, or 0 if it is absent or not numeric. */
     public double number(final String key) {
         return number(statistics.get(key));
     }
 
-    /** The number that a value is; 0 if it is none. */
+    /** Converts a value to a number. Returns 0 if it is {@code null} or not numeric. */
     public static double number(final CmapValue value) {
         if (value == null) {
             return 0;
@@ -55,12 +54,12 @@ public record EngineState(long atNs, SortedMap<String, CmapValue> settings, Sort
         };
     }
 
-    /** The node id that a value is, unsigned; 0 if it is none. */
+    /** Converts a value to an unsigned node id. Returns 0 if it is {@code null} or not numeric. */
     static int nodeId(final CmapValue value) {
         return (int)(long)number(value);
     }
 
-    /** The nodes of the list by their ids, with their names, which may be empty; others that are members, too. */
+    /** Returns the names of all configured nodes and current members, by node id. A name may be empty. */
     public SortedMap<Integer, String> nodes() {
         final SortedMap<Integer, String> nodes = new TreeMap<>(Integer::compareUnsigned);
         members.forEach(id -> nodes.put(id, ""));
@@ -72,7 +71,7 @@ public record EngineState(long atNs, SortedMap<String, CmapValue> settings, Sort
         return nodes;
     }
 
-    /** The links of knet to another node, by their numbers. */
+    /** Returns the enabled knet links to another node, in link number order. */
     public List<Link> links(final int nodeId) {
         final List<Link> links = new ArrayList<>();
         final String prefix = "stats.knet.node" + Integer.toUnsignedString(nodeId) + ".link";
@@ -85,9 +84,9 @@ public record EngineState(long atNs, SortedMap<String, CmapValue> settings, Sort
     }
 
     /**
-     * One link to another node.
+     * A knet link to another node.
      *
-     * @param prefix of the keys of its figures
+     * @param prefix the prefix of the link's statistics keys
      */
     public record Link(EngineState state, int number, String prefix) {
         private static final int COUNT_MAX = 8;
@@ -96,21 +95,21 @@ public record EngineState(long atNs, SortedMap<String, CmapValue> settings, Sort
             return figure("connected") != 0;
         }
 
-        /** One of its figures by its key's last word. */
+        /** Returns one of the link's statistics by the last component of its key. */
         public double figure(final String name) {
             return state.number(prefix + name);
         }
     }
 
     /**
-     * A link of this node to all others.
+     * A local link and its health across all peers.
      *
-     * @param isFaulty whether some node does not answer over it, as far as the transport tells
+     * @param isFaulty whether the transport reports any peer as disconnected on this link
      */
     public record OwnLink(int number, String address, boolean isFaulty) {
     }
 
-    /** The links that this node has in the list of nodes. */
+    /** Returns the links for which this node has an address in the nodelist. */
     public List<OwnLink> ownLinks() {
         final List<OwnLink> own = new ArrayList<>();
         for (int number = 0; number < Link.COUNT_MAX; number++) {
@@ -127,13 +126,13 @@ public record EngineState(long atNs, SortedMap<String, CmapValue> settings, Sort
             .anyMatch(link -> link.number() == number && !link.isConnected());
     }
 
-    /** The short name of a service, as {@code cpg}, by its number; the number where it has none. */
+    /** Returns a service's short name, such as {@code cpg}, or its number if it has no name. */
     public String service(final String number) {
         final String name = text("internal_configuration.service." + number + ".name");
         return name.isEmpty() ? number : name.replaceFirst("^corosync_", "");
     }
 
-    /** The members by the keys that tell of each node. */
+    /** Returns the current members according to the {@code runtime.members} keys. */
     static SortedSet<Integer> joined(final SortedMap<String, CmapValue> settings) {
         final SortedSet<Integer> members = new TreeSet<>(Integer::compareUnsigned);
         settings.forEach((key, value) -> {

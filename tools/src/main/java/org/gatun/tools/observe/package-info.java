@@ -1,5 +1,5 @@
 /**
- * What one engine, of either kind, tells of itself and its ring again and again: for metrics, the page and {@code gatun
- * top}. Uses the client library and the names of the engine's keys.
+ * Periodic snapshots of a Gatun or C corosync engine and its ring, for the metrics, the status page and
+ * {@code gatun top}. Depends on the client library and the engine's key names.
  */
 package org.gatun.tools.observe;

@@ -7,9 +7,9 @@ import org.gatun.ipc.message.SamMessages;
 import org.gatun.natives.linux.Processes;
 import org.gatun.natives.linux.Signals;
 
-/** A process of the supervised command, with the supervisor's standard input and output. Any thread. */
+/** A supervised child process, which inherits the supervisor's standard streams. Thread-safe. */
 final class SamChild {
-    /** What {@code launch.sh} puts before their names. */
+    /** The prefix under which {@code launch.sh} saves the environment variables that it overrides. */
     private static final String PUT_AWAY = "GATUN_HOST_";
 
     private final Process process;
@@ -18,7 +18,7 @@ final class SamChild {
         this.process = process;
     }
 
-    /** Starts the command, which finds the supervisor by its socket. */
+    /** Starts the command, passing the supervisor's socket name in its environment. */
     static SamChild start(final List<String> command, final String socketName) throws IOException {
         final ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         restoreHostVariables(builder.environment());
@@ -27,8 +27,7 @@ final class SamChild {
     }
 
     /**
-     * The launcher has put away what is not for this VM; the program gets it as if it had been started without a
-     * supervisor.
+     * Restores the variables that the launcher overrode for this JVM, so that the child gets the original environment.
      */
     static void restoreHostVariables(final Map<String, String> environment) {
         for (final String name : List.copyOf(environment.keySet())) {
@@ -44,7 +43,7 @@ final class SamChild {
         }
     }
 
-    /** Runs something once it has ended. */
+    /** Registers an action to run when the process exits. */
     void onExit(final Runnable action) {
         process.onExit().thenRun(action);
     }
@@ -53,7 +52,7 @@ final class SamChild {
         return (int)process.pid();
     }
 
-    /** Sends a signal, if it has not ended. */
+    /** Sends a signal, unless the process has exited. */
     void signal(final int number) {
         if (number == Signals.SIGKILL) {
             process.destroyForcibly();
@@ -62,7 +61,7 @@ final class SamChild {
         }
     }
 
-    /** The exit status of one that has ended, 128 + signal when one ended it. */
+    /** Returns the exit status of the terminated process, or 128 + the signal number if it was killed. */
     int status() {
         return process.exitValue();
     }

@@ -8,7 +8,7 @@ import org.gatun.tools.admin.Tool;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code gatun sam -- COMMAND}: the supervisor of a program that uses {@link org.gatun.client.Sam}. */
+/** The {@code gatun sam -- COMMAND} command, which supervises a program that uses {@link org.gatun.client.Sam}. */
 @Command(name = "sam", mixinStandardHelpOptions = true,
     description = "Supervises a program that uses org.gatun.client.Sam. Warns, kills and restarts it according "
         + "to its recovery policy.",

@@ -4,31 +4,32 @@ import java.lang.foreign.MemorySegment;
 import java.util.concurrent.CompletableFuture;
 import org.gatun.ipc.SamChannel;
 
-/** What happens to a supervisor. Immutable; any thread. */
+/** An input to the supervisor's event loop. Any thread may create one. */
 sealed interface SamEvent {
     /**
-     * A program asks.
+     * A request from the supervised program.
      *
-     * @param message a whole one, whatever it holds
-     * @param reply   to be completed with the response, or {@code null} for none; the channel waits for it
+     * @param message the complete, unvalidated message
+     * @param reply must be completed with the response, or with {@code null} for none; the channel's thread waits for
+     *     it
      */
     record Request(SamChannel channel, MemorySegment message, CompletableFuture<MemorySegment> reply)
         implements SamEvent {
     }
 
-    /** A channel has ended; all its requests came before. */
+    /** A channel was closed. This event follows all of the channel's requests. */
     record HangUp(SamChannel channel) implements SamEvent {
     }
 
-    /** A program has ended. */
+    /** A child process exited. */
     record Exit(SamChild child) implements SamEvent {
     }
 
-    /** The engine's verdict on the partition. */
+    /** A quorum state reported by the engine. */
     record Verdict(SamQuorum quorum, SamQuorum.State state) implements SamEvent {
     }
 
-    /** The supervisor got a signal that asks it to end. */
+    /** The supervisor received a termination signal. */
     record Signal(int number) implements SamEvent {
     }
 }

@@ -16,29 +16,30 @@ import org.gatun.ipc.message.SamMessages;
 import org.gatun.natives.linux.Signals;
 
 /**
- * One run of the supervised program: what it asks for, and how long it may go on unheard. The rules are libsam's.
+ * The state machine for one run of the supervised program. It handles the program's requests and enforces its health
+ * check deadline, by libsam's rules.
  * <pre>
- *  state        request or event             what follows
- *  FRESH        initialise                   INITIALISED
- *  INITIALISED  register                     REGISTERED
- *  REGISTERED   start                        STARTED; with a quorum policy WAITING until quorate
- *  WAITING      quorate                      STARTED
- *  STARTED      stop                         REGISTERED
- *  STARTED      interval over, quorum lost   the warning signal; the next time SIGKILL
- *  STARTED      its channel ends             SIGKILL: it is ending
- *  REGISTERED,  mark failed                  SIGKILL
+ *  state        request or event              result
+ *  FRESH        initialise                    INITIALISED
+ *  INITIALISED  register                      REGISTERED
+ *  REGISTERED   start                         STARTED; with a quorum policy, WAITING until quorate
+ *  WAITING      quorate                       STARTED
+ *  STARTED      stop                          REGISTERED
+ *  STARTED      deadline missed, quorum lost  the warning signal; SIGKILL the second time
+ *  STARTED      channel closed                SIGKILL, because the program is exiting
+ *  REGISTERED,  mark failed                   SIGKILL
  *  STARTED
  * </pre>
- * One thread.
+ * Confined to the supervisor's thread.
  */
 final class SamInstance {
-    /** How a run ended, and what the policy makes of it. */
+    /** The result of a run under the recovery policy. */
     enum Outcome {
-        /** It was not started: the supervisor ends with it. */
+        /** The program exited without a failure, and the supervisor exits too. */
         END,
-        /** A failure; the supervisor ends with it. */
+        /** The program failed, and the supervisor exits. */
         FAILURE,
-        /** A failure; the command runs again. */
+        /** The program failed and will be restarted. */
         RESTART
     }
 
@@ -68,7 +69,7 @@ final class SamInstance {
     private SamQuorum.State verdict = SamQuorum.State.NOT_QUORATE;
     private CompletableFuture<MemorySegment> waiting;
     private boolean isWarned;
-    /** Its health checks no longer count: it is to end by the deadline. */
+    /** True if the program must exit by the deadline, so health checks no longer extend it. */
     private boolean isDoomed;
     private boolean isFailed;
     private boolean isEnding;
@@ -78,10 +79,12 @@ final class SamInstance {
     private long deadlineNs;
 
     /**
-     * @param number of the run, from 1
-     * @param legacy what the run before left
-     * @param events where what its own threads see is to go
-     * @param notes  what to tell the user
+     * Creates the state for a newly started process.
+     *
+     * @param number the 1-based run number
+     * @param legacy the state carried over from the previous run
+     * @param events receives the events from this instance's background threads
+     * @param notes receives messages for the user
      */
     SamInstance(final SamChild child, final int number, final SamLegacy legacy, final IpcEndpoint endpoint,
         final Consumer<SamEvent> events, final Consumer<String> notes) {
@@ -95,12 +98,12 @@ final class SamInstance {
         this.notes = notes;
     }
 
-    /** For the next run, after {@link Outcome#RESTART}. */
+    /** Returns the state to carry over to the next run after {@link Outcome#RESTART}. */
     SamLegacy legacy() {
         return new SamLegacy(data, warnSignal, keys);
     }
 
-    /** How long to wait for the next event before {@link #expire}, ns; negative = as long as it takes. */
+    /** Returns the nanoseconds until {@link #expire} is due, or a negative value if there is no deadline. */
     long patienceNs() {
         return hasDeadline ? Math.max(0, deadlineNs - System.nanoTime()) : -1;
     }
@@ -110,7 +113,7 @@ final class SamInstance {
         deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(intervalMs);
     }
 
-    /** The time of {@link #patienceNs} is over. */
+    /** Handles the expiry of the deadline; see {@link #patienceNs}. */
     void expire() {
         hasDeadline = false;
         if (isEnding) {
@@ -137,7 +140,7 @@ final class SamInstance {
         hasDeadline = false;
     }
 
-    /** The supervisor is to end: the program gets the signal, and may take one interval. */
+    /** Starts a shutdown: forwards the signal to the program and allows it one interval to exit. */
     void end(final int signal) {
         isEnding = true;
         isDoomed = true;
@@ -145,7 +148,7 @@ final class SamInstance {
         setDeadline();
     }
 
-    /** The engine's verdict. */
+    /** Handles a quorum state reported by the engine. */
     void verdict(final SamEvent.Verdict event) {
         if (event.quorum() != quorum) {
             return;
@@ -165,7 +168,7 @@ final class SamInstance {
         return CsError.LIBRARY;
     }
 
-    /** A channel has ended. */
+    /** Handles the closing of a channel. */
     void hangUp(final SamChannel ended) {
         if (ended == channel) {
             isHungUp = true;
@@ -175,7 +178,7 @@ final class SamInstance {
         }
     }
 
-    /** The process has ended: what it said before is still to be heard. */
+    /** Handles the exit of a process. Requests that it sent earlier may still be pending. */
     void exited(final SamChild ended) {
         if (ended != child) {
             return;
@@ -190,12 +193,12 @@ final class SamInstance {
         }
     }
 
-    /** Whether it has ended and all was heard. */
+    /** Returns true if the process has exited and all its requests have been handled. */
     boolean isOver() {
         return isExited && (channel == null || isHungUp);
     }
 
-    /** What follows from the end; leaves the keys as they are to stay. */
+    /** Determines the outcome of the finished run and sets the final state of its cmap keys. */
     Outcome finish() {
         final boolean isFailure = isFailed || state == State.STARTED && !isEnding;
         final Outcome outcome = !isFailure ? Outcome.END : policy.isRestart() && !isFailed
@@ -216,7 +219,7 @@ final class SamInstance {
         return outcome;
     }
 
-    /** Obeys a request. */
+    /** Handles a request from the program. */
     void handle(final SamEvent.Request request) {
         final MemorySegment message = request.message();
         final int id = RequestHeader.id(message, 0);
@@ -299,7 +302,10 @@ final class SamInstance {
         }
     }
 
-    /** In place of those of the run before; by a new connection, as the engine may be another. */
+    /**
+     * Creates the cmap keys, replacing those of the previous run. Uses a new connection, because the engine may have
+     * restarted.
+     */
     private CsError makeKeys() {
         if (!policy.isReported()) {
             legacy().discard();
@@ -348,7 +354,7 @@ final class SamInstance {
         state = State.REGISTERED;
         hasDeadline = hasDeadline && isEnding;
         isDoomed = isEnding;
-        // Stopped it is, though an engine that is gone does not show it.
+        // The stop succeeds even if the engine is down and the state key cannot be updated.
         show(SamKeys.State.STOPPED);
         return CsError.OK;
     }

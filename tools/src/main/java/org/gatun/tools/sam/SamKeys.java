@@ -14,11 +14,11 @@ import org.gatun.natives.linux.Clock;
 import org.gatun.natives.linux.Errno;
 
 /**
- * The keys that show a supervised program's state, {@code resources.process.PID.} with the supervisor's pid; the
- * watchdog of C corosync looks at them. One thread.
+ * The cmap keys that publish a supervised program's state, under {@code resources.process.PID.} with the supervisor's
+ * PID. C corosync's watchdog service monitors them. Not thread-safe.
  */
 final class SamKeys implements AutoCloseable {
-    /** What the key {@code state} says. */
+    /** The values of the {@code state} key. */
     enum State {
         STOPPED("stopped"),
         RUNNING("running"),
@@ -41,7 +41,7 @@ final class SamKeys implements AutoCloseable {
         this.cmap = cmap;
     }
 
-    /** Connects and makes the keys of a program that is registered. */
+    /** Connects to cmap and creates the keys for a newly registered program. */
     static SamKeys create(final IpcEndpoint endpoint, final SamPolicy policy, final int intervalMs) throws CsException {
         final SamKeys keys = new SamKeys(Cmap.open(endpoint, CmapMap.ICMAP));
         CsError error = keys.set("recovery", CmapValue.ofString(policy.isRestart() ? "restart" : "quit"));
@@ -66,7 +66,10 @@ final class SamKeys implements AutoCloseable {
         return set("state", CmapValue.ofString(state.text));
     }
 
-    /** The program was heard of now. Where the engine is gone, only starting and stopping tell the program so. */
+    /**
+     * Sets {@code last_updated} to the current time. Errors are ignored, so the program is not notified here if the
+     * engine is down.
+     */
     void touch() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment now = arena.allocate(Clock.TIMESPEC_SIZE, 8);

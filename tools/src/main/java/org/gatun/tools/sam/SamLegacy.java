@@ -3,17 +3,17 @@ package org.gatun.tools.sam;
 import org.gatun.natives.linux.Signals;
 
 /**
- * What one run of the program leaves to the next.
+ * The state that is carried over from one run of the supervised program to the next.
  *
- * @param data what is stored
+ * @param data the data that the program has stored
  * @param warnSignal the number of the warning signal
- * @param keys the keys as they stand in the engine's map, {@code null} if there are none
+ * @param keys the program's cmap keys, or {@code null} if there are none
  */
 record SamLegacy(byte[] data, int warnSignal, SamKeys keys) {
-    /** Of none. */
+    /** The state before the first run. */
     static final SamLegacy EMPTY = new SamLegacy(new byte[0], Signals.SIGTERM, null);
 
-    /** There is no next one. */
+    /** Deletes the cmap keys and closes their connection, for when there will be no next run. */
     void discard() {
         if (keys != null) {
             keys.delete();

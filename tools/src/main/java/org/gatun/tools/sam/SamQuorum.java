@@ -10,13 +10,13 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RingId;
 
-/** Listens to the quorum service, on a thread of its own, until closed. Any thread. */
+/** Tracks the quorum state on a background thread until closed, and posts it as events. Thread-safe. */
 final class SamQuorum implements AutoCloseable, QuorumListener {
-    /** What is known of the partition. */
+    /** The quorum state of the local partition. */
     enum State {
         QUORATE,
         NOT_QUORATE,
-        /** The engine is gone. */
+        /** The connection to the engine was lost. */
         LOST
     }
 
@@ -29,12 +29,12 @@ final class SamQuorum implements AutoCloseable, QuorumListener {
         this.events = events;
     }
 
-    /** Connects; the first verdict is among the events that follow. */
+    /** Connects to the quorum service. The initial state is posted as the first event. */
     static SamQuorum open(final IpcEndpoint endpoint, final Consumer<SamEvent> events) throws CsException {
         final SamQuorum watch = new SamQuorum(events);
         final Quorum quorum = Quorum.open(endpoint, QuorumModel.V0, watch);
         try {
-            // Asked for, too: without a provider of quorum nothing is notified.
+            // Query the state explicitly, because there are no notifications without a quorum provider.
             final boolean isQuorate = quorum.isQuorate();
             final CsError error = quorum.trackStart(Tracking.CHANGES);
             if (error != CsError.OK) {

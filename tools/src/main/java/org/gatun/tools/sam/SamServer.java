@@ -14,12 +14,14 @@ import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.SamMessages;
 
 /**
- * The socket by which the supervised program finds its supervisor. It lets in the running instance only. Each
- * connection has a thread, which does all its reading and writing, so that a program that does neither never holds up
- * the supervisor.
+ * The socket server through which the supervised program talks to its supervisor. It accepts only the current child
+ * process. Each connection has its own I/O thread, so a stalled program cannot block the supervisor.
  */
 final class SamServer {
-    /** A program needs one; one that could not be used may be about to end while the next is made. */
+    /**
+     * Maximum number of connections. A program needs one, but a failed one may still be closing when the next is
+     * opened.
+     */
     private static final int CONNECTIONS_MAX = 4;
 
     private final String name = "gatun-sam-" + ProcessHandle.current().pid() + "-"
@@ -29,7 +31,11 @@ final class SamServer {
     private final Semaphore room = new Semaphore(CONNECTIONS_MAX);
     private int childPid;
 
-    /** @param events called on the threads of the server */
+    /**
+     * Starts listening.
+     *
+     * @param events called on the server's threads
+     */
     SamServer(final Consumer<SamEvent> events) throws IpcException {
         this.events = events;
         listener = SamChannel.listen(name);
@@ -42,7 +48,7 @@ final class SamServer {
         thread.start();
     }
 
-    /** Starts an instance, the only process that is let in from now on. */
+    /** Starts a child process, which becomes the only process allowed to connect. */
     synchronized SamChild start(final List<String> command) throws IOException {
         final SamChild child = SamChild.start(command, name);
         childPid = child.pid();
@@ -86,12 +92,12 @@ final class SamServer {
         events.accept(new SamEvent.HangUp(channel));
     }
 
-    /** A response that is its header. */
+    /** Returns a response that consists only of a header. */
     static MemorySegment response(final int id, final CsError error) {
         return response(id, error, ResponseHeader.LENGTH);
     }
 
-    /** A response with room behind its header. */
+    /** Returns a response of the given total length, with only its header filled in. */
     static MemorySegment response(final int id, final CsError error, final int length) {
         final MemorySegment response = MemorySegment.ofArray(new byte[length]);
         ResponseHeader.put(response, 0, id, length, error);

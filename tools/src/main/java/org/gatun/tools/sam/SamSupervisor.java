@@ -10,11 +10,11 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.IpcException;
 import org.gatun.natives.linux.Signals;
 
-/** Runs a command, again as often as it fails and its policy wants it. One thread runs it. */
+/** Runs a command and restarts it after failures, as its recovery policy requires. Not thread-safe. */
 final class SamSupervisor {
     private static final List<String> ENDING_SIGNALS = List.of("TERM", "INT", "HUP");
 
-    // Few wait at a time: a channel waits for its answer, and quorum changes with the ring.
+    // Unbounded but short: each channel waits for its response, and quorum changes only with the ring.
     private final BlockingQueue<SamEvent> events = new LinkedBlockingQueue<>();
     private final List<String> command;
     private final IpcEndpoint endpoint;
@@ -22,8 +22,10 @@ final class SamSupervisor {
     private final SamServer server;
 
     /**
-     * @param endpoint where the engine is
-     * @param notes    called with what the user should know
+     * Creates a supervisor and opens its socket.
+     *
+     * @param endpoint the engine's IPC endpoint
+     * @param notes receives messages for the user
      */
     SamSupervisor(final List<String> command, final IpcEndpoint endpoint, final Consumer<String> notes)
         throws IpcException {
@@ -34,9 +36,10 @@ final class SamSupervisor {
     }
 
     /**
-     * Supervises until the end; answers the exit status of the last run.
+     * Supervises the command until it is not restarted any more.
      *
-     * @throws IOException the command cannot be started
+     * @return the exit status of the last run
+     * @throws IOException if the command cannot be started
      */
     int run() throws IOException, InterruptedException {
         ENDING_SIGNALS.forEach(name -> Signals.handle(name, number -> events.add(new SamEvent.Signal(number))));

@@ -1,5 +1,5 @@
 /**
- * The supervisor of {@code gatun sam}: its loop is one thread, and everything that happens comes to it as a {@link
- * org.gatun.tools.sam.SamEvent}.
+ * The process supervisor of {@code gatun sam}. It is a single-threaded event loop that receives all inputs as
+ * {@link org.gatun.tools.sam.SamEvent} objects.
  */
 package org.gatun.tools.sam;

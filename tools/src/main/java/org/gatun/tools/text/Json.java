@@ -1,6 +1,9 @@
 package org.gatun.tools.text;
 
-/** Writes one JSON document. Names and values must be called for in an order that makes sense. One thread. */
+/**
+ * A minimal streaming writer for one JSON document. It does not check that the calls produce a valid structure. Not
+ * thread-safe.
+ */
 public final class Json {
     private final StringBuilder text = new StringBuilder();
     private boolean needsComma;
@@ -55,7 +58,7 @@ public final class Json {
         return this;
     }
 
-    /** A number, or {@code true} or {@code false}, as it is. */
+    /** Writes a number or boolean without quotes. */
     public Json plain(final Object value) {
         separate();
         text.append(value);
@@ -90,7 +93,7 @@ public final class Json {
         text.append('"');
     }
 
-    /** The document. */
+    /** Returns the JSON text written so far. */
     @Override
     public String toString() {
         return text.toString();

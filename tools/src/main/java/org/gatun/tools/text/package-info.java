@@ -1,2 +1,2 @@
-/** Formats that several tools write. */
+/** Output formats shared by several tools. */
 package org.gatun.tools.text;

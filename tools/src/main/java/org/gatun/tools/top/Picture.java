@@ -15,11 +15,14 @@ import org.gatun.ipc.message.RingId;
 import org.gatun.tools.observe.Durations;
 import org.gatun.tools.observe.EngineState;
 
-/** An engine and its ring in lines of text: how it is, and what it did between two moments. */
+/**
+ * Renders the screen of {@code gatun top} as rows of text: the current state of an engine and its ring, and rates
+ * between two snapshots.
+ */
 final class Picture {
     private static final DateTimeFormatter TIME =
         DateTimeFormatter.ofPattern("HH:mm:ss").withZone(ZoneId.systemDefault());
-    /** Of what may have been weeks ago. */
+    /** The format for times that may be weeks in the past. */
     private static final DateTimeFormatter DAY_AND_TIME =
         DateTimeFormatter.ofPattern("d MMM HH:mm", Locale.ENGLISH).withZone(ZoneId.systemDefault());
     private static final double NANOS_PER_S = 1e9;
@@ -29,7 +32,7 @@ final class Picture {
     private static final int NAME_WIDTH = 14;
     private static final int GROUP_WIDTH = 27;
     private static final double USUAL = 0.99;
-    /** Pings that may be on their way. */
+    /** Number of pings that may still be in flight and are not counted as lost. */
     private static final int ON_THE_WAY = 1;
 
     private final EngineState before;
@@ -41,7 +44,7 @@ final class Picture {
         this.now = now;
     }
 
-    /** Draws what is now, with rates since {@code before}, which may be the same. */
+    /** Renders the current state, with rates since {@code before}, which may be the same snapshot. */
     static List<Row> of(final EngineState before, final EngineState now, final Instant time) {
         final Picture picture = new Picture(before, now);
         picture.addRing(time);
@@ -115,7 +118,7 @@ final class Picture {
     }
 
     private double increase(final String key) {
-        // A counter that has been cleared, or is of a new engine.
+        // A counter decreases if it was cleared or the engine restarted.
         return Math.max(0, now.number(key) - before.number(key));
     }
 
@@ -130,7 +133,7 @@ final class Picture {
         return lost <= 0 ? 0 : 100 * lost / asked;
     }
 
-    /** At most six characters. */
+    /** Formats a number with an SI suffix, in at most six characters. */
     private static String number(final double value) {
         final String units = " kMGT";
         double rest = value;
@@ -154,7 +157,10 @@ final class Picture {
         return String.format(Locale.ROOT, format, values);
     }
 
-    /** Others have chosen the names: what might steer the terminal, or take another width, becomes a question mark. */
+    /**
+     * Replaces everything except printable ASCII with question marks. Names are untrusted and could contain escape
+     * sequences or wide characters.
+     */
     private static String printable(final String name) {
         return name.replaceAll("[^ -~]", "?");
     }

@@ -2,13 +2,13 @@ package org.gatun.tools.top;
 
 import java.util.Locale;
 
-/** A line of the picture. */
+/** One styled line of the {@code gatun top} screen. */
 public record Row(String text, Style style) {
-    /** What a line is. */
+    /** The display style of a row. */
     public enum Style {
         PLAIN(""),
         HEADING("\u001b[7m"),
-        /** Something is wrong. */
+        /** Highlights a problem. */
         BAD("\u001b[1;31m");
 
         private final String begin;
@@ -26,15 +26,15 @@ public record Row(String text, Style style) {
         return new Row(String.format(Locale.ROOT, format, values), Style.HEADING);
     }
 
-    /** Bad or plain. */
+    /** Returns a copy in the error style if {@code isBad} is true, or else in the plain style. */
     Row withStyle(final boolean isBad) {
         return new Row(text, isBad ? Style.BAD : Style.PLAIN);
     }
 
-    /** As a terminal of this width shows it, without the end of the line. */
+    /** Returns the row with ANSI styling, truncated to the terminal width and without a line terminator. */
     String onTerminal(final int width) {
         final String line = text.length() > width ? text.substring(0, width) : text;
-        // A heading is a bar over the whole width.
+        // A heading is padded to a full-width bar.
         final String all = style == Style.HEADING ? line + " ".repeat(width - line.length()) : line;
         return style.begin + all + (style.begin.isEmpty() ? "" : "\u001b[m");
     }

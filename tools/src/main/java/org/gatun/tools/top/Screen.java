@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The terminal of this process with a screen of its own, on which each picture takes the place of the last. {@link
- * #close} gives the terminal back as it was; any thread may call it.
+ * Draws full-screen frames on the terminal's alternate screen. {@link #close} restores the terminal, and any thread may
+ * call it.
  */
 public final class Screen implements AutoCloseable {
     private static final Path TERMINAL = Path.of("/dev/tty");
-    /** The other screen, without a cursor, and back. */
+    /** Switches to the alternate screen and hides the cursor. The next constant reverses this. */
     private static final String ENTER = "\u001b[?1049h\u001b[?25l";
     private static final String LEAVE = "\u001b[?25h\u001b[?1049l";
     private static final String HOME = "\u001b[H";
@@ -28,10 +28,10 @@ public final class Screen implements AutoCloseable {
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /**
-     * Takes the terminal: keys come at once and are not shown. Ctrl-C still ends the process, Ctrl-S and Ctrl-Z do
-     * nothing.
+     * Takes over the terminal, with unbuffered input and no echo. Ctrl-C still interrupts the process; Ctrl-S and
+     * Ctrl-Z are disabled.
      *
-     * @throws IOException there is none
+     * @throws IOException if there is no terminal
      */
     public Screen(final PrintStream out) throws IOException {
         this.out = out;
@@ -41,7 +41,7 @@ public final class Screen implements AutoCloseable {
         out.flush();
     }
 
-    /** Whether standard output, too, is the terminal. */
+    /** Returns true if standard input and standard output are a terminal. */
     public static boolean isThere() {
         return System.console() != null && System.console().isTerminal();
     }
@@ -63,7 +63,7 @@ public final class Screen implements AutoCloseable {
         return output;
     }
 
-    /** Shows as many rows as fit. */
+    /** Replaces the screen's content with as many rows as fit. */
     public void show(final List<Row> rows) {
         int height = USUAL_HEIGHT;
         int width = USUAL_WIDTH;
@@ -74,7 +74,7 @@ public final class Screen implements AutoCloseable {
                 width = Integer.parseInt(size[1]);
             }
         } catch (final IOException e) {
-            // The terminal goes; the signal comes.
+            // The terminal is closing, and a signal will follow.
             return;
         }
         final StringBuilder picture = new StringBuilder(HOME);
@@ -89,7 +89,7 @@ public final class Screen implements AutoCloseable {
         }
     }
 
-    /** Whether the terminal is as it was. */
+    /** Restores the terminal settings and returns true on success. */
     private boolean restore() {
         try {
             stty(settings);
@@ -100,15 +100,15 @@ public final class Screen implements AutoCloseable {
     }
 
     /**
-     * Ends the process where {@link #close} waits for a terminal that takes nothing any more, as behind a dead
-     * connection.
+     * Restores the terminal settings and halts the process. Used when {@link #close} is blocked on a terminal that
+     * accepts no output, as over a dead SSH connection.
      */
     void abandon() {
         try {
-            // At once: usually it waits until the terminal has taken everything.
+            // -drain: do not wait for pending output, as stty normally does.
             stty("-drain", settings);
         } catch (final IOException e) {
-            // The terminal goes.
+            // The terminal is closing.
         }
         Runtime.getRuntime().halt(1);
     }
@@ -118,7 +118,7 @@ public final class Screen implements AutoCloseable {
         if (isClosed.compareAndSet(false, true)) {
             out.print(LEAVE);
             out.flush();
-            // The signal that ends this may end the first one, too.
+            // Retry once, because the signal that is stopping this process may also kill the first stty.
             if (!restore()) {
                 restore();
             }

@@ -11,8 +11,8 @@ import org.gatun.tools.observe.EngineReader;
 import org.gatun.tools.observe.EngineState;
 
 /**
- * Looks at an engine again and again and draws what it sees. One thread; any may call {@link #end}, after which the
- * process ends within seconds.
+ * The refresh loop of {@code gatun top}. Not thread-safe, except that any thread may call {@link #end}, after which the
+ * process exits within seconds.
  */
 public final class Top {
     private static final Duration LONGEST_END = Duration.ofSeconds(5);
@@ -22,20 +22,24 @@ public final class Top {
     private final CountDownLatch end = new CountDownLatch(1);
     private EngineState before;
 
-    /** @param interval from one look to the next */
+    /**
+     * Creates the loop.
+     *
+     * @param interval the refresh interval
+     */
     public Top(final EngineReader reader, final Duration interval) {
         this.reader = reader;
         this.interval = interval;
     }
 
-    /** One picture, with rates over one interval. */
+    /** Returns one frame as plain text, with rates measured over one interval. */
     public List<String> once() throws CsException {
         final EngineState first = reader.read();
         sleep();
         return Picture.of(first, reader.read(), Instant.now()).stream().map(Row::text).toList();
     }
 
-    /** Draws until somebody types q or calls {@link #end}; engines may come and go. */
+    /** Refreshes the screen until the user types q or {@link #end} is called. Survives engine restarts. */
     public void run(final Screen screen) {
         Thread.ofPlatform().daemon().name("keys").start(this::endWithKey);
         Thread.ofPlatform().daemon().name("end").start(() -> endInTime(screen));
@@ -64,7 +68,7 @@ public final class Top {
                 key = System.in.read();
             }
         } catch (final IOException e) {
-            // No terminal any more: as good as the key.
+            // A lost terminal is treated like the quit key.
         }
         end();
     }
@@ -79,12 +83,16 @@ public final class Top {
         }
     }
 
-    /** Ends {@link #run}. */
+    /** Makes {@link #run} return. */
     public void end() {
         end.countDown();
     }
 
-    /** Waits for the next look; whether that is not to be. */
+    /**
+     * Waits for one interval.
+     *
+     * @return true if the loop should stop
+     */
     private boolean sleep() {
         try {
             return end.await(interval.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,2 +1,5 @@
-/** {@code gatun top}: an engine and its ring as text, and the terminal that shows it again and again. One thread. */
+/**
+ * The implementation of {@code gatun top}, which renders an engine and its ring as text and refreshes it in the
+ * terminal. Not thread-safe.
+ */
 package org.gatun.tools.top;

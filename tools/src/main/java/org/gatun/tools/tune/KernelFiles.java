@@ -13,34 +13,38 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The files of {@code /proc} and {@code /sys} by which a host is set, and the values that they had before. These are
- * kept in {@code /run}, which is lost at the next start of the host as the settings are.
+ * Reads and writes kernel settings in {@code /proc} and {@code /sys}, with an undo log of the old values. The log is in
+ * {@code /run}, so a reboot clears it together with the settings.
  */
 public final class KernelFiles {
     private static final String NOTES = "run/gatun-tune";
 
     private final Path root;
 
-    /** Of a file that was set: its value before, and since. */
+    /** An undo log entry: a file's previous value and the value that was set. */
     private record Note(String before, String value) {
     }
 
     /**
-     * What became of the files that were set.
+     * The result of an undo.
      *
-     * @param restored have their old value again
-     * @param setSince stay, as somebody has given them another value
-     * @param refused  stay, as the kernel refuses their old value now
+     * @param restored the files that have their old value again
+     * @param setSince the files left alone because they were modified after this tool set them
+     * @param refused the files for which the kernel rejected the old value
      */
     public record Undone(List<String> restored, List<String> setSince, List<String> refused) {
     }
 
-    /** @param root {@code /}, or where the host's is mounted in a container */
+    /**
+     * Creates an accessor for a host's settings.
+     *
+     * @param root {@code /}, or the mount point of the host's root in a container
+     */
     public KernelFiles(final Path root) {
         this.root = root;
     }
 
-    /** The first line; {@code null} where the kernel does not have the file, or does not tell. */
+    /** Returns a file's first line, or {@code null} if the file is missing or unreadable. */
     String read(final String file) {
         try {
             return Files.readString(root.resolve(file)).lines().findFirst().orElse("").strip();
@@ -49,7 +53,7 @@ public final class KernelFiles {
         }
     }
 
-    /** Whether it has a line of this form. */
+    /** Returns true if a line of the file matches a regular expression. */
     boolean has(final String file, final String pattern) {
         try {
             return Files.readString(root.resolve(file)).lines().anyMatch(line -> line.matches(pattern));
@@ -58,7 +62,7 @@ public final class KernelFiles {
         }
     }
 
-    /** The files with such a path, in which {@code *} stands for any name. */
+    /** Returns the files that match a glob pattern, in which {@code *} matches within one path component. */
     List<String> find(final String pattern) {
         List<Path> found = List.of(root);
         for (final String name : pattern.split("/")) {
@@ -67,7 +71,7 @@ public final class KernelFiles {
                 try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, name)) {
                     entries.forEach(next::add);
                 } catch (final IOException e) {
-                    // It is a file, or has gone.
+                    // The path is not a directory, or no longer exists.
                 }
             }
             found = next;
@@ -76,11 +80,11 @@ public final class KernelFiles {
     }
 
     /**
-     * Gives files new values, and notes the old ones. What the kernel refuses stays: some interrupts cannot be moved,
-     * and a container may set nothing.
+     * Writes new values and records the old ones. Values that the kernel rejects are skipped: some interrupts cannot be
+     * moved, and a container may be unable to change anything.
      *
-     * @return how many have changed
-     * @throws AccessDeniedException if this user may not
+     * @return the number of files changed
+     * @throws AccessDeniedException if this user lacks permission
      */
     public int set(final Map<String, String> values) throws IOException {
         final Map<String, Note> notes = notes();
@@ -90,7 +94,7 @@ public final class KernelFiles {
                 notes.put(value.getKey(), new Note(before, value.getValue()));
             }
         }
-        // Before anything changes: who is killed here can still undo it.
+        // Save the undo log first, so that the changes can be undone even if this process is killed.
         keep(notes);
         int changed = 0;
         for (final String file : values.keySet()) {
@@ -104,7 +108,7 @@ public final class KernelFiles {
         return changed;
     }
 
-    /** Gives the files that still have the value from {@link #set} their old one again. */
+    /** Restores the old value of each file that still has the value written by {@link #set}. */
     public Undone undo() throws IOException {
         final Map<String, Note> notes = notes();
         final List<String> restored = new ArrayList<>();
@@ -125,7 +129,7 @@ public final class KernelFiles {
         return new Undone(restored, setSince, refused);
     }
 
-    /** Whether the file has another value then. */
+    /** Writes a value and returns true if the file's content changed. */
     private boolean write(final String file, final String value) throws AccessDeniedException {
         final String before = read(file);
         try {
@@ -133,7 +137,7 @@ public final class KernelFiles {
         } catch (final AccessDeniedException e) {
             throw e;
         } catch (final IOException e) {
-            // The kernel does not take it, as the value tells.
+            // The kernel rejected the value, which the comparison below detects.
         }
         return !Objects.equals(before, read(file));
     }
@@ -144,7 +148,7 @@ public final class KernelFiles {
         if (Files.exists(file)) {
             for (final String line : Files.readAllLines(file)) {
                 final String[] parts = line.split("=", -1);
-                // Notes of a version that had only the value before tell too little.
+                // Skips entries in the older format, which had only the previous value.
                 if (parts.length == 3) {
                     notes.put(parts[0], new Note(parts[1], parts[2]));
                 }
@@ -153,7 +157,7 @@ public final class KernelFiles {
         return notes;
     }
 
-    /** Replaces the notes as a whole, so that they are never cut off. */
+    /** Replaces the undo log atomically. */
     private void keep(final Map<String, Note> notes) throws IOException {
         final Path file = root.resolve(NOTES);
         if (notes.isEmpty()) {

@@ -3,7 +3,7 @@ package org.gatun.tools.tune;
 import java.util.BitSet;
 import java.util.stream.Collectors;
 
-/** Lists of processors as the kernel has them, such as {@code 0-2,5}. */
+/** Parses and formats CPU lists in the kernel's syntax, such as {@code 0-2,5}. */
 final class Processors {
     private Processors() {
     }

@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Something of the host that low latency depends on. Immutable.
+ * A host setting that affects latency, with its current state. Immutable.
  *
- * @param benefit what it brings, as a sentence
- * @param missing the files that have other values than they should, with these
- * @param byHand what to do where no file can be written, {@code null} = nothing
+ * @param benefit a sentence that describes the setting's effect
+ * @param missing the files that need to change, mapped to their desired values
+ * @param byHand instructions if the setting cannot be applied by writing files, or else {@code null}
  */
 public record Tunable(String name, String benefit, Map<String, String> missing, String byHand) {
     private static final int SHALLOW_US = 10;
     private static final String BUSY_POLL_US = "50";
     private static final String ISOLATED = "sys/devices/system/cpu/isolated";
 
-    /** All, as they are on this host now. */
+    /** Returns all tunables with their current state on this host. */
     public static List<Tunable> of(final KernelFiles files) {
         final BitSet isolated = processors(files, ISOLATED);
         return List.of(
@@ -36,7 +36,7 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
             lockedMemory(files));
     }
 
-    /** Whether all is as it should be. */
+    /** Returns true if the setting is fully applied. */
     public boolean isSet() {
         return missing.isEmpty() && byHand == null;
     }

@@ -1,2 +1,2 @@
-/** What of a host's kernel low latency depends on, for {@code gatun tune}. One thread. */
+/** The kernel settings that affect latency, as inspected and applied by {@code gatun tune}. Not thread-safe. */
 package org.gatun.tools.tune;

@@ -5,11 +5,11 @@ import java.util.Set;
 import org.gatun.ipc.message.RingId;
 
 /**
- * One change of the membership in words.
+ * A human-readable explanation of one membership change.
  *
- * @param at        when the new ring stood, by the clock of one of its members
- * @param concerned nodes that came, went, or had a part in it
- * @param text      whole sentences
+ * @param at when the new ring was installed, by the clock of one of its members
+ * @param concerned the nodes that joined, left or contributed to the change
+ * @param text the explanation, in complete sentences
  */
 public record Chapter(RingId ring, Instant at, Set<Integer> concerned, String text) {
 }

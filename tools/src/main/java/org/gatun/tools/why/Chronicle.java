@@ -19,16 +19,19 @@ import org.gatun.engine.service.history.RingChange;
 import org.gatun.ipc.message.RingId;
 
 /**
- * Merges what nodes have recorded. Clocks do not matter: a new ring has a higher number than all rings that its members
- * have heard of, so these numbers order the changes, and all who were in a ring tell of its end, wherever they went
- * from there. One thread.
+ * Merges the membership histories of several nodes into one timeline. Changes are ordered by ring id, not by clock,
+ * because a new ring has a higher sequence number than any ring known to its members. Every member of a ring reports
+ * how it ended, whichever ring it joined next. Not thread-safe.
  */
 public final class Chronicle {
     private static final Comparator<RingId> ORDER = (one, other) -> one.sequence() == other.sequence()
         ? Integer.compareUnsigned(one.representative(), other.representative())
         : Long.compareUnsigned(one.sequence(), other.sequence());
     private static final long MS_PER_S = 1000;
-    /** A node that has just started is alone until the others hear of it. */
+    /**
+     * Maximum lifetime, in milliseconds, of the single-node ring that a node forms at startup before it finds the
+     * others.
+     */
     private static final long START_MS = 30 * MS_PER_S;
 
     private record Report(int node, RingChange change) {
@@ -36,7 +39,7 @@ public final class Chronicle {
             return change.before().equals(ring);
         }
 
-        /** How many came along from the ring that the node was in. */
+        /** Returns the number of nodes that moved together from the reporting node's previous ring. */
         int companions() {
             return change.members().size() - change.joined().size();
         }
@@ -56,8 +59,8 @@ public final class Chronicle {
     }
 
     /**
-     * One node's changes; where it was alone in its first ring for a moment only, it came to the second one from
-     * nowhere.
+     * Removes a short-lived initial single-node ring from a node's history, so that the node appears to start in its
+     * second ring.
      */
     private static List<RingChange> withoutStarts(final List<RingChange> changes) {
         if (changes.size() < 2) {
@@ -76,9 +79,9 @@ public final class Chronicle {
     }
 
     /**
-     * Tells the changes, the oldest first.
+     * Returns the timeline, oldest change first.
      *
-     * @param changes what each node has recorded
+     * @param changes the recorded history of each node
      */
     public static List<Chapter> of(final Map<Integer, List<RingChange>> changes) {
         final Chronicle chronicle = new Chronicle(changes);
@@ -87,7 +90,7 @@ public final class Chronicle {
         return chapters;
     }
 
-    /** It is told as those saw it who were most. */
+    /** Describes one ring from the perspective of the largest group that came from the same previous ring. */
     private Chapter chapter(final List<Report> reports) {
         final Report main = Collections.max(reports, Comparator.comparingInt(Report::companions));
         final RingChange change = main.change();
@@ -117,7 +120,7 @@ public final class Chronicle {
         return new Chapter(change.ring(), Instant.ofEpochMilli(change.atMs()), concerned, text.append('.').toString());
     }
 
-    /** Who went, with what is known best of it. */
+    /** Returns the nodes that left, each with the most specific reason that any peer reported. */
     private static Map<Integer, Departure> departures(final List<Report> peers) {
         final Map<Integer, Departure> left = new TreeMap<>(Integer::compareUnsigned);
         peers.forEach(peer -> peer.change().left().forEach((departure, nodes) ->
@@ -141,7 +144,7 @@ public final class Chronicle {
         }
     }
 
-    /** Whether a node went from the old ring to one without those who tell of it. */
+    /** Returns true if a node moved from the old ring to one that has no member in common with the given change. */
     private boolean formedAnother(final int node, final RingChange change) {
         return ends.getOrDefault(change.before(), List.of()).stream()
             .anyMatch(report -> report.change().members().contains(node) && !report.change().joined().contains(node)
@@ -161,7 +164,7 @@ public final class Chronicle {
         }
         tell(news, started, "started", "started");
         if (change.before().equals(RingId.NONE)) {
-            // Nobody tells whether they started then, too.
+            // No record shows whether these nodes also started at that time.
             if (!others.isEmpty()) {
                 news.add("formed a ring with " + Nodes.named(others));
             }
@@ -174,8 +177,8 @@ public final class Chronicle {
     }
 
     /**
-     * What nodes have to say of the end of their ring, and which of them say the same. Those that had a part in it are
-     * added to the concerned.
+     * Returns the reported causes of the old ring's end, each with the nodes that reported it. Nodes that had a fault
+     * themselves are added to the involved nodes.
      */
     private Map<String, Set<Integer>> causes(final RingChange change, final List<Report> peers,
         final Map<Integer, Departure> left, final Set<Integer> concerned) {
@@ -214,12 +217,13 @@ public final class Chronicle {
                         if (change.tokenMs() > 0) {
                             texts.add(noToken + ", and then no consensus from " + Nodes.named(gone));
                         } else if (gone.stream().anyMatch(node -> left.get(node) == Departure.MISSING)) {
-                            // Another member was the first to ask for a new ring, and nobody knows more of them.
+                            // Another member started the membership change, and no node reported a more specific
+                            // reason.
                             texts.add("received no consensus from " + Nodes.named(gone));
                         }
                     }
                     case ANNOUNCED -> {
-                        // There is no more to it.
+                        // A graceful leave needs no explanation.
                     }
                 }
             }

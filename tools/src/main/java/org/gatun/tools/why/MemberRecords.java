@@ -18,11 +18,11 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 
 /**
- * What the members of a ring have recorded of its changes, each for itself.
+ * The membership histories collected from the members of a ring.
  *
- * @param changes by node, the oldest first
- * @param conflicts by node: what it has observed of conflicts over node ids
- * @param silent   members that have told nothing
+ * @param changes the changes that each node recorded, oldest first
+ * @param conflicts the node id conflicts that each node observed
+ * @param silent the members that did not respond
  */
 public record MemberRecords(SortedMap<Integer, List<RingChange>> changes,
     SortedMap<Integer, List<ConflictRecord>> conflicts, List<Integer> silent) {
@@ -31,10 +31,10 @@ public record MemberRecords(SortedMap<Integer, List<RingChange>> changes,
     private static final long LOOK_NS = 10_000_000;
 
     /**
-     * Has this host's engine ask all members, which takes a second where some do not answer.
+     * Makes the local engine request the history of all members. Takes one second if some do not respond.
      *
-     * @return empty if the engine keeps no record, as C corosync
-     * @throws CsException no engine is there, or it does not let this user in
+     * @return the histories, or empty if the engine keeps none, as with C corosync
+     * @throws CsException if no engine is running or it denies access
      */
     public static Optional<MemberRecords> ask(final IpcEndpoint endpoint) throws CsException {
         try (Cmap config = Cmap.open(endpoint, CmapMap.ICMAP); Cmap statistics = Cmap.open(endpoint, CmapMap.STATS)) {

@@ -1,5 +1,5 @@
 /**
- * What led to the last changes of the membership: the records of all members, in the order of their rings and in plain
- * words.
+ * The implementation of {@code gatun why}, which merges the histories of all members in ring order and explains each
+ * membership change.
  */
 package org.gatun.tools.why;

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExplainToolTest {
     private static final Path DOCS = Path.of("..", "docs", "MESSAGES.md");
 
-    /** {@code bin/gatun explain} prints what the docs are to have. */
+    /** To update the documentation, paste the output of {@code bin/gatun explain}. */
     @Test
     void shouldTellWhatTheDocsTell() throws IOException {
         final String docs = Files.readString(DOCS);
@@ -29,7 +29,7 @@ class ExplainToolTest {
         assertEquals("token-late", ExplainTool.find(line).id());
     }
 
-    /** Lines of corosync 3.1.7, of which this engine has none. */
+    /** These lines are logged by corosync 3.1.7 but never by Gatun. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         engine-starting     | [MAIN  ] Corosync Cluster Engine 3.1.7 starting up

@@ -21,7 +21,7 @@ final class FlightRecordsTest {
     @TempDir
     private Path directory;
 
-    /** A file whose only record begins at a word of the data, and may go on at its start. */
+    /** Returns a file with one record that starts at the given word of the ring buffer and may wrap around. */
     private byte[] file(final int start) {
         final ByteBuffer record = ByteBuffer.allocate(100).order(ByteOrder.nativeOrder());
         record.putInt(12).putInt(3).put((byte)4).putInt(3).put("fn\0".getBytes(StandardCharsets.UTF_8)).putLong(1)

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigurationCheckTest {
-    /** Which is no node, and resolves addresses only, and one name. */
+    /** A host that is not in any nodelist and resolves only address literals and the name "own". */
     static final HostNames HOST = new HostNames() {
         @Override
         public String nodeName() {
@@ -73,7 +73,7 @@ class ConfigurationCheckTest {
             .replace(directory + "/", "")).toList();
     }
 
-    /** An engine that runs with a file and has these members; link 1 is dead. */
+    /** Returns a fake engine that runs with a file and has the given members. Link 1 is down. */
     private static RunningEngine running(final Path file, final int... members) throws ConfigurationException {
         final ConfigFile read = ConfigFile.read(file);
         new TotemReader(read, NodeName.nobody(HOST).at(read.keys(), 0)).read().publish(read.keys());
@@ -188,7 +188,7 @@ class ConfigurationCheckTest {
             findings::toString);
     }
 
-    /** Two nodes of two have quorum; of five they have not. */
+    /** Two members keep quorum in a nodelist of three, but not of five. */
     @ParameterizedTest
     @CsvSource({"3, none", "5, ERROR quorum: would be lost: it needs 3 votes", "1, ERROR node 2: is in the ring"})
     void shouldTellWhatBecomesOfQuorumAndMembers(final int count, final String expected)

@@ -12,14 +12,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TimerAdviceTest {
-    /** Five nodes with the defaults. */
+    /** Returns the keys of a five-node cluster with default timeouts. */
     private static ConfigMap defaults() {
         final ConfigMap keys = new ConfigMap();
         TotemTunables.of(keys, 5).publish(keys);
         return keys;
     }
 
-    /** Whatever is decisive: what is known of most rings, rotations over long distances, or a node that stood still. */
+    /** Covers each deciding factor: the lower bound, long rotations, and node pauses. */
     @ParameterizedTest
     @CsvSource({"0.4, 12, 1000, 1000, rare pauses", "0.4, 12, 100, 100, rare pauses",
         "60, 70, 100, 300, avoids token retransmits", "0.4, 730, 1000, 1500, twice the longest", "0.4, 6000, 1000, 12000, twice the longest"})

@@ -53,7 +53,7 @@ class MetricsServerTest {
         }
     }
 
-    /** {@code bin/gatun metrics --list} prints what the docs are to have. */
+    /** To update the documentation, paste the output of {@code bin/gatun metrics --list}. */
     @Test
     void shouldListWhatTheDocsList() throws IOException {
         final String docs = Files.readString(DOCS);

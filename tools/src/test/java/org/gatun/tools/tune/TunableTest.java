@@ -35,7 +35,7 @@ class TunableTest {
         }
     }
 
-    /** A host of four processors, of which the last is for the engine. */
+    /** Creates a fake host with four CPUs, the last of which is isolated for the engine. */
     @BeforeEach
     void makeHost() throws IOException {
         files = new KernelFiles(root);
@@ -89,7 +89,7 @@ class TunableTest {
         assertEquals("200", files.read("proc/sys/net/core/busy_poll"));
     }
 
-    /** A file that takes everything and keeps nothing stands for one that the kernel does not let change. */
+    /** A link to /dev/null simulates a setting that the kernel does not allow to change. */
     @Test
     void shouldCountAndNoteOnlyWhatHasChanged() throws IOException {
         final Path setting = root.resolve("proc/sys/kernel/timer_migration");
@@ -104,7 +104,7 @@ class TunableTest {
     @Test
     void shouldKeepItsNotesWhereTheNextAreCutOff() throws IOException {
         apply();
-        // Nothing can be written here.
+        // A directory at the temporary file's path makes saving the undo log fail.
         Files.createDirectory(root.resolve("run/gatun-tune.new"));
         assertThrows(IOException.class, () -> files.set(Map.of("proc/sys/net/core/busy_poll", "70")));
         assertEquals("50", files.read("proc/sys/net/core/busy_poll"));

@@ -16,7 +16,7 @@ final class ChronicleTest {
 
     private final Map<Integer, List<RingChange>> records = new TreeMap<>();
 
-    /** Gives a node's record, as the engine writes it. */
+    /** Sets a node's history from lines in the engine's format. */
     private void record(final int node, final String... changes) {
         records.put(node, Arrays.stream(changes).map(change -> RingChange.parse(change).orElseThrow()).toList());
     }
@@ -54,7 +54,7 @@ final class ChronicleTest {
             + " Members now 1 2, after 2.2 s.", "1.10: node 3 rejoined. Members now 1 2 3, after 30 ms.");
     }
 
-    /** A C node keeps no record, and it was the first to miss the token. */
+    /** The node that first missed the token runs C corosync, which keeps no history. */
     @Test
     void shouldTellWhoDidNotAnswerWhenAnotherNodeAsked() {
         record(1, "ring 1.c; before 1.8; took 1200; members 1 3; missing 2");
@@ -69,7 +69,7 @@ final class ChronicleTest {
             + " Nodes 1 2 found dead or lossy links between running nodes: 1-3. Members now 1 2, after 2.2 s.");
     }
 
-    /** Both sides give their ring the same number, and the clock of one is an hour slow. */
+    /** Both partitions use the same ring sequence number, and one's clock is an hour behind. */
     @Test
     void shouldTellBothSidesOfACut() {
         record(1, "ring 1.c; before 1.8; at 7200000; took 1200; members 1 2; missing 3; token 1000",

@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * One delivery through the seam between two agents, in and out on the same thread, so that the cost of the seam shows
- * and not that of waking a thread; beside the JDK's bounded queue with a copy of the message.
+ * Measures one delivery through the queue between the ring and service agents. Producer and consumer share a thread, so
+ * no wake-up cost is included. The baseline is the JDK's bounded queue plus a copy of the message.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -59,7 +59,7 @@ public class SeamBenchmark {
         return queue.poll();
     }
 
-    /** Takes deliveries and does nothing with them. */
+    /** Discards deliveries. */
     private static final class Sink implements PacketListener {
         private int length;
 

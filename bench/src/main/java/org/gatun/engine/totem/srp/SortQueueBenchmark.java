@@ -14,8 +14,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A message's way through the sort queue, in at the front and out when it is safe, beside an array that is indexed
- * alike.
+ * Benchmarks inserting, reading and releasing a message in the sort queue against a plain array with the same indexing.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

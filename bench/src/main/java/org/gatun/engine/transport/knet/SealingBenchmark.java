@@ -18,8 +18,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Sealing a frame and opening it again, aes256 and sha256, by each library that {@code gatun.crypto_provider} can name,
- * in the package of what is measured. The Java VM has the first compiler only, as the daemon's.
+ * Measures sealing and opening one frame with aes256 and sha256 for each value of {@code gatun.crypto_provider}. It
+ * lives in this package to reach package-private classes. The JVM runs with C1 only, like the daemon.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -31,7 +31,7 @@ public class SealingBenchmark {
     @Param({"OPENSSL", "JAVA", "BOUNCYCASTLE"})
     private GatunSettings.Crypto library;
 
-    /** A token, and a full packet. */
+    /** The sizes of a token and of a full packet. */
     @Param({"90", "1350"})
     private int bytes;
 
