@@ -4,22 +4,22 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * A virtual clock, hosts that wait for it, and what is on its way to them. One thread; the same calls give the same
- * run.
+ * A discrete-event simulator: a virtual clock, the hosts that it drives, and the frames in flight between them.
+ * Deterministic. Not thread-safe.
  */
 public final class SimWorld {
-    /** More steps at one and the same time are a cluster that runs in circles. */
+    /** Maximum number of steps without the clock advancing. More indicate a livelock. */
     private static final int STILL_MAX = 10_000;
 
-    /** What a node runs on. Its text says how it is, for errors. */
+    /** A simulated host that runs a node. Its {@code toString()} describes its state for error messages. */
     public interface Host {
-        /** Whether it is up and does not stand still. */
+        /** Returns whether the host is up and not paused. */
         boolean runs();
 
-        /** When it has something to do next. Asked only while it runs. */
+        /** Returns the time of the host's next deadline. Called only while it is running. */
         long nextNs();
 
-        /** Does what is due, if anything is. Called at each step while it runs. */
+        /** Performs any work that is due. Called at every step while the host is running. */
         void work();
     }
 
@@ -37,7 +37,11 @@ public final class SimWorld {
     private long numbers;
     private int still;
 
-    /** @param hosts may grow later */
+    /**
+     * Creates a simulation.
+     *
+     * @param hosts the list of hosts, to which the caller may add later
+     */
     public SimWorld(final List<? extends Host> hosts, final long startNs) {
         this.hosts = hosts;
         nowNs = startNs;
@@ -47,17 +51,24 @@ public final class SimWorld {
         return nowNs;
     }
 
-    /** At a moment, a frame arrives: before the hosts work, and after what was said earlier for the same moment. */
+    /**
+     * Schedules a frame's arrival. It runs before the hosts work at that time, and after arrivals scheduled earlier for
+     * the same time.
+     */
     public void at(final long timeNs, final Runnable arrival) {
         events.add(new Event(timeNs, numbers++, arrival));
     }
 
-    /** Frames that are under way. */
+    /** Returns the number of frames in flight. */
     public int underWay() {
         return events.size();
     }
 
-    /** Does what is due next. If that is after {@code endNs}, only the clock goes on to there: {@code false}. */
+    /**
+     * Advances the clock to the next event and runs it.
+     *
+     * @return false if that event is after {@code endNs}, in which case the clock only advances to {@code endNs}
+     */
     public boolean step(final long endNs) {
         long next = events.isEmpty() ? Long.MAX_VALUE : events.peek().timeNs;
         for (final Host host : hosts) {

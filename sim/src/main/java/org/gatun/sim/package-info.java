@@ -1,2 +1,5 @@
-/** What simulated clusters of all tests share. It knows no engine, so the engine's own tests use it, too. */
+/**
+ * The simulation core shared by all simulated clusters. It does not depend on the engine, so the engine's own tests can
+ * use it too.
+ */
 package org.gatun.sim;

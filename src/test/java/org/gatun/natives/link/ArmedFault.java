@@ -3,14 +3,14 @@ package org.gatun.natives.link;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A fault that waits for its call. Any thread.
+ * A fault to inject when a given call site calls a given native function. Thread-safe.
  *
- * @param errno 0: the call only takes long
- * @param delayMs before the call is made or fails
- * @param left how many calls it still strikes
+ * @param errno the error to return, or 0 to only delay the call
+ * @param delayMs the delay before the call runs or fails
+ * @param left the number of calls still to be affected
  */
 record ArmedFault(String function, String site, int errno, int delayMs, AtomicInteger left) {
-    /** {@code arm FUNCTION SITE ERRNO DELAY_MS TIMES}. */
+    /** Parses {@code arm FUNCTION SITE ERRNO DELAY_MS TIMES}. */
     static ArmedFault parse(final String line) {
         final String[] words = line.split(" ");
         return new ArmedFault(words[1], words[2], Integer.parseInt(words[3]), Integer.parseInt(words[4]),

@@ -14,18 +14,18 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Lets calls into C fail or take long, as a test says over the socket that the variable {@code GATUN_FAULTS} names;
- * without it nothing is changed. Runs inside of the engine under test. Lines from the test, each answered by {@code
- * done}:
+ * Injects failures and delays into native calls, inside the engine under test. The test controls it over the Unix
+ * socket named by the environment variable {@code GATUN_FAULTS}; without that variable it does nothing. Each command
+ * from the test is acknowledged with {@code done}:
  * <pre>
- *  arm FUNCTION SITE ERRNO DELAY_MS TIMES   this call fails, too (ERRNO 0: it only takes long)
- *  disarm                                   no call fails any more
+ *  arm FUNCTION SITE ERRNO DELAY_MS TIMES   adds a fault (ERRNO 0: delay only)
+ *  disarm                                   removes all faults
  * </pre>
- * Lines to the test: {@code seen FUNCTION SITE} when a place calls a function for the first time, {@code struck
- * FUNCTION SITE} for each fault. The engine starts when the line {@code go} has come.
+ * The injector reports {@code seen FUNCTION SITE} when a call site first calls a function, and
+ * {@code struck FUNCTION SITE} for each injected fault. The engine starts only after the test sends {@code go}.
  */
 final class FaultInjector implements CallInterceptor {
-    /** Names the socket. */
+    /** The environment variable that names the control socket. */
     private static final String VARIABLE = "GATUN_FAULTS";
 
     private final SocketChannel test;
@@ -72,7 +72,7 @@ final class FaultInjector implements CallInterceptor {
         tell("done");
     }
 
-    /** The fault that strikes a call, or null. */
+    /** Returns the fault to inject into a call, or {@code null} if there is none. */
     ArmedFault strike(final String function, final String site) {
         for (final ArmedFault fault : armed) {
             if (fault.strikes(function, site)) {
@@ -82,7 +82,7 @@ final class FaultInjector implements CallInterceptor {
         return null;
     }
 
-    /** Any thread. */
+    /** Sends a line to the test. Thread-safe. */
     synchronized void tell(final String line) {
         final ByteBuffer bytes = ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.US_ASCII));
         try {

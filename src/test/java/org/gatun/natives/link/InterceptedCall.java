@@ -17,26 +17,26 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One linked function, behind a look at the {@link FaultInjector}. Any thread. */
+/** Wraps one linked function so that each call first consults the {@link FaultInjector}. Thread-safe. */
 final class InterceptedCall {
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
     private static final long ERRNO =
         Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
     private static final StackWalker WALKER = StackWalker.getInstance();
     private static final Pattern CALLERS = Pattern.compile("org\\.gatun\\.(?!natives\\.)");
-    /** How many callers make up a site. */
+    /** Number of stack frames that identify a call site. */
     private static final int FRAMES = 2;
-    /** What these answer where they fail, -3 being EAI_AGAIN; all others -1, or NULL. */
+    /** Failure results of the functions that do not return -1 or NULL. -3 is EAI_AGAIN. */
     private static final Map<String, Integer> FAILURES =
         Map.of("mkdtemp", 0, "if_nametoindex", 0, "getaddrinfo", -3, "getnameinfo", -3);
-    /** This one answers the error number itself. */
+    /** The function that returns its error number instead of setting errno. */
     private static final String NUMBER = "posix_fallocate";
-    /** The descriptor is closed whatever close says. */
+    /** The function that is still called when it fails, because Linux closes the descriptor regardless. */
     private static final String CLOSE = "close";
 
     private final FaultInjector injector;
     private final String function;
-    /** Of the fault that struck this thread last: the test may have armed another since. */
+    /** The errno of the last fault injected on this thread. The test may have armed another fault since. */
     private final ThreadLocal<Integer> errno = ThreadLocal.withInitial(() -> 0);
     private final Set<String> sites = ConcurrentHashMap.newKeySet();
 
@@ -45,7 +45,7 @@ final class InterceptedCall {
         this.function = function;
     }
 
-    /** A handle that fails or waits where the injector says so, and else calls {@code handle}. */
+    /** Returns a handle that injects the armed faults and otherwise calls {@code handle}. */
     MethodHandle before(final MethodHandle handle) {
         try {
             final MethodHandle strikes = LOOKUP.bind(this, "strikes", MethodType.methodType(boolean.class));
@@ -74,11 +74,11 @@ final class InterceptedCall {
             ? MethodHandles.foldArguments(all, handle.asType(type.changeReturnType(void.class))) : all;
     }
 
-    /** Whether the call fails; one that only takes long has been held up when this returns. */
+    /** Applies any injected delay, and returns whether the call should fail. */
     boolean strikes() {
         final String site = site();
         if (site.isEmpty()) {
-            // The VM frees what nobody uses any more.
+            // A call from a JVM cleaner, with no engine frame on the stack.
             return false;
         }
         if (sites.add(site)) {

@@ -1,5 +1,5 @@
 /**
- * What the bindings look for by its name, so that it stands in their package; the engine under test gets it as a jar of
- * its own.
+ * Test classes that the bindings look up by name, and that must therefore be in this package. The engine under test
+ * loads them from a separate jar.
  */
 package org.gatun.natives.link;

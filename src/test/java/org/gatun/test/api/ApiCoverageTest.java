@@ -32,10 +32,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The scripts of {@link ApiTest} leave no function of the C libraries out, and no method of the Java client. */
+/**
+ * Checks that the scripts of {@link ApiTest} cover every function of the C libraries and every method of the Java
+ * client.
+ */
 @Tag("interop")
 class ApiCoverageTest {
-    /** The headers, with what the names of their functions begin with. */
+    /** The function name prefix of each C header. */
     private static final Map<String, String> HEADERS =
         Map.of("cfg", "corosync_cfg", "cmap", "cmap", "cpg", "cpg", "quorum", "quorum", "sam", "sam",
         "votequorum", "votequorum");
@@ -45,7 +48,10 @@ class ApiCoverageTest {
     private static final List<Class<?>> JAVA_CALLS =
         List.of(Calls.class, CfgCalls.class, CmapCalls.class, CpgCalls.class, QuorumCalls.class,
         SamCalls.class, VoteQuorumCalls.class);
-    /** A Java listener holds its own context; and libcpg tells one state of flow control, always. */
+    /**
+     * C functions without a Java equivalent. A Java listener holds its own context, and libcpg always reports the same
+     * flow control state.
+     */
     private static final Set<String> WITHOUT_COUNTERPART =
         Set.of("cmap_context_get", "cmap_context_set", "cpg_context_get", "cpg_context_set",
         "cpg_flow_control_state_get", "quorum_context_get", "quorum_context_set",
@@ -63,7 +69,7 @@ class ApiCoverageTest {
             .filter(step -> step.kind() != ApiScript.Kind.ACTION && (step.only() == null || step.only() == library));
     }
 
-    /** The calls that scripts make with a library. */
+    /** Returns the calls that the scripts make with a library. */
     private static Set<String> made(final Library library) {
         return steps(library).map(step -> step.text().split(" ", 2)[0]).collect(Collectors.toCollection(TreeSet::new));
     }
@@ -87,7 +93,7 @@ class ApiCoverageTest {
         return rest;
     }
 
-    /** The functions that the C driver reaches by these calls. */
+    /** Returns the C functions that the C driver reaches through these calls. */
     private static Set<String> reached(final Set<String> calls) {
         final Map<String, Set<String>> all = cCalls();
         final Set<String> reached = new HashSet<>();
@@ -118,7 +124,7 @@ class ApiCoverageTest {
         final Set<String> methods = new TreeSet<>();
         for (final Class<?> type : JAVA) {
             for (final Method method : type.getDeclaredMethods()) {
-                // Handles are closed by what all of them have in common.
+                // Handles are closed through their common AutoCloseable interface.
                 final boolean isClose = method.getName().equals("close") && called.contains("AutoCloseable.close");
                 if (Modifier.isPublic(method.getModifiers()) && !method.isBridge() && !isClose) {
                     methods.add(type.getSimpleName() + "." + method.getName());
@@ -132,7 +138,7 @@ class ApiCoverageTest {
         return Stream.concat(Stream.of(type), Stream.of(type.getDeclaredClasses()));
     }
 
-    /** The methods that a class names, as {@code Class.method} without packages. */
+    /** Returns the members that a class references, as {@code Class.method} without the package. */
     private static Set<String> callsOf(final Class<?> type) {
         final String name = type.getName().substring(type.getName().lastIndexOf('.') + 1) + ".class";
         final Set<String> names = new HashSet<>();

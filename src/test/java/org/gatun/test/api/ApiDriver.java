@@ -16,8 +16,8 @@ import java.util.Set;
 import org.gatun.client.CsException;
 
 /**
- * A client that makes the calls that it reads from standard input; the twin of {@code src/test/c/api/main.c}, which has
- * the language.
+ * A test client that executes API calls read from standard input. It is the Java counterpart of
+ * {@code src/test/c/api/main.c}, which documents the command language.
  */
 final class ApiDriver {
     private final SamCalls sam;
@@ -31,7 +31,11 @@ final class ApiDriver {
         libraries.forEach(library -> calls.putAll(library.calls));
     }
 
-    /** @param arguments for a supervised program: the file in which it notes its registration */
+    /**
+     * Runs the driver.
+     *
+     * @param arguments for a SAM-supervised program, the file in which it records its registration
+     */
     public static void main(final String[] arguments) throws IOException {
         System.setOut(new PrintStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)),
             false, StandardCharsets.UTF_8));
@@ -46,7 +50,7 @@ final class ApiDriver {
         }
     }
 
-    /** What prints an answer. */
+    /** An action that prints a response. */
     private interface Action {
         void run() throws CsException;
     }
@@ -72,7 +76,7 @@ final class ApiDriver {
         }
     }
 
-    /** The names of all calls. */
+    /** Returns the names of all supported calls. */
     static Set<String> names() {
         return Set.copyOf(new ApiDriver(new SamCalls(null)).calls.keySet());
     }

@@ -16,9 +16,9 @@ import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.JavaPrograms;
 import org.gatun.test.hosts.Layout;
 
-/** A running driver on an engine's host. One thread uses it; one of its own collects the answers. */
+/** A running API driver process on an engine's host. A background thread collects its output. Not thread-safe. */
 final class ApiProcess implements AutoCloseable {
-    /** Whose library. */
+    /** The client library that a driver uses. */
     enum Library {
         C,
         JAVA
@@ -34,7 +34,12 @@ final class ApiProcess implements AutoCloseable {
     private final BufferedWriter commands;
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 
-    /** @param isSupervised whether it can be a supervised program: the Java client needs its supervisor for that */
+    /**
+     * Starts a driver.
+     *
+     * @param isSupervised whether it can act as a SAM-supervised program, for which the Java client needs its
+     *     supervisor process
+     */
     ApiProcess(final Library library, final Engine engine, final boolean isSupervised) {
         this.isSupervised = isSupervised;
         try {
@@ -84,12 +89,12 @@ final class ApiProcess implements AutoCloseable {
         return isSupervised;
     }
 
-    /** SIGKILL to the program that this process supervises. */
+    /** Sends SIGKILL to the program that this process supervises. */
     void killProgram() {
         process.children().findFirst().orElseThrow().destroyForcibly();
     }
 
-    /** Gives a command; {@link #answer} must follow. */
+    /** Sends a command. Must be followed by {@link #answer}. */
     void tell(final String command) {
         try {
             commands.write(command);
@@ -100,12 +105,15 @@ final class ApiProcess implements AutoCloseable {
         }
     }
 
-    /** All lines that the command gave. */
+    /** Reads all lines of a command's response. */
     List<String> answer(final String command) {
         return linesUpTo(END, command);
     }
 
-    /** Waits for the end: all lines that came before, of an answer that was not complete, too, and the exit status. */
+    /**
+     * Waits for the process to exit. Returns its remaining output, including any incomplete response, and its exit
+     * status.
+     */
     List<String> end() {
         final List<String> all = linesUpTo(GONE, "the end");
         all.removeIf(END::equals);
@@ -145,7 +153,7 @@ final class ApiProcess implements AutoCloseable {
         }
     }
 
-    /** SIGKILL, to what it supervises, too; waits for the end. */
+    /** Sends SIGKILL to the process and its descendants, and waits for it to exit. */
     @Override
     public void close() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);

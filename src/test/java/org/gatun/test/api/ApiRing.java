@@ -21,7 +21,7 @@ import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.Tools;
 
-/** A ring of one engine of each kind, and drivers of both libraries on its nodes. One thread. */
+/** A ring of one C and one Gatun engine, with drivers for both client libraries on its nodes. Not thread-safe. */
 final class ApiRing implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Pattern RING = Pattern.compile("( ring=\\d+)\\.[1-9]\\d*");
@@ -45,7 +45,7 @@ final class ApiRing implements AutoCloseable {
             key -> new ApiProcess(library, cluster.engine(Integer.parseInt(name.substring(0, 1))), name.contains("s")));
     }
 
-    /** Runs a script with one of the libraries; what came of it, without what differs from run to run. */
+    /** Runs a script with one of the libraries. Returns the transcript, with values that vary between runs masked. */
     List<Line> run(final Library library, final ApiScript script) {
         boolean isDone = false;
         try {
@@ -54,7 +54,7 @@ final class ApiRing implements AutoCloseable {
             return transcript;
         } finally {
             if (!isDone) {
-                // A process that does not answer is of no use to the next script, nor is a ring that has fallen apart.
+                // Do not leave an unresponsive process or a partitioned ring to the next script.
                 processes.values().forEach(ApiProcess::close);
                 processes.clear();
                 cluster.network().heal();
@@ -142,10 +142,10 @@ final class ApiRing implements AutoCloseable {
     }
 
     /**
-     * What is done to the ring: {@code ring NODES} waits for a ring of just these; {@code part} and {@code heal} cut
-     * the network between the nodes and mend it; {@code kill NODE} and {@code start NODE} end and start an engine,
-     * {@code ended NODE STATUS} waits until it has ended, with an exit status that is 0 if it is not told. {@code kill
-     * PROCESS} kills the program that a process supervises.
+     * Performs a script action on the ring. {@code ring NODES} waits for a ring of exactly these nodes. {@code part}
+     * and {@code heal} partition and heal the network. {@code kill NODE} and {@code start NODE} kill and start an
+     * engine. {@code ended NODE STATUS} waits for an engine to exit with that status, 0 by default.
+     * {@code kill PROCESS} kills the program that a process supervises.
      */
     private void act(final Library library, final String action) {
         final String[] words = action.split(" ");

@@ -9,30 +9,30 @@ import java.util.List;
 import org.gatun.test.api.ApiProcess.Library;
 
 /**
- * A script of calls, a section of one of the files beside this class. A line is one of
+ * A script of API calls, read from a section of one of the resource files in this package. Each line is one of:
  * <pre>
- *  PROCESS CALL ...           a call that a process makes, see {@code src/test/c/api/main.c};
- *                             asked again while it answers TRY_AGAIN
- *  PROCESS CALL ... ~ TEXT    asked again until the answer has the text; ends with it, where that ends with $
- *  T PROCESS CALL ...         a call of which TRY_AGAIN is the answer
- *  &amp; PROCESS CALL ...         a call whose answer comes later, or never: the others go on
- *  = PROCESS                  the answer to it; or the first one of a supervised program that was started again
- *  - PROCESS                  the end of the process, and what it says before
+ *  PROCESS CALL ...           a call made by a process, see {@code src/test/c/api/main.c};
+ *                             retried while it returns TRY_AGAIN
+ *  PROCESS CALL ... ~ TEXT    retried until the response contains the text, or ends with it if the text ends in $
+ *  T PROCESS CALL ...         a call that is expected to return TRY_AGAIN
+ *  &amp; PROCESS CALL ...         an asynchronous call, whose response comes later or never
+ *  = PROCESS                  the response to that call, or the first response of a restarted supervised program
+ *  - PROCESS                  the exit of the process, and its output before that
  *  ! ACTION ...               see {@link ApiRing#act}
- *  C ...                      one of these lines for the C library alone; the reason stands in a comment
- *  J ...                      for the Java client alone
+ *  C ...                      one of these lines for the C library only; a comment gives the reason
+ *  J ...                      the same for the Java client only
  * </pre>
- * Processes are {@code 1}, {@code 1b} on node 1, {@code 2} on node 2, and so on; those with an {@code s} in their name,
- * like {@code 1s}, can be supervised programs, and end with the script. In a call {@code {1s}} stands for the id of the
- * process 1s. Immutable.
+ * <p>Processes are named {@code 1} and {@code 1b} on node 1, {@code 2} on node 2, and so on. Those with an {@code s} in
+ * their name, like {@code 1s}, can be supervised programs, and exit with the script. In a call, {@code {1s}} is
+ * replaced by the pid of process 1s. Immutable.
  */
 record ApiScript(String file, String name, List<Step> steps) {
-    /** What a line asks for. */
+    /** The kind of a script line. */
     enum Kind {
         CALL, REFUSED_CALL, BEGIN, END, EXIT, ACTION
     }
 
-    /** A line; {@code only} is {@code null} when it is for both libraries. */
+    /** One script line. {@code only} is {@code null} if it applies to both libraries. */
     record Step(Library only, Kind kind, String process, String text, String until) {
         boolean isAnsweredBy(final String answer) {
             return until.endsWith("$")
@@ -40,12 +40,12 @@ record ApiScript(String file, String name, List<Step> steps) {
         }
     }
 
-    /** All files. */
+    /** The names of all script files. */
     static final List<String> FILES = List.of("cpg", "cmap", "cfg", "quorum", "votequorum", "ring", "sam");
 
     private static final String SECTION = "== ";
 
-    /** All sections of a file. */
+    /** Reads all scripts in a file. */
     static List<ApiScript> read(final String file) {
         final List<ApiScript> scripts = new ArrayList<>();
         try (InputStream in = ApiScript.class.getResourceAsStream(file + ".txt")) {

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Scripts of calls, each run four ways: by the C library and by the Java client, with a C and with a Gatun engine as
- * node 1 of two. What the calls and call-backs tell must be what they tell the C library of the C engine.
+ * Runs each API script in four ways: with the C library and the Java client, against a C and a Gatun engine as node 1
+ * of two. Results and callbacks must match those of the C library with the C engine.
  */
 @Tag("interop")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -40,7 +40,7 @@ class ApiTest {
     @BeforeEach
     void start() {
         if (c == null) {
-            // Here and not once for the class, so that what the machine lacks is told for each test by name.
+            // Start here and not once per class, so that a missing prerequisite is reported for each test.
             c = new ApiRing("CG");
             gatun = new ApiRing("GC");
         }
@@ -61,7 +61,7 @@ class ApiTest {
     void shouldTellTheSameFourWays(final ApiScript script) throws ExecutionException, InterruptedException {
         final Future<Transcripts> ofC;
         final Future<Transcripts> ofGatun;
-        // The rings have nothing to do with each other. Both are waited for.
+        // The rings are independent, so run them in parallel. Closing the executor waits for both.
         try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
             ofC = threads.submit(() -> Transcripts.of(c, script));
             ofGatun = threads.submit(() -> Transcripts.of(gatun, script));
@@ -73,7 +73,7 @@ class ApiTest {
         assertEquals(text(truth.java), text(own.java), "the Java client, with the C engine and with Gatun");
     }
 
-    /** What both libraries tell of one engine. */
+    /** The transcripts of both libraries for one engine. */
     private record Transcripts(List<Line> c, List<Line> java) {
         private static Transcripts of(final ApiRing ring, final ApiScript script) {
             return new Transcripts(ring.run(Library.C, script), ring.run(Library.JAVA, script));

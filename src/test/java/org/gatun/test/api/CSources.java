@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.gatun.test.hosts.Commands;
 import org.gatun.test.hosts.Layout;
 
-/** What C sources and headers say of functions, as far as their tokens tell. */
+/** Extracts function declarations and call graphs from C sources by simple tokenization. */
 final class CSources {
     private static final Pattern COMMENT = Pattern.compile("/\\*.*?\\*/", Pattern.DOTALL);
     private static final Pattern TOKEN =
@@ -25,7 +25,7 @@ final class CSources {
     private CSources() {
     }
 
-    /** The functions with this prefix that an installed header declares. */
+    /** Returns the functions with this prefix that an installed header declares. */
     static Set<String> declared(final String header, final String prefix) {
         final Set<String> functions = new TreeSet<>();
         final Matcher matcher = Pattern.compile("\\b(" + prefix + "_\\w+)\\s*\\(").matcher(
@@ -37,10 +37,10 @@ final class CSources {
     }
 
     /**
-     * The calls in the table of a file of the driver, and all that each may call or hand on, by other functions of the
-     * file, too.
+     * Returns, for each call in a driver file's command table, every function that it may call or pass on, directly or
+     * through other functions of the file.
      *
-     * @param name of the file, without ending
+     * @param name the file name without extension
      */
     static Map<String, Set<String>> calls(final String name) {
         final String text = Commands.run("gcc", "-E", "-P", Layout.cSources().resolve("api/" + name + ".c").toString())

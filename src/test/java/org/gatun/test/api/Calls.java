@@ -8,14 +8,16 @@ import java.util.stream.Collectors;
 import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
-/** The calls of one library, and its handles by their names; they stay when they are closed. One thread. */
+/**
+ * The API driver's commands for one library, and its handles by name. Closed handles stay registered. Not thread-safe.
+ */
 abstract class Calls<H extends AutoCloseable> {
-    /** One call; prints what came of it. */
+    /** One API call, which prints its result. */
     interface Call {
         void run(Command command) throws CsException;
     }
 
-    /** A dispatch as of all handles: at most so many events, waiting so many milliseconds. */
+    /** A handle's dispatch method: delivers at most {@code maxEvents} events, waiting up to the timeout. */
     interface Dispatch {
         int run(int maxEvents, int timeoutMs);
     }
@@ -30,7 +32,7 @@ abstract class Calls<H extends AutoCloseable> {
     private final Map<String, H> handles = new LinkedHashMap<>();
     private int called;
 
-    /** The handle that the command's first argument names. */
+    /** Returns the handle named by the command's first argument. */
     final H handle(final Command command) throws CsException {
         final H handle = handles.get(command.text(1));
         if (handle == null) {
@@ -56,13 +58,13 @@ abstract class Calls<H extends AutoCloseable> {
         }
     }
 
-    /** Ends all handles. */
+    /** Closes and removes all handles. */
     void reset() {
         handles.values().forEach(Calls::close);
         handles.clear();
     }
 
-    /** What each call-back prints. */
+    /** Counts and prints a callback. */
     final void event(final String name, final String text) {
         called++;
         System.out.println("  " + name + " " + text);
@@ -76,7 +78,7 @@ abstract class Calls<H extends AutoCloseable> {
         System.out.println(CsError.OK.code() + " " + result);
     }
 
-    /** One of the four ways to dispatch of the C libraries. */
+    /** Dispatches in one of the four modes of the C libraries' {@code cs_dispatch_flags_t}. */
     final void dispatch(final Dispatch dispatch, final int way) {
         final int result = switch (way) {
             case 1 -> dispatch.run(1, -1);
@@ -94,7 +96,7 @@ abstract class Calls<H extends AutoCloseable> {
         say(result < 0 ? CsError.of(-result) : result == 0 && way == 4 ? CsError.TRY_AGAIN : CsError.OK);
     }
 
-    /** Dispatches until there were so many call-backs more. */
+    /** Dispatches until {@code count} more callbacks have run. */
     final void await(final Dispatch dispatch, final int count) {
         final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
         final int expected = called + count;
@@ -112,7 +114,7 @@ abstract class Calls<H extends AutoCloseable> {
         return fd >= 0 ? "a descriptor" : "none";
     }
 
-    /** Bytes in print: as they are when short, else their number and a checksum. */
+    /** Formats bytes for output: escaped if they are short, otherwise as length and checksum. */
     static String words(final byte[] bytes) {
         if (bytes.length == 0) {
             return "%";

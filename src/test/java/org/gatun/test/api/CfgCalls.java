@@ -12,7 +12,7 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 
-/** The calls of libcfg. */
+/** The API driver's commands for libcfg. */
 final class CfgCalls extends Calls<Cfg> {
     CfgCalls() {
         calls.put("corosync_cfg_initialize", command -> {

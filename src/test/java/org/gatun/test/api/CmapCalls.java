@@ -15,7 +15,7 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 
-/** The calls of libcmap. */
+/** The API driver's commands for libcmap. */
 final class CmapCalls extends Calls<Cmap> {
     private static final int PREFIX = 8;
 

@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One line of the drivers' language, see {@code src/test/c/api/main.c}: words with their escapes expanded. Immutable.
+ * One line of the API drivers' command language (see {@code src/test/c/api/main.c}), split into words with escapes
+ * expanded. Immutable.
  */
 final class Command {
     private final List<byte[]> words;
@@ -60,13 +61,13 @@ final class Command {
         return words.get(index);
     }
 
-    /** A word as text, empty for a null pointer or a word that is missing. */
+    /** Returns a word as text, or an empty string if it is missing or denotes a null pointer. */
     String text(final int index) {
         final String text = index < words.size() ? new String(words.get(index), StandardCharsets.UTF_8) : "";
         return "NULL".equals(text) ? "" : text;
     }
 
-    /** A number, 0 for a word that is missing. */
+    /** Returns a word as a number, or 0 if it is missing. */
     long number(final int index) {
         final String text = text(index);
         if (text.isEmpty()) {

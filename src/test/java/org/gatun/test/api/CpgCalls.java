@@ -19,7 +19,7 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.CsError;
 
-/** The calls of libcpg. */
+/** The API driver's commands for libcpg. */
 final class CpgCalls extends Calls<Cpg> {
     private static final int FLOOD_MAX = 5000;
     private static final int DRAIN_STEPS = 1000;
@@ -63,7 +63,7 @@ final class CpgCalls extends Calls<Cpg> {
         calls.put("cpg_iterate", this::iterate);
     }
 
-    /** Prints what it is told. */
+    /** Prints every callback. */
     private final class Listener implements CpgListener {
         private final String name;
         private final boolean hearsOfRings;

@@ -9,7 +9,7 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RingId;
 
-/** The calls of libquorum. */
+/** The API driver's commands for libquorum. */
 final class QuorumCalls extends Calls<Quorum> {
     QuorumCalls() {
         calls.put("quorum_initialize", command -> open(command, QuorumModel.V0));
@@ -23,7 +23,7 @@ final class QuorumCalls extends Calls<Quorum> {
         calls.put("quorum_trackstop", command -> say(handle(command).trackStop()));
     }
 
-    /** The kind of tracking with this number. */
+    /** Returns the tracking mode with these C flags. */
     static Tracking tracking(final int flags) {
         for (final Tracking tracking : Tracking.values()) {
             if (tracking.flags() == flags) {

@@ -26,16 +26,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code CPG_TYPE_SAFE}: what it promises is kept in rings of Gatun nodes, and a key says so. */
+/** Checks that {@code CPG_TYPE_SAFE} delivery is honored in rings of Gatun nodes, and that a cmap key reports this. */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SafeDeliveryTest {
     private static final Duration STEP = Duration.ofSeconds(20);
-    /** Tokens are shorter, and so is what forms a ring; the message is longer. */
+    /** An MTU that lets tokens and membership messages pass, but not the test message. */
     private static final int MTU = 700;
-    /** Each takes some rotations of the token. */
+    /** Number of retransmissions to wait for. Each takes a few token rotations. */
     private static final int TIMES_SENT_AGAIN = 3;
-    /** Node 3 would soon leave the ring, as it receives nothing. */
+    /** Raises fail_recv_const, or node 3 would soon leave the ring because it receives nothing. */
     private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.with(List.of("fail_recv_const: 1000000"));
 
     private static List<String> call(final ApiProcess process, final String command) {
@@ -95,7 +95,7 @@ class SafeDeliveryTest {
         }
     }
 
-    /** The same for {@link org.gatun}. */
+    /** Runs the same scenario through the {@link org.gatun} API. */
     @Test
     void shouldWaitForAllNodesInJava() {
         final List<Integer> lengths = Collections.synchronizedList(new ArrayList<>());

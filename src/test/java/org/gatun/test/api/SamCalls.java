@@ -14,8 +14,8 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.natives.linux.Signals;
 
 /**
- * The calls of libsam. A C program goes on behind {@code sam_register} when it is started again; this one notes what it
- * registered with, so that it can do so, too.
+ * The API driver's commands for libsam. A restarted C program resumes after {@code sam_register}. To do the same, this
+ * driver saves its registration parameters in a file.
  */
 final class SamCalls extends Calls<Sam> {
     private static final long PATIENCE_S = 10;
@@ -27,7 +27,11 @@ final class SamCalls extends Calls<Sam> {
     private String settings;
     private Sam sam;
 
-    /** @param note where the registration is noted, {@code null} if this is no supervised program */
+    /**
+     * Creates the commands.
+     *
+     * @param note the file that records the registration, or {@code null} if this program is not supervised
+     */
     SamCalls(final Path note) {
         this.note = note;
         calls.put("sam_initialize", command -> initialize(command.integer(1), command.integer(2)));
@@ -44,7 +48,7 @@ final class SamCalls extends Calls<Sam> {
             return !isSick;
         })));
         calls.put("sam_asked", command -> awaitQuestions());
-        // Only libsam leaves answers unread.
+        // Only libsam leaves responses unread.
         calls.put("sam_answered", command -> say(CsError.OK));
         calls.put("sam_sick", command -> {
             isSick = true;
@@ -62,7 +66,7 @@ final class SamCalls extends Calls<Sam> {
         calls.put("sam_data_store",
             command -> done(() -> sam().store(command.count() > 1 ? command.bytes(1) : new byte[0])));
         calls.put("sam_data_restore", command -> say("data=" + words(sam().restore())));
-        // Whether the end or a report of success comes first is not known.
+        // The process may exit before it can report success, so print nothing.
         calls.put("sam_mark_failed", command -> sam().markFailed());
         calls.put("exit", command -> System.exit(command.integer(1)));
     }
@@ -100,12 +104,12 @@ final class SamCalls extends Calls<Sam> {
         say("instance=" + instance);
     }
 
-    /** Whether this program registered before, and was then started again. */
+    /** Returns whether this program registered before and has been restarted. */
     boolean isAgain() {
         return note != null && Files.exists(note);
     }
 
-    /** Answers to the registration of this instance. */
+    /** Repeats the saved registration after a restart, and prints the result. */
     void registerAgain() throws CsException {
         try {
             settings = Files.readString(note, StandardCharsets.UTF_8);

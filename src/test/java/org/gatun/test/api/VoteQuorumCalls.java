@@ -10,7 +10,9 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RingId;
 
-/** The calls of libvotequorum. A poll of the quorum device names the ring of the last nodelist call-back. */
+/**
+ * The API driver's commands for libvotequorum. A quorum device poll uses the ring id from the last nodelist callback.
+ */
 final class VoteQuorumCalls extends Calls<VoteQuorum> {
     private static final RingId STALE = new RingId(1, 1);
 

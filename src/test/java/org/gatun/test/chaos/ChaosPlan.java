@@ -10,15 +10,15 @@ import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.Transport;
 
 /**
- * What a run is made of; all of it comes from the seed. The faults do, too, but what becomes of them depends on the
- * machine.
+ * The configuration of one chaos run, derived entirely from the seed. The seed also determines the faults, but their
+ * effects depend on the machine's timing.
  *
- * @param mix three to five hosts, a Gatun among them and mostly a C corosync
- * @param crypto whether knet's packets are sealed
- * @param smallHeaps nodes whose Gatun has the smallest heap that it runs in
- * @param rate messages a second of each client
- * @param largest bytes of a message
- * @param steps faults, one after the other
+ * @param mix the engines of three to five hosts, with at least one Gatun and usually a C corosync
+ * @param crypto whether knet packets are encrypted
+ * @param smallHeaps the Gatun nodes that run with the minimum heap size
+ * @param rate the messages per second that each client sends
+ * @param largest the maximum message size in bytes
+ * @param steps the number of faults, injected in sequence
  */
 record ChaosPlan(long seed, Mix mix, Transport transport, boolean crypto, Set<Integer> smallHeaps, int rate,
     int largest, int steps) {
@@ -52,7 +52,7 @@ record ChaosPlan(long seed, Mix mix, Transport transport, boolean crypto, Set<In
             RATES.get(random.nextInt(RATES.size())), LARGEST.get(random.nextInt(LARGEST.size())), steps);
     }
 
-    /** What runs it again. */
+    /** Returns the command that reproduces this run. */
     String command() {
         return "bin/chaos --seed=" + seed + " --steps=" + steps;
     }

@@ -24,9 +24,8 @@ import org.gatun.test.evs.ToldByEngine;
 import org.gatun.test.hosts.SmallDisk;
 
 /**
- * A ring of engines with observers on every host, on which faults of processes and of what they run on are made. Each
- * host has a small
- * /dev/shm and a small file system for the engine's state. One thread.
+ * A ring of engines with observer clients on every host, into which process and host faults are injected. Each host has
+ * a small /dev/shm and a small file system for the engine's state. Not thread-safe.
  */
 final class ChaosRing implements AutoCloseable {
     private static final String GROUP = "chaos";
@@ -36,7 +35,7 @@ final class ChaosRing implements AutoCloseable {
     private static final Duration SETTLING = Duration.ofSeconds(40);
     private static final Duration END = Duration.ofSeconds(5);
     private static final int LAST_MESSAGES = 50;
-    /** What C corosync says that ends because it cannot store the number of a ring. */
+    /** The message that C corosync logs when it exits because it cannot store the ring id. */
     private static final String NO_RING_ID = "Couldn't store new ring id";
 
     private final ChaosPlan plan;
@@ -46,13 +45,13 @@ final class ChaosRing implements AutoCloseable {
     private final List<SmallDisk> memories = new ArrayList<>();
     private final List<SmallDisk> states = new ArrayList<>();
     private final List<Observer> observers = new ArrayList<>();
-    /** In which life of its engine each observer was started. */
+    /** The engine incarnation in which each observer was started. */
     private final Map<Observer, Integer> lives = new HashMap<>();
     private final Map<Integer, Integer> ends = new HashMap<>();
     private final List<Process> busy = new ArrayList<>();
     private final Set<Integer> down = new TreeSet<>();
     private final Set<Integer> paused = new TreeSet<>();
-    /** Nodes whose state directory was full in the current life of their engine. */
+    /** Nodes whose state directory has been full during their engine's current incarnation. */
     private final Set<Integer> withoutRoom = new HashSet<>();
 
     ChaosRing(final ChaosPlan plan, final Path recordings, final boolean debug, final ChaosSummary summary) {
@@ -99,7 +98,7 @@ final class ChaosRing implements AutoCloseable {
         return !down.contains(node);
     }
 
-    /** Starts one more observer on a node, which sends as soon as it is a member. */
+    /** Starts another observer on a node. It starts sending as soon as it has joined. */
     void observe(final int node) {
         final Observer observer = new Observer(cluster.engine(node), recordings, GROUP, cluster::diagnosis);
         observer.offer("load " + plan.rate() + " 12 " + plan.largest());
@@ -112,7 +111,7 @@ final class ChaosRing implements AutoCloseable {
         ended(node);
     }
 
-    /** Lets the engine leave. */
+    /** Shuts an engine down gracefully. */
     void stop(final int node) {
         resume(node);
         cluster.engine(node).stop();
@@ -152,7 +151,7 @@ final class ChaosRing implements AutoCloseable {
         return paused;
     }
 
-    /** Fills a file system of the node's. */
+    /** Fills one of the node's file systems. */
     void fill(final int node, final SmallDisk disk) {
         disk.fill();
         noteRoom(node);
@@ -164,7 +163,7 @@ final class ChaosRing implements AutoCloseable {
         }
     }
 
-    /** Takes processor time away for so many seconds, by loops on a host. */
+    /** Starves the engines of CPU for the given time by running busy loops on a host. */
     void starve(final int node, final int loops, final int seconds) {
         for (int i = 0; i < loops; i++) {
             try {
@@ -177,7 +176,7 @@ final class ChaosRing implements AutoCloseable {
         }
     }
 
-    /** Fails when an engine has ended by itself without a reason, or a client without its engine. */
+    /** Fails if an engine has exited without a known reason, or a client has exited while its engine is running. */
     void check() {
         for (final Observer observer : observers) {
             observer.lastWord().filter(word -> !isExcused(observer, word)).ifPresent(word -> {
@@ -205,8 +204,8 @@ final class ChaosRing implements AutoCloseable {
     }
 
     /**
-     * A client may say that it got no connection, or lost it with the end of the life of its engine that it was started
-     * in.
+     * Returns whether a client's last message is acceptable: it could not connect, or the engine incarnation that it
+     * connected to has exited.
      */
     private boolean isExcused(final Observer observer, final String word) {
         final int node = observer.engine().nodeId();
@@ -214,12 +213,15 @@ final class ChaosRing implements AutoCloseable {
             && (word.contains("_initialize ") || !lives.get(observer).equals(life(node)) || endsSoon(node));
     }
 
-    /** A client may notice the end of its engine first. */
+    /** Returns whether the engine is down or exits shortly, since a client may notice the exit first. */
     private boolean endsSoon(final int node) {
         return !isUp(node) || cluster.engine(node).awaitEnd(END);
     }
 
-    /** Ends all faults, starts what is down and waits for one ring of all, in which all messages reach all. */
+    /**
+     * Removes all faults, restarts stopped engines, and waits for a complete ring in which all messages reach all
+     * observers.
+     */
     void settle() {
         cluster.network().heal();
         busy.forEach(Process::destroyForcibly);
@@ -237,7 +239,7 @@ final class ChaosRing implements AutoCloseable {
             replaceEnded();
             return problem(0);
         }, cluster::diagnosis);
-        // With a new view all count the same messages from the same on.
+        // A new view makes all observers count messages from the same point.
         observe(plan.mix().size());
         Await.until("one more observer", SETTLING, () -> problem(0), cluster::diagnosis);
         live().forEach(observer -> observer.command("load 0 12 12"));
@@ -250,7 +252,7 @@ final class ChaosRing implements AutoCloseable {
         cluster.awaitRing(plan.mix().nodeIds(), Duration.ofSeconds(1));
     }
 
-    /** Which engines are Gatun, and the rings with which a C engine did not tell its clients all. */
+    /** Returns which engines are Gatun, and the rings in which a C engine gave its clients incomplete information. */
     ToldByEngine told() {
         final Map<Integer, Set<String>> untold = new HashMap<>();
         final Map<Integer, Set<String>> incomplete = new HashMap<>();
@@ -280,9 +282,14 @@ final class ChaosRing implements AutoCloseable {
         live().forEach(observer -> observer.offer("load 0 12 12"));
     }
 
-    /** Why not all live observers are in one group and have the same messages, at least so many, since it is so. */
+    /**
+     * Checks that all live observers are in one view and have delivered the same messages in it, at least the given
+     * number.
+     *
+     * @return a description of the first discrepancy, or empty if there is none
+     */
     private Optional<String> problem(final long messages) {
-        // Before that, a node may lack what came while it was elsewhere.
+        // Compare only the current view: a node may have missed earlier messages while it was partitioned.
         final List<Observer> live = live();
         Observer.Status first = null;
         for (final Observer observer : live) {

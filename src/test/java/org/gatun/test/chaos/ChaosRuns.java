@@ -6,8 +6,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bin/chaos}: run after run of {@link HostChaos} for some minutes, each with the next seed, or one run of a
- * given seed.
+ * Implements {@code bin/chaos}: runs {@link HostChaos} once for a given seed, or with consecutive seeds for a number of
+ * minutes.
  */
 @Command(name = "chaos", description = "Injects faults into rings of C corosync and Gatun on test hosts; needs root.",
     mixinStandardHelpOptions = true, subcommands = CompareCommand.class)
@@ -26,7 +26,7 @@ public final class ChaosRuns implements Runnable {
 
     private final ChaosSummary summary = new ChaosSummary();
 
-    /** The exit status is 1 where a run failed. */
+    /** Runs the command, and exits with status 1 if a run failed. */
     public static void main(final String[] arguments) {
         final ChaosRuns runs = new ChaosRuns();
         final int status = new CommandLine(runs).execute(arguments);

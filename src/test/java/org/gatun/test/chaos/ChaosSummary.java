@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.gatun.test.evs.Report;
 import org.gatun.test.evs.ToldByEngine;
 
-/** The sum of some runs. One thread. */
+/** Accumulates the results of chaos runs. Not thread-safe. */
 final class ChaosSummary {
     private final Report report = new Report();
     private final Map<HostFault, Integer> faults = new EnumMap<>(HostFault.class);
@@ -29,12 +29,12 @@ final class ChaosSummary {
         faults.merge(fault, 1, Integer::sum);
     }
 
-    /** An engine has ended by itself, for a reason that is none to fail. */
+    /** Counts an engine that exited on its own for a known, accepted reason. */
     void ended(final String why) {
         ends.merge(why, 1, Integer::sum);
     }
 
-    /** What C engines did to their clients, which is not judged. */
+    /** Counts the known bugs of C engines that affected their clients. These do not fail a run. */
     void told(final ToldByEngine engines) {
         untold += count(engines.untold());
         incomplete += count(engines.incomplete());
@@ -56,7 +56,7 @@ final class ChaosSummary {
         return failed.isEmpty();
     }
 
-    /** The kinds of faults that have been made. */
+    /** Returns the kinds of faults that have been injected. */
     Set<HostFault> made() {
         return faults.keySet();
     }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
     description = "Runs generated faults on a C, a Gatun and a mixed ring, and fails if one of the latter is"
         + " reproducibly worse than C; needs root.")
 final class CompareCommand implements Callable<Integer> {
-    /** The three rings of the largest configuration. They keep about half a CPU busy. */
+    /** Engines per job: the three rings of the largest configuration, which use about half a CPU. */
     private static final int ENGINES_PER_JOB = 15;
 
     @Option(names = "--seed", paramLabel = "N", description = "the first seed; by default derived from the clock")
@@ -46,7 +46,7 @@ final class CompareCommand implements Callable<Integer> {
     public Integer call() {
         Requirement.require(Requirement.NFTABLES, Requirement.TAP);
         final Semaphore engines = new Semaphore(jobs * ENGINES_PER_JOB, true);
-        // Small rings and repetitions leave room for further configurations.
+        // Small rings and repetitions leave capacity for further configurations.
         try (ExecutorService pool = Executors.newFixedThreadPool(2 * jobs + 1)) {
             for (final ComparePlan plan : ComparePlan.of(seed, seeds)) {
                 pool.execute(() -> compare(plan.only(episode -> episodes.contains(episode.number())), engines));

@@ -44,7 +44,11 @@ final class Comparison {
     record Result(long seed, List<Difference> reproducible, List<Difference> byChance, List<Difference> better) {
     }
 
-    /** @param runner runs a plan on a ring; called concurrently for different rings */
+    /**
+     * Creates a comparison.
+     *
+     * @param runner runs a plan on a ring; called concurrently for different rings
+     */
     Comparison(final ComparePlan plan, final BiFunction<ComparePlan, Mix, Map<Episode, Outcome>> runner) {
         this.plan = plan;
         this.runner = runner;
@@ -138,7 +142,7 @@ final class Comparison {
         return text.toString();
     }
 
-    /** Returns the plan and what {@link #run} found, for people. */
+    /** Returns a human-readable report of the plan and a result of {@link #run}. */
     String report(final Result result) {
         final StringBuilder text = new StringBuilder("seed " + result.seed() + " (" + plan + ") "
             + (result.reproducible().isEmpty() ? "ok\n" : "FAILED\n"));

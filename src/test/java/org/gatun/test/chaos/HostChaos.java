@@ -20,8 +20,8 @@ import org.gatun.test.hosts.LinkFaults;
 import org.gatun.test.hosts.SmallDisk;
 
 /**
- * One run: a ring, faults one after the other, an end to all of them, and the judgement of what the clients saw. One
- * thread.
+ * One chaos run: starts a ring, injects a sequence of faults, removes them all, and checks the traces that the clients
+ * recorded. Not thread-safe.
  */
 final class HostChaos {
     private static final int OBSERVERS_MAX = 3;
@@ -41,11 +41,11 @@ final class HostChaos {
     }
 
     /**
-     * Runs a plan and adds it to a sum.
+     * Runs a plan and adds the result to a summary.
      *
      * @param debug whether engines log at debug level
-     * @throws AssertionError with seed, steps and the command that runs it again, where an engine ended by itself, the
-     *     ring did not come together again, or what the clients saw breaks a promise
+     * @throws AssertionError if an engine exited unexpectedly, the ring did not recover, or a trace violates a
+     *     guarantee; the message has the seed, the steps and the command to reproduce them
      */
     static void run(final ChaosPlan plan, final boolean debug, final ChaosSummary summary) {
         final HostChaos run = new HostChaos(plan, summary);
@@ -102,7 +102,7 @@ final class HostChaos {
         return 1 + random.nextInt(plan.mix().size());
     }
 
-    /** Makes a fault, or ends one; tells which. */
+    /** Injects or removes one random fault, and returns a description of it. */
     private String strike() {
         final int node = anyNode();
         return switch (random.nextInt(22)) {

@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Fixed seeds of {@link HostChaos}, with a fault of each kind among them; {@code bin/chaos} runs others. */
+/**
+ * Runs {@link HostChaos} with fixed seeds that together cover every kind of fault. {@code bin/chaos} runs other seeds.
+ */
 @Tag("interop")
 final class HostChaosTest {
     private static final int STEPS = 12;

@@ -2,7 +2,7 @@ package org.gatun.test.chaos;
 
 import java.util.Locale;
 
-/** What a run makes its hosts suffer. */
+/** The kinds of faults that a chaos run injects. */
 enum HostFault {
     LINKS_DISTURBED, ONE_WAY_CUT, PARTITION, ENGINE_KILLED, ENGINE_LEFT, ENGINE_STOPPED, PROCESSORS_BUSY,
         SMALL_HEAP, MEMORY_FULL, STATE_FULL,

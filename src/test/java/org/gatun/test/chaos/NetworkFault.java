@@ -140,7 +140,7 @@ final class NetworkFault implements AutoCloseable {
             case LOSS -> "numgen random mod 100 < " + fault.amount() + " drop";
             case BURSTS -> "numgen inc mod " + 4 * fault.amount() + " < " + fault.amount() + " drop";
             case LONG_PACKETS -> "meta length > " + fault.amount() + " drop";
-            // The destination address tells the way back from the delay line, for a multicast too.
+            // The destination address routes the frame back from the delay line, also for a multicast.
             case DELAY, JITTER -> "meta mark 0 ether daddr set " + receiver.hardwareAddress() + " fwd to " + name;
             default -> throw new IllegalArgumentException("not a fault of the bridge: " + fault);
         };

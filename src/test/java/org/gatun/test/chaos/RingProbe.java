@@ -49,7 +49,9 @@ public final class RingProbe {
         }
     }
 
-    /** Records that the engine is about to be ended, and ignores what the current client reports from now on. */
+    /**
+     * Records that the engine is about to be stopped or killed, and ignores further reports from the current client.
+     */
     synchronized void markDown() {
         process = null;
         views.add(View.down(engine.nodeId(), nowMs()));

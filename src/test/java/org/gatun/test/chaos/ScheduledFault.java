@@ -25,7 +25,7 @@ record ScheduledFault(Kind kind, List<Integer> nodes, List<Integer> peers, Direc
         BURSTS("packets"),
         /** Drops packets longer than this, as an MTU black hole does. */
         LONG_PACKETS("bytes"),
-        /** The node's firewall answers with ICMP port unreachable. */
+        /** The node's firewall rejects packets with ICMP port unreachable. */
         REJECT(""),
         /** Limits the line rate of the node's interface, with a finite queue. */
         RATE("kbit/s"),

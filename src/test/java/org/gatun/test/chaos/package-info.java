@@ -1,6 +1,6 @@
 /**
- * Chaos on real hosts: mixed rings of engines on test hosts, under load, with faults of the network, of the processes
- * and of what they run on, all drawn from one seed. Clients write down what they see, and {@link
- * org.gatun.test.evs.Checker} judges it. The machine's clock is never touched.
+ * Chaos tests: mixed rings of real engines run under load while network, process and host faults are injected, all
+ * derived from one seed. Clients record what they observe, and {@link org.gatun.test.evs.Checker} verifies the traces.
+ * The machine's clock is never changed.
  */
 package org.gatun.test.chaos;

@@ -14,7 +14,7 @@ import org.gatun.test.engines.EngineKind;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What libcfg keeps from its programs, so that scripts of calls cannot compare it: why a tracker is called. */
+/** Tests the reason passed to a shutdown callback. libcfg hides it, so the API scripts cannot compare it. */
 class CfgTest extends MixedRing {
     private static final String TIMEOUT_KEY = "cfg.shutdown_timeout";
 

@@ -12,7 +12,7 @@ import org.gatun.test.engines.EngineKind;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Changes whose keys name processes, which scripts of calls cannot compare. */
+/** Tests changes of cmap keys that contain process ids, which the API scripts cannot compare. */
 class CmapTest extends MixedRing {
     private Cmap open(final EngineKind kind, final CmapMap map) {
         return open(node(kind), () -> Cmap.open(ENDPOINT, map));

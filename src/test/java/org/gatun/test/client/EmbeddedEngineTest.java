@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Engines in the process of a Java program. */
+/** Tests engines that are embedded in a Java application. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EmbeddedEngineTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -43,7 +43,10 @@ class EmbeddedEngineTest {
             cluster::diagnosis);
     }
 
-    /** What the cluster's file says, in Java: in the file the zero byte at its end belongs to the key. */
+    /**
+     * Returns a builder equivalent to the cluster's configuration file. In the file, the terminating NUL is part of the
+     * key.
+     */
     private static GatunEngineBuilder likeTheFile(final Cluster cluster) {
         final GatunEngineBuilder builder =
             GatunEngine.builder().self(1).key("k3y-".repeat(40).concat("\0").getBytes(UTF_8))
@@ -52,7 +55,7 @@ class EmbeddedEngineTest {
         return builder;
     }
 
-    /** It takes the place of a daemon, in this process. */
+    /** The embedded engine replaces the daemon of node 1. */
     @Test
     @Tag("interop")
     void shouldBeANodeBesideCCorosync() {
@@ -72,7 +75,7 @@ class EmbeddedEngineTest {
                 peer.command("mark c");
                 await(cluster, "the messages of both",
                     () -> List.of("1: \u0001gatun-mark java", "2: \u0001gatun-mark c").equals(messages));
-                // The C tool of its host is one of the programs that it serves.
+                // The embedded engine also serves the C tools on its host.
                 assertEquals(cluster.status(2).map(QuorumStatus::ringId), cluster.status(1).map(QuorumStatus::ringId));
             }
             peer.await("conf c n=0 members=2 ", PATIENCE);

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The library of {@link org.gatun} on engines of both kinds, with members that use libcpg. */
+/** Tests the {@link org.gatun} API against both engines, together with group members that use libcpg. */
 class GatunTest extends MixedRing {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -60,7 +60,7 @@ class GatunTest extends MixedRing {
             : Optional.of("expected " + expected.get() + "\nfound " + found.get()), cluster()::diagnosis);
     }
 
-    /** Writes down what it is told. */
+    /** A listener that records messages and views. */
     private static class Told implements GroupListener {
         private final List<String> messages = Collections.synchronizedList(new ArrayList<>());
         private final List<View> views = Collections.synchronizedList(new ArrayList<>());
@@ -165,7 +165,7 @@ class GatunTest extends MixedRing {
         }
     }
 
-    /** For the group nothing changes but quorum, where nobody is on the node that goes. */
+    /** The node that leaves has no group member, so only quorum changes for the group. */
     @ParameterizedTest
     @EnumSource
     void shouldTellAGroupOfQuorumAlone(final EngineKind kind) {
@@ -217,7 +217,7 @@ class GatunTest extends MixedRing {
         try (JavaProgram other = new JavaProgram(cluster().engine(2), Lock.class, cluster()::diagnosis)) {
             try (JavaProgram holder = new JavaProgram(cluster().engine(1), Lock.class, cluster()::diagnosis)) {
                 holder.await("lock ", PATIENCE);
-                // It has it for a second.
+                // The holder keeps the lock for a second, so it is killed while holding it.
             }
             try (JavaProgram next = new JavaProgram(cluster().engine(1), Lock.class, cluster()::diagnosis)) {
                 next.await("lock ", PATIENCE);
@@ -267,7 +267,7 @@ class GatunTest extends MixedRing {
     @ParameterizedTest
     @EnumSource
     void shouldTellVotesAndKeys(final EngineKind kind) {
-        // All on the host: keys and votes are asked for by the thread that wants to know.
+        // Run everything on the host's thread, because key and vote queries connect from the calling thread.
         open(node(kind), () -> {
             askForVotesAndKeys();
             return kind;
@@ -298,7 +298,7 @@ class GatunTest extends MixedRing {
     void shouldTellAndEndNodes(final EngineKind kind) {
         final Engine engine = cluster().engine(node(kind));
         final List<CfgShutdown> asked = Collections.synchronizedList(new ArrayList<>());
-        // All on the host: nodes are asked for by the thread that wants to know.
+        // Run everything on the host's thread, because node queries connect from the calling thread.
         open(engine.nodeId(), () -> {
             try (Gatun gatun = Gatun.builder().endpoint(ENDPOINT).connect()) {
                 assertEquals(engine.nodeId(), gatun.nodes().self());
@@ -321,7 +321,7 @@ class GatunTest extends MixedRing {
         cluster().awaitRing(cluster().mix().nodeIds(), Cluster.FORMATION);
     }
 
-    /** {@code SafeDeliveryTest} has rings that deliver safely. */
+    /** {@code SafeDeliveryTest} covers rings that support safe delivery. */
     @ParameterizedTest
     @EnumSource
     void shouldDeliverSafeMessagesAsAgreedOnes(final EngineKind kind) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** A ring of one engine of each kind; a suite runs each of its tests with a client of either. */
+/** Base class for tests on a ring of one Gatun and one C engine. Subclasses run each test against both. */
 @Tag("interop")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -34,7 +34,7 @@ abstract class MixedRing {
     @BeforeEach
     final void start() {
         if (cluster == null) {
-            // Here and not once for the class, so that what the machine lacks is told for each test by name.
+            // Start here and not once per class, so that a missing prerequisite is reported for each test.
             cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 21).start();
             hosts = cluster.engines().stream().map(engine -> new HostThread(engine.host())).toList();
         }
@@ -54,12 +54,12 @@ abstract class MixedRing {
         return cluster;
     }
 
-    /** The node that runs such an engine. */
+    /** Returns the id of the node that runs this kind of engine. */
     final int node(final EngineKind kind) {
         return cluster.mix().nodeIds().stream().filter(id -> cluster.mix().kind(id) == kind).findFirst().orElseThrow();
     }
 
-    /** Connects on a node. */
+    /** Runs an action, typically one that connects, in a node's network namespace. */
     final <T> T open(final int nodeId, final Callable<T> action) {
         return hosts.get(nodeId - 1).call(action);
     }

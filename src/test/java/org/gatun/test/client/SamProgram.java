@@ -13,21 +13,21 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.natives.linux.Signals;
 
 /**
- * A program that is supervised by {@code gatun sam} and does what standard input tells it. It initialises SAM with the
- * interval in milliseconds and the number of the policy that are its arguments, and registers. Each instance reports
- * "registered ERROR instance=ID", with the number of the error, and each command "COMMAND ERROR":
+ * A test program that is supervised by {@code gatun sam} and executes commands from standard input. Its arguments are
+ * the SAM health check interval in milliseconds and the policy number. Each instance registers and prints "registered
+ * ERROR instance=ID", where ERROR is the numeric error code. Each command prints "COMMAND ERROR":
  * <pre>
  *  start, stop, hc
- *  callback             health checks by a thread, which says "healthy" once it has asked
- *  store                stores something again and again, by a thread
- *  stubborn             reports "warned" on SIGTERM and goes on
- *  exit STATUS          has no report
+ *  callback             runs health checks on a thread, which prints "healthy" after the first
+ *  store                stores data repeatedly on a thread
+ *  stubborn             prints "warned" on SIGTERM and keeps running
+ *  exit STATUS          prints nothing
  * </pre>
- * One thread.
+ * <p>Not thread-safe.
  */
 final class SamProgram {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** Not System.in, which reads ahead: what is not read yet belongs to the next instance. */
+    /** Unbuffered, unlike System.in, because unread input belongs to the next instance. */
     private static final InputStream INPUT = new FileInputStream(FileDescriptor.in);
 
     private final Sam sam;

@@ -23,15 +23,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What {@code gatun sam} does beyond libsam, or otherwise, on either engine; what both do is for {@link
- * org.gatun.test.api.ApiTest}.
+ * Tests, on both engines, where {@code gatun sam} extends or differs from libsam. {@link org.gatun.test.api.ApiTest}
+ * covers the common behavior.
  */
 class SamTest extends MixedRing {
     private static final int QUIT = 1;
     private static final int RESTART = 2;
     private static final int QUORUM = 8;
     private static final int CMAP = 16;
-    /** Long enough for a program that is well to be heard of on a loaded machine. */
+    /** An interval long enough for a healthy program to send its health check on a loaded machine. */
     private static final int LONG_MS = 2000;
     private static final int SHORT_MS = 500;
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -44,7 +44,11 @@ class SamTest extends MixedRing {
         return open(node(engine), () -> Cmap.open(ENDPOINT, CmapMap.ICMAP));
     }
 
-    /** Waits until the keys are these, beside that of the last health check; answers it, "" if there is none. */
+    /**
+     * Waits until the program's keys, except for {@code last_updated}, equal the expected ones.
+     *
+     * @return the value of {@code last_updated}, or "" if there is none
+     */
     private String awaitKeys(final SupervisedProgram program, final Cmap cmap, final Map<String, String> expected) {
         final String[] heard = new String[1];
         Await.until("keys " + expected, PATIENCE, () -> {
@@ -187,7 +191,7 @@ class SamTest extends MixedRing {
         alone.addAll(List.of("0", "1"));
         assertRefusal(alone, "initialize 12\n", "no supervisor; start the program with gatun sam -- COMMAND: CS_ERR_NOT_EXIST");
 
-        // This machine's own network has no engine.
+        // No engine runs in this machine's own network namespace.
         assertRefusal(SupervisedProgram.command("0", "" + (QUIT | QUORUM)), "initialize ",
             "initialise: CS_ERR_");
     }
@@ -216,7 +220,7 @@ class SamTest extends MixedRing {
             program.expect("registered 1 instance=1");
             program.call("start");
             engine.kill();
-            // Stopped it can be without an engine, started not.
+            // Stopping works without an engine, but starting does not.
             program.call("stop");
             program.tell("start");
             program.expect("start 2");

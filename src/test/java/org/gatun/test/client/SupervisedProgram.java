@@ -25,8 +25,8 @@ import org.gatun.test.hosts.Commands;
 import org.gatun.test.hosts.Layout;
 
 /**
- * A running supervisor with its program, on an engine's host; see {@link SamProgram} for commands and reports. One
- * thread.
+ * A running SAM supervisor and its program on an engine's host. See {@link SamProgram} for commands and output. Not
+ * thread-safe.
  */
 final class SupervisedProgram implements AutoCloseable {
     private static final long PATIENCE_S = 20;
@@ -36,12 +36,12 @@ final class SupervisedProgram implements AutoCloseable {
     private final BufferedWriter commands;
     private final BlockingQueue<String> reports = new LinkedBlockingQueue<>();
 
-    /** Starts it; it reports that it is registered. */
+    /** Starts the supervisor and the test program, whose first output line reports its registration. */
     SupervisedProgram(final Engine engine, final int intervalMs, final int policy) {
         this(engine, command("" + intervalMs, "" + policy));
     }
 
-    /** Starts a command line that is a supervisor with a program. */
+    /** Starts the given supervisor command line. */
     SupervisedProgram(final Engine engine, final List<String> command) {
         try {
             process = new ProcessBuilder(engine.host().onHost(command))
@@ -53,7 +53,7 @@ final class SupervisedProgram implements AutoCloseable {
         Thread.ofPlatform().daemon().start(this::collect);
     }
 
-    /** The command line of a supervisor with the program's arguments. */
+    /** Returns the command line that runs the test program under a supervisor with these arguments. */
     static List<String> command(final String... arguments) {
         final List<String> command = new ArrayList<>(List.of(Layout.gatun().toString(), "sam", "--"));
         command.addAll(javaProgram());
@@ -61,7 +61,7 @@ final class SupervisedProgram implements AutoCloseable {
         return command;
     }
 
-    /** The Java program alone. */
+    /** Returns the command line of the test program without a supervisor. */
     static List<String> javaProgram() {
         return JavaPrograms.command(SamProgram.class);
     }
@@ -77,7 +77,7 @@ final class SupervisedProgram implements AutoCloseable {
         }
     }
 
-    /** Gives a command. */
+    /** Sends a command. */
     void tell(final String command) {
         try {
             commands.write(command);
@@ -88,7 +88,7 @@ final class SupervisedProgram implements AutoCloseable {
         }
     }
 
-    /** Waits for the next report, which must be this. */
+    /** Waits for the next output line and asserts that it equals the given one. */
     void expect(final String report) {
         try {
             assertEquals(report, reports.poll(PATIENCE_S, TimeUnit.SECONDS));
@@ -97,13 +97,13 @@ final class SupervisedProgram implements AutoCloseable {
         }
     }
 
-    /** Gives a command that succeeds. */
+    /** Sends a command and asserts that it succeeds. */
     void call(final String command) {
         tell(command);
         expect(command.replaceAll(" .*", "") + " 1");
     }
 
-    /** Waits for the end of program and supervisor, with no more reports; answers the exit status. */
+    /** Waits for the program and its supervisor to exit without further output. Returns the exit status. */
     int awaitEnd() {
         expect(END);
         try {
@@ -116,12 +116,12 @@ final class SupervisedProgram implements AutoCloseable {
         }
     }
 
-    /** SIGTERM to the supervisor; Process.destroy() would close the program's standard input, too. */
+    /** Sends SIGTERM to the supervisor. {@code Process.destroy()} would also close the program's standard input. */
     void terminate() {
         Commands.run("kill", "-TERM", Long.toString(process.pid())).orThrow();
     }
 
-    /** SIGKILL to the program. */
+    /** Sends SIGKILL to the program. */
     void killProgram() {
         program().destroyForcibly();
     }
@@ -130,7 +130,7 @@ final class SupervisedProgram implements AutoCloseable {
         return process.children().findFirst().orElseThrow();
     }
 
-    /** What tells the program where its supervisor is: {@code NAME=VALUE}. */
+    /** Returns the environment variable, as {@code NAME=VALUE}, that gives the program its supervisor's socket. */
     String socketVariable() {
         try {
             return Stream.of(Files.readString(Path.of("/proc", "" + program().pid(), "environ")).split("\0"))
@@ -140,7 +140,7 @@ final class SupervisedProgram implements AutoCloseable {
         }
     }
 
-    /** The keys that show its state, without their common prefix. */
+    /** Returns the cmap keys that show the program's state, without their common prefix. */
     Map<String, String> keys(final Cmap cmap) throws CsException {
         final String prefix = "resources.process." + process.pid() + ".";
         final Map<String, String> keys = new TreeMap<>();
@@ -150,7 +150,7 @@ final class SupervisedProgram implements AutoCloseable {
         return keys;
     }
 
-    /** SIGKILL, to the program, too. */
+    /** Sends SIGKILL to the supervisor and the program. */
     @Override
     public void close() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);

@@ -1,5 +1,5 @@
 /**
- * What only Java clients see of the small services: the same suites against a C and a Gatun engine, which are one ring.
- * What C clients see, too, is for {@link org.gatun.test.api.ApiTest}.
+ * Tests of behavior that only Java clients can observe, run against a C and a Gatun engine in one ring.
+ * {@link org.gatun.test.api.ApiTest} covers what C clients observe too.
  */
 package org.gatun.test.client;

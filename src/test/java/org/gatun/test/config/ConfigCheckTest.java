@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code corosync -t} and Gatun give the same verdict, as exit status, on many small files, good and bad. */
+/**
+ * Checks that {@code corosync -t} and Gatun give the same exit status for many small valid and invalid configuration
+ * files.
+ */
 @Tag("interop")
 @ExtendWith(SilentEngines.class)
 class ConfigCheckTest {
@@ -37,7 +40,7 @@ class ConfigCheckTest {
     @TempDir
     Path directory;
 
-    /** A file, and our exit status where it differs on purpose, else -1. */
+    /** A configuration file, and Gatun's exit status if it differs from corosync's on purpose, otherwise -1. */
     record Case(String name, int ours, String text) {
         @Override
         public String toString() {

@@ -33,12 +33,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A running corosync has the same keys, types and values of configuration as our map: the file's, those made up, and
- * the timers.
+ * Checks that Gatun's cmap has the same configuration keys, types and values as a running corosync: keys from the file,
+ * derived keys and timers.
  */
 @Tag("interop")
 class ConfigKeysTest {
-    /** Runs corosync, prints its map when it answers, and ends it. */
+    /** Starts corosync, prints its cmap once it responds, and stops it. */
     private static final String SCRIPT = """
         mount -t tmpfs tmpfs /run
         corosync -f -c "$0" >"$0.log" 2>&1 &
@@ -53,7 +53,7 @@ class ConfigKeysTest {
         kill $pid
         wait $pid
         """;
-    /** Keys of other makers. */
+    /** Prefixes of keys that do not come from the configuration. */
     private static final List<String> NOT_CONFIGURATION =
         List.of("internal_configuration.", "resources.", "runtime.blackbox.", "runtime.force_gather",
         "runtime.members.", "runtime.services.", "runtime.votequorum.");
@@ -123,7 +123,10 @@ class ConfigKeysTest {
         }
     }
 
-    /** The host that corosync runs on, of which the test's own process is no part. */
+    /**
+     * Presents the names and addresses of the test host that corosync runs on, since the test process itself runs
+     * outside it.
+     */
     private record TestHost(Host host) implements HostNames {
         @Override
         public String nodeName() {

@@ -1,4 +1,2 @@
-/**
- * Compares the reading of {@code corosync.conf} with that of C corosync.
- */
+/** Compares Gatun's parsing of {@code corosync.conf} with that of C corosync. */
 package org.gatun.test.config;

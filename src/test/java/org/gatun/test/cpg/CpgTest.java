@@ -32,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What the Java client of closed process groups must see of two nodes, whatever engines they run, beside what {@link
- * org.gatun.test.api.ApiTest} compares. This process is a member on both.
+ * Tests the Java CPG client on two nodes with every mix of engines, beyond what {@link org.gatun.test.api.ApiTest}
+ * compares. This process is a member on both nodes.
  */
 @Tag("interop")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -58,7 +58,7 @@ class CpgTest {
     @BeforeEach
     void start() {
         if (cluster == null) {
-            // Here and not once for the class, so that what the machine lacks is told for each test by name.
+            // Start here and not once per class, so that a missing prerequisite is reported for each test.
             cluster = new Cluster(mix, ClusterSettings.QUICK, 11).start();
             host1 = new HostThread(cluster.engine(1).host());
             host2 = new HostThread(cluster.engine(2).host());
@@ -150,7 +150,7 @@ class CpgTest {
                 assertEquals(expected, two.messages);
                 assertThrows(IllegalArgumentException.class, () -> buffer.multicast(500_001));
             }
-            // Those of other processes come and go.
+            // Other processes create and remove such files too.
             two.await("no file is left", () -> before.containsAll(sharedMemory(ZERO_COPY_FILES)));
         }
     }
@@ -168,7 +168,7 @@ class CpgTest {
             assertEquals(1, Files.poll(poll, 10_000));
             one.await("all delivered", () -> one.messages.size() == 3);
             assertEquals(List.of("1 a", "1 b", "1 c"), one.messages);
-            // A byte may come after its event was taken; once it is dispatched, the descriptor is quiet.
+            // A notification byte may arrive after its event was consumed. One more dispatch drains it.
             one.await("descriptor is quiet", () -> {
                 Files.setPollFd(poll, 0, one.cpg().fd(), Files.POLLIN);
                 return Files.poll(poll, 50) == 0;
@@ -203,13 +203,13 @@ class CpgTest {
         assertEquals(List.of(), leftovers());
     }
 
-    /** Files of connections to engines that are gone, made by this process. */
+    /** Returns the shared memory files that this process's connections to exited engines have left behind. */
     private static List<String> leftovers() {
         return sharedMemory("qb-[0-9]+-" + ProcessHandle.current().pid() + "-.*").stream()
             .filter(n -> ProcessHandle.of(Long.parseLong(n.split("-")[1])).isEmpty()).toList();
     }
 
-    /** The names in /dev/shm that match. */
+    /** Returns the file names in /dev/shm that match the pattern. */
     private static List<String> sharedMemory(final String pattern) {
         return Arrays.stream(new File("/dev/shm").list()).filter(n -> n.matches(pattern)).sorted().toList();
     }

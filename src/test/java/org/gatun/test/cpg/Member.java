@@ -18,7 +18,7 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.test.hosts.HostThread;
 
-/** A handle on one host's engine that writes down what it is told, in words. One thread. */
+/** A CPG client on one host that records its callbacks as text. Not thread-safe. */
 final class Member implements CpgListener, AutoCloseable {
     private static final long TIMEOUT_S = 20;
 
@@ -35,14 +35,14 @@ final class Member implements CpgListener, AutoCloseable {
         return cpg;
     }
 
-    /** Joins and waits for the configuration change that has it. */
+    /** Joins a group and waits for the configuration change that confirms it. */
     Member joined(final String group) {
         retry("join", () -> cpg.join(group));
         await("joined", () -> !changes.isEmpty());
         return this;
     }
 
-    /** Sends, and dispatches while the engine has no room. */
+    /** Sends a message, dispatching events while the engine applies backpressure. */
     void send(final byte[] message) {
         try (Arena own = Arena.ofConfined()) {
             final MemorySegment bytes = own.allocate(Math.max(1, message.length), 8);
@@ -55,7 +55,7 @@ final class Member implements CpgListener, AutoCloseable {
         send(message.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A call that may answer TRY_AGAIN. */
+    /** A call that may return TRY_AGAIN. */
     interface Call {
         CsError run();
     }
@@ -82,7 +82,7 @@ final class Member implements CpgListener, AutoCloseable {
         }
     }
 
-    /** Dispatches until the connection is lost; the answer of the last dispatch. */
+    /** Dispatches until the connection is lost. Returns the result of the last dispatch. */
     int awaitLoss() {
         final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);
         int rc = 0;
@@ -92,7 +92,7 @@ final class Member implements CpgListener, AutoCloseable {
         return rc;
     }
 
-    /** Long messages as length and sum, short ones as they are. */
+    /** Formats a short message as text, and a long one as length and hash code. */
     static String describe(final byte[] bytes) {
         return bytes.length <= 40 ? new String(bytes, StandardCharsets.UTF_8) : bytes.length
             + ":" + Arrays.hashCode(bytes);

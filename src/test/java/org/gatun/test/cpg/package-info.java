@@ -1,2 +1,2 @@
-/** Closed process groups as clients see them, the same suite for every kind of engine. */
+/** Tests closed process groups from the client's side, with the same suite for every engine. */
 package org.gatun.test.cpg;

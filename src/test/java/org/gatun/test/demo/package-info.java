@@ -1,2 +1,2 @@
-/** The demonstration, run as a user runs it. */
+/** Runs {@code gatun demo} as a user would. */
 package org.gatun.test.demo;

@@ -16,13 +16,15 @@ import java.util.stream.Stream;
 import org.gatun.test.hosts.Layout;
 import org.junit.jupiter.api.Test;
 
-/** What the pages show is there, and what they run, runs. */
+/**
+ * Checks that the files, commands and tests named in the documentation exist, and that its example matches the source.
+ */
 class DocumentationTest {
     private static final String BEGIN = "```java\n";
     private static final int IN_MAIN = 8;
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:]+)\\)");
     private static final Pattern COMMAND = Pattern.compile("(?:^|[` ])(bin/[a-z]+(?:\\.sh)?)\\b", Pattern.MULTILINE);
-    /** After {@code -Dtest=}, or by its own name. */
+    /** Matches a test name after {@code -Dtest=} or in backticks. */
     private static final Pattern TEST = Pattern.compile("(?:-Dtest='?|`(?=\\w+Test`))(\\w+)");
     private static final Pattern ONE_LINE_SECTION = Pattern.compile("(`\\w+ \\{ \\w+: [^`]*}`)");
     private static final int MIN_PAGES = 8;
@@ -36,7 +38,7 @@ class DocumentationTest {
         }
     }
 
-    /** What the first group of the pattern finds on all pages and is not right there. */
+    /** Returns the matches of the pattern's first group, on all pages, that fail the predicate. */
     private static List<String> wrong(final Pattern pattern, final BiPredicate<Path, String> isRight)
         throws IOException {
         final List<String> wrong = new ArrayList<>();
@@ -58,13 +60,13 @@ class DocumentationTest {
         assertEquals(List.of(), wrong(COMMAND, (page, name) -> Files.exists(Layout.root().resolve(name))));
     }
 
-    /** {@code corosync.conf} has nothing after an opening brace. */
+    /** {@code corosync.conf} allows nothing after an opening brace. */
     @Test
     void shouldShowNoSectionOnOneLine() throws IOException {
         assertEquals(List.of(), wrong(ONE_LINE_SECTION, (page, section) -> false));
     }
 
-    /** Maven is told to pass where no test has the name. */
+    /** Maven is configured to succeed when no test matches, so it would not reveal a wrong name. */
     @Test
     void shouldNameTestsThatExist() throws IOException {
         final Set<String> tests = new HashSet<>();
@@ -85,7 +87,7 @@ class DocumentationTest {
         }
     }
 
-    /** The first example of the library's page stands in {@code Chat}, which {@code GatunTest} runs. */
+    /** The first example in LIBRARY.md must appear in {@code Chat}, which {@code GatunTest} runs. */
     @Test
     void shouldShowTheExampleAsItRuns() throws IOException {
         final String page = Files.readString(Layout.root().resolve("docs/LIBRARY.md"));

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Waits for conditions, with a deadline and a message. */
+/** Polls for a condition with a timeout and a diagnostic message. */
 public final class Await {
     /**
-     * Between two looks a part of the time passes that it has taken so far, within these limits: most looks start
-     * processes.
+     * The polling interval is the elapsed time divided by this, clamped to the limits below. It grows because most
+     * checks start processes.
      */
     private static final int PART = 6;
     private static final long INTERVAL_MIN_MS = 50;
@@ -18,8 +18,9 @@ public final class Await {
     }
 
     /**
-     * Returns when {@code problem} is empty; throws an {@link AssertionError} with the last problem and the diagnosis
-     * when it is not so in time.
+     * Waits until {@code problem} is empty.
+     *
+     * @throws AssertionError on timeout, with the last problem and the diagnosis
      */
     public static void until(final String what, final Duration timeout, final Supplier<Optional<String>> problem,
         final Supplier<String> diagnosis) {

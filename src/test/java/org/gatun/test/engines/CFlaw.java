@@ -4,23 +4,33 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Ways in which C corosync 3.1.7 ends by itself, told by its log and explained from its source in docs/FINDINGS.md. */
+/** Known bugs that crash C corosync 3.1.7, recognized from its log. docs/FINDINGS.md explains them. */
 public enum CFlaw {
-    /** A join of the ring that is being recovered comes while a token is handled, over multicast. */
+    /**
+     * With the multicast transport, a join message for the ring under recovery arrives while a token is being
+     * processed.
+     */
     JOIN_DURING_FLUSH("Discarding JOIN message during flush",
         "orf_token_rtr: Assertion `range < QUEUE_RTR_ITEMS_SIZE_MAX' failed");
 
-    /** As {@link Engine#exitStatus} has SIGABRT. */
+    /** The value of {@link Engine#exitStatus} after SIGABRT. */
     private static final int ABORTED = 128 + 6;
 
     private final List<String> words;
 
-    /** @param words what lines of the last run contain, in this order */
+    /**
+     * Defines a bug by its log signature.
+     *
+     * @param words substrings that the log of the last run contains, in this order
+     */
     CFlaw(final String... words) {
         this.words = List.of(words);
     }
 
-    /** The flaw that ended an engine in its last run; empty where it runs, is a Gatun, or ended otherwise. */
+    /**
+     * Returns the bug that crashed an engine's last run, or empty if the engine is running, is Gatun, or exited for
+     * another reason.
+     */
     public static Optional<CFlaw> thatEnded(final Engine engine) {
         return engine.kind() != EngineKind.COROSYNC || engine.isRunning() ? Optional.empty()
             : in(engine.exitStatus(), engine.logOfLastRun());

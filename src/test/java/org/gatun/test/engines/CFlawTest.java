@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Which end of a C corosync is told from its log as one of the known ones. */
+/** Tests which crashes of C corosync are recognized from its log as known bugs. */
 final class CFlawTest {
     private static final String DISCARDS =
         "Nov 26 16:04:10.775 warning [TOTEM ] Discarding JOIN message during flush, nodeid=2";

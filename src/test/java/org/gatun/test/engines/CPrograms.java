@@ -9,7 +9,8 @@ import org.gatun.test.hosts.Layout;
 import org.gatun.test.hosts.Requirement;
 
 /**
- * The project's own C programs against the C client libraries; those of {@code src/test/c} are built once in each JVM.
+ * Builds the project's C test programs against the C client libraries. Those in {@code src/test/c} are built once per
+ * JVM.
  */
 public final class CPrograms {
     private static Path apiDriver;
@@ -26,7 +27,7 @@ public final class CPrograms {
     private CPrograms() {
     }
 
-    /** The client of {@code api/}, with all libraries. */
+    /** Returns the API driver built from {@code api/}, linked with all client libraries. */
     public static synchronized Path apiDriver() {
         if (apiDriver == null) {
             Requirement.require(Requirement.C_COMPILER, Requirement.LIBCFG, Requirement.LIBCMAP,
@@ -55,7 +56,7 @@ public final class CPrograms {
         return crowd;
     }
 
-    /** The frame delayer of {@code delayline.c}. */
+    /** Returns the program built from {@code delayline.c}, which delays frames. */
     public static synchronized Path delayLine() {
         if (delayLine == null) {
             Requirement.require(Requirement.C_COMPILER);
@@ -72,7 +73,7 @@ public final class CPrograms {
         return garbage;
     }
 
-    /** The clients of {@code ipcabuse.c}. */
+    /** Returns the misbehaving IPC client built from {@code ipcabuse.c}. */
     public static synchronized Path ipcAbuse() {
         if (ipcAbuse == null) {
             Requirement.require(Requirement.C_COMPILER, Requirement.LIBCPG, Requirement.LIBQUORUM);
@@ -97,7 +98,7 @@ public final class CPrograms {
         return observer;
     }
 
-    /** The client of {@code ringprobe.c}. */
+    /** Returns the client built from {@code ringprobe.c}. */
     public static synchronized Path ringProbe() {
         if (ringProbe == null) {
             Requirement.require(Requirement.C_COMPILER, Requirement.LIBCPG, Requirement.LIBQUORUM);
@@ -106,7 +107,7 @@ public final class CPrograms {
         return ringProbe;
     }
 
-    /** The quorum device of {@code votedevice.c}. */
+    /** Returns the quorum device built from {@code votedevice.c}. */
     public static synchronized Path voteDevice() {
         if (voteDevice == null) {
             Requirement.require(Requirement.C_COMPILER, Requirement.LIBVOTEQUORUM);
@@ -115,7 +116,7 @@ public final class CPrograms {
         return voteDevice;
     }
 
-    /** Builds {@code source} against libcpg; returns the program. */
+    /** Builds {@code source} against libcpg and returns the path of the program. */
     public static Path buildLibcpgProgram(final Path source) {
         Requirement.require(Requirement.C_COMPILER, Requirement.LIBCPG);
         return build(source, "-lcpg");

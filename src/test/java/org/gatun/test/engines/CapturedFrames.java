@@ -9,9 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The UDP payloads of captures between C corosync nodes, from the test resources. Reads classic pcap files of Ethernet
- * or Linux cooked capture, IPv4; fragments are left out.
- *
+ * Reads the UDP payloads of packet captures between C corosync nodes from the test resources. Supports classic pcap
+ * files with Ethernet or Linux cooked framing and IPv4, and skips fragments.
  * <pre>
  *  offset  size  pcap file                     record
  *       0     4  magic 0xa1b2c3d4 (or …3c4d)   seconds
@@ -34,7 +33,7 @@ public final class CapturedFrames {
     private CapturedFrames() {
     }
 
-    /** The payloads of the capture {@code captures/NAME.pcap}, in order. */
+    /** Returns the payloads of the capture {@code captures/NAME.pcap}, in order. */
     public static List<byte[]> read(final String name) {
         final ByteBuffer file;
         try (InputStream stream = CapturedFrames.class.getResourceAsStream("/captures/" + name + ".pcap")) {

@@ -13,11 +13,11 @@ import java.util.function.Supplier;
 import org.gatun.test.hosts.Commands;
 
 /**
- * A process on an engine's host, a client of the engine, that takes commands and reports what it sees, both line by
- * line. One thread uses it; a thread of its own collects the reports.
+ * A client process on an engine's host that reads commands and prints reports, one per line. A background thread
+ * collects the reports. Not thread-safe.
  */
 public abstract class ClientProgram implements AutoCloseable {
-    /** Within that a process ends that has closed its input. */
+    /** Time within which a process exits after closing its standard input. */
     private static final Duration PIPE_END = Duration.ofSeconds(5);
 
     private final Engine engine;
@@ -49,7 +49,7 @@ public abstract class ClientProgram implements AutoCloseable {
                 }
             }
         } catch (final IOException e) {
-            // The process was killed with a line half written: the reports end here.
+            // The process was killed in the middle of a line, so the reports end here.
             synchronized (reports) {
                 reports.add("unreadable: " + e.getMessage());
             }
@@ -60,19 +60,19 @@ public abstract class ClientProgram implements AutoCloseable {
         return engine;
     }
 
-    /** All reports so far. */
+    /** Returns all reports so far. */
     public final List<String> reports() {
         synchronized (reports) {
             return List.copyOf(reports);
         }
     }
 
-    /** The reports so far that begin with {@code prefix}. */
+    /** Returns the reports so far that start with {@code prefix}. */
     public final List<String> reports(final String prefix) {
         return reports().stream().filter(line -> line.startsWith(prefix)).toList();
     }
 
-    /** Gives the process a command. */
+    /** Sends a command to the process. */
     public final void command(final String line) {
         try {
             write(line);
@@ -81,7 +81,7 @@ public abstract class ClientProgram implements AutoCloseable {
         }
     }
 
-    /** Gives the process a command; nothing where it has ended. */
+    /** Sends a command, or does nothing if the process has exited. */
     public final void offer(final String line) {
         try {
             write(line);
@@ -102,7 +102,7 @@ public abstract class ClientProgram implements AutoCloseable {
         return reports(prefix).getFirst();
     }
 
-    /** Waits until there are so many reports that begin with {@code prefix}. */
+    /** Waits for {@code count} reports that start with {@code prefix}. */
     final void awaitReports(final String prefix, final int count, final Duration timeout) {
         Await.until(this + " reports \"" + prefix + "\"", timeout,
             () -> reports(prefix).size() < count ? Optional.of("last reports:\n" + lastReports())
@@ -110,8 +110,9 @@ public abstract class ClientProgram implements AutoCloseable {
     }
 
     /**
-     * Waits until there are so many reports that begin with {@code prefix}, or the process has ended; whether there
-     * are.
+     * Waits for {@code count} reports that start with {@code prefix}, or for the process to exit.
+     *
+     * @return true if the reports arrived
      */
     final boolean awaitReportsOrEnd(final String prefix, final int count, final Duration timeout) {
         Await.until(this + " reports \"" + prefix + "\" or ends", timeout, () -> reports(prefix).size() < count
@@ -120,24 +121,24 @@ public abstract class ClientProgram implements AutoCloseable {
         return reports(prefix).size() >= count;
     }
 
-    /** The last reports, for a message. */
+    /** Returns the last reports, for a failure message. */
     public final String lastReports() {
         final List<String> lines = reports();
         return String.join("\n", lines.subList(Math.max(0, lines.size() - 15), lines.size()));
     }
 
-    /** Waits for the end of the process by itself, as when its engine has gone. */
+    /** Waits for the process to exit on its own, as it does when its engine stops. */
     public final void awaitEnd(final Duration timeout) {
         Await.until(this + " ends", timeout,
             () -> process.isAlive() ? Optional.of("last reports:\n" + lastReports()) : Optional.empty(), diagnosis);
     }
 
-    /** SIGSTOP: it reads nothing more; nothing where it has just ended. */
+    /** Suspends the process with SIGSTOP, unless it has already exited. */
     public final void pause() {
         Commands.signal(process, "STOP");
     }
 
-    /** SIGCONT; nothing where it has just ended. */
+    /** Resumes the process with SIGCONT, unless it has already exited. */
     public final void resume() {
         Commands.signal(process, "CONT");
     }

@@ -21,10 +21,11 @@ import org.gatun.test.hosts.Requirement;
 import org.gatun.test.hosts.SwitchedNetwork;
 
 /**
- * Engines of a mix on the hosts of a network: node id = index of its host. {@link #close} ends all of it. One thread.
+ * A test cluster: a mix of engines on the hosts of a virtual network. Each node id equals its host's index.
+ * {@link #close} tears everything down. Not thread-safe.
  */
 public final class Cluster implements AutoCloseable {
-    /** Longest time in which a ring forms on a loaded machine, virtual machines starting included. */
+    /** Maximum time for a ring to form on a loaded machine, including JVM startup. */
     public static final Duration FORMATION = Duration.ofSeconds(40);
 
     private static final int STARTS_MAX = 4;
@@ -35,12 +36,12 @@ public final class Cluster implements AutoCloseable {
     private final List<Engine> engines = new ArrayList<>();
     private final List<Recorder> recorders = new ArrayList<>();
 
-    /** Makes the hosts, on a switched network, and the configuration; {@link #start} starts the engines. */
+    /** Creates the hosts on a switched network, and the configuration files. {@link #start} starts the engines. */
     public Cluster(final Mix mix, final ClusterSettings settings, final long seed) {
         this(mix, settings, switched(mix, seed));
     }
 
-    /** A cluster on a bridge of the kernel, for measurements: it has no {@link #network()} to make faults with. */
+    /** Creates a cluster on a kernel bridge, for measurements. It has no {@link #network()} for injecting faults. */
     public static Cluster bridged(final Mix mix, final ClusterSettings settings) {
         require(mix);
         return new Cluster(mix, settings, new BridgedNetwork(mix.size()));
@@ -84,8 +85,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Starts all engines and waits until they are one quorate ring. A ring in which a {@link CFlaw} ends an engine is
-     * started again, a few times: rings of C corosync only have that, too.
+     * Starts all engines and waits until they form one quorate ring. Retries a few times if a {@link CFlaw} crashes an
+     * engine, which also happens in pure C corosync rings.
      */
     public Cluster start() {
         for (int started = 1;; started++) {
@@ -95,7 +96,7 @@ public final class Cluster implements AutoCloseable {
                 return this;
             } catch (final AssertionError e) {
                 final String flaws = flaws();
-                // Whoever gets the error has no cluster that could be closed.
+                // Kill the engines here, because a caller that gets the exception has no cluster to close.
                 engines.forEach(Engine::kill);
                 if (flaws.isEmpty() || started == STARTS_MAX) {
                     throw e;
@@ -105,7 +106,7 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** The engines that a flaw of C corosync ended. */
+    /** Describes the engines that a known bug of C corosync has crashed. */
     private String flaws() {
         return engines.stream().flatMap(engine -> CFlaw.thatEnded(engine).map(flaw -> engine + " by " + flaw).stream())
             .collect(Collectors.joining(", "));
@@ -115,12 +116,12 @@ public final class Cluster implements AutoCloseable {
         return mix;
     }
 
-    /** The network with its faults, of a cluster that was made on one. */
+    /** Returns the fault-injecting network. Only for a cluster that was created on a switched network. */
     public SwitchedNetwork network() {
         return (SwitchedNetwork) network;
     }
 
-    /** The network of a cluster that was made by {@link #bridged}. */
+    /** Returns the network of a cluster created by {@link #bridged}. */
     public BridgedNetwork bridge() {
         return (BridgedNetwork) network;
     }
@@ -133,14 +134,14 @@ public final class Cluster implements AutoCloseable {
         return engines.get(nodeId - 1);
     }
 
-    /** Puts an engine of another kind in the place of one that has ended. Configuration, state and log stay. */
+    /** Replaces an engine that has exited with one of another kind, keeping its configuration, state and log. */
     public void replace(final int nodeId, final EngineKind kind) {
         final Engine old = engine(nodeId);
         engines.set(nodeId - 1,
             kind.create(old.host(), old.configuration(), old.configuration().getParent()));
     }
 
-    /** Starts a recorder on a node and waits until it is in its group. */
+    /** Starts a recorder on a node and waits until it has joined its group. */
     public Recorder record(final int nodeId, final String group) {
         final Recorder recorder = new Recorder(engine(nodeId), group, this::diagnosis);
         recorders.add(recorder);
@@ -148,12 +149,12 @@ public final class Cluster implements AutoCloseable {
         return recorder;
     }
 
-    /** What quorumtool says on a node, which must be running and not paused. */
+    /** Returns the output of quorumtool on a node, which must be running and not paused. */
     public Optional<QuorumStatus> status(final int nodeId) {
         return QuorumStatus.of(engine(nodeId));
     }
 
-    /** Waits until these nodes, and no other, are one ring on each of them; returns its ring id. */
+    /** Waits until each of these nodes reports one ring of exactly these nodes. Returns the ring id. */
     public String awaitRing(final Collection<Integer> nodeIds, final Duration timeout) {
         final Set<Integer> expected = new TreeSet<>(nodeIds);
         final List<String> rings = new ArrayList<>();
@@ -168,7 +169,7 @@ public final class Cluster implements AutoCloseable {
         return rings.getFirst();
     }
 
-    /** Why these nodes, and no other, are not one ring on each of them, as of now. */
+    /** Returns why these nodes do not all currently report one ring of exactly these nodes, or empty if they do. */
     public Optional<String> ringProblem(final Collection<Integer> nodeIds) {
         return ringProblem(new TreeSet<>(nodeIds), new ArrayList<>());
     }
@@ -186,7 +187,7 @@ public final class Cluster implements AutoCloseable {
         return rings.stream().distinct().count() == 1 ? Optional.empty() : Optional.of("ring ids " + rings);
     }
 
-    /** The last log lines of all nodes and the last reports of all recorders. */
+    /** Returns the last log lines of all nodes and the last reports of all recorders. */
     public String diagnosis() {
         final StringBuilder text = new StringBuilder();
         for (final Engine engine : engines) {
@@ -200,7 +201,7 @@ public final class Cluster implements AutoCloseable {
         return text.toString();
     }
 
-    /** Ends recorders and engines, removes the hosts, and fails when the network did not do its job. */
+    /** Kills recorders and engines and removes the hosts. Fails if the virtual network malfunctioned. */
     @Override
     public void close() {
         recorders.forEach(Recorder::close);

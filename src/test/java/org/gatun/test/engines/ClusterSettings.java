@@ -6,14 +6,14 @@ import java.util.List;
 import org.gatun.test.hosts.Host;
 
 /**
- * What a cluster's {@code corosync.conf} says. Immutable.
+ * The settings of a test cluster's {@code corosync.conf}. Immutable.
  *
- * @param transport  how nodes reach each other
- * @param tokenMs    {@code totem.token}, milliseconds; the other timers follow from it
- * @param debug      whether engines log at debug level
- * @param totemLines further lines of the totem section
- * @param realTime   whether engines have real-time priority, as is their default; on a machine with few processors one
- *                   of them can starve the rest
+ * @param transport how nodes reach each other
+ * @param tokenMs {@code totem.token} in milliseconds, from which the other timers are derived
+ * @param debug whether engines log at debug level
+ * @param totemLines additional lines for the totem section
+ * @param realTime whether engines run at real-time priority, as they do by default; with few CPUs, one engine can then
+ *     starve the rest
  */
 public record ClusterSettings(Transport transport, int tokenMs, boolean debug, List<String> totemLines,
     boolean realTime) {
@@ -22,19 +22,19 @@ public record ClusterSettings(Transport transport, int tokenMs, boolean debug, L
         new ClusterSettings(Transport.UDPU_IPV4, 1000, false, List.of(), false);
 
     /**
-     * As {@link #DEFAULT}, with the shortest timers that stand some seconds of load on few processors: a lost token is
-     * sent again after 50 ms, and a node that went is out of the ring about two seconds later.
+     * Like {@link #DEFAULT}, with the shortest timers that tolerate a few seconds of load on few CPUs. A lost token is
+     * retransmitted after 50 ms, and a failed node is removed from the ring after about two seconds.
      */
     public static final ClusterSettings QUICK =
         DEFAULT.withTotemLines(List.of("token_coefficient: 0", "token_retransmit: 50"));
 
-    /** Totem lines that seal knet packets with a key of the text's own. */
+    /** Returns totem lines that enable knet encryption with an inline key. */
     public static List<String> crypto(final String model, final String cipher, final String hash) {
         return List.of("crypto_model: " + model, "crypto_cipher: " + cipher, "crypto_hash: " + hash,
             "key: " + "k3y-".repeat(40));
     }
 
-    /** These settings with further lines of the totem section. */
+    /** Returns these settings with additional lines in the totem section. */
     public ClusterSettings with(final List<String> lines) {
         final List<String> all = new ArrayList<>(totemLines);
         all.addAll(lines);
@@ -61,7 +61,7 @@ public record ClusterSettings(Transport transport, int tokenMs, boolean debug, L
         return new ClusterSettings(transport, tokenMs, debug, totemLines, next);
     }
 
-    /** The text of the file for a node with this state directory. */
+    /** Returns the configuration file's text for a node with this state directory. */
     String text(final List<Host> hosts, final Path stateDirectory) {
         final StringBuilder text = new StringBuilder();
         text.append("totem {\n    version: 2\n    cluster_name: gatun-test\n    transport: ").append(transport.word())

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.gatun.test.hosts.Host;
 
-/** C corosync. */
+/** A test engine that runs C corosync. */
 final class CorosyncEngine extends Engine {
     CorosyncEngine(final Host host, final Path configuration, final Path directory) {
         super(EngineKind.COROSYNC, host, configuration, directory);

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A process of {@code crowd.c}, or of Java clients that do the same; see that file for the reports. The clients have
- * the lowest priority, so that a witness among them waits for the engine, and not for a processor.
+ * A process that runs many concurrent clients: {@code crowd.c}, which documents the reports, or an equivalent Java
+ * program. The clients run at low priority, so that a latency probe among them waits for the engine and not for a CPU.
  */
 public final class Crowd extends ClientProgram {
     private static final List<String> LOW_PRIORITY = List.of("nice", "-n", "10");
@@ -23,8 +23,8 @@ public final class Crowd extends ClientProgram {
     }
 
     /**
-     * So many clients of all C libraries, some of them of these users, so many of which are killed one by one; at last
-     * all are. They iterate over keys where the engine is no C one, which that may end.
+     * Starts {@code count} clients of all C libraries, some running as the given users. Kills {@code kills} of them one
+     * by one, and finally all. They iterate over keys unless the engine is C corosync, which that can crash.
      */
     public static Crowd clients(final Engine engine, final long seed, final int count,
         final int kills, final int allowedUid, final int refusedUid, final Supplier<String> diagnosis) {
@@ -40,7 +40,7 @@ public final class Crowd extends ClientProgram {
         return engine.kind() == EngineKind.COROSYNC ? 0 : 1;
     }
 
-    /** A Java VM with clients of all services, which is told by 1 or 0 whether they iterate over keys. */
+    /** Starts a JVM with clients of all services. Its argument, 1 or 0, selects whether they iterate over keys. */
     public static Crowd ofJava(final Engine engine, final Class<?> main, final Supplier<String> diagnosis) {
         final List<String> command = new ArrayList<>(LOWEST_PRIORITY);
         command.addAll(JavaPrograms.command(main, Integer.toString(iterates(engine))));
@@ -48,7 +48,8 @@ public final class Crowd extends ClientProgram {
     }
 
     /**
-     * Users of {@code hostile.c}, who do whatever they can to the engine: one whom it refuses, and one whom it accepts.
+     * Starts {@code hostile.c}, which attacks the engine as two users: one that is denied access and one that is
+     * allowed.
      */
     public static Crowd hostile(final Engine engine, final int refusedUid, final int allowedUid,
         final Supplier<String> diagnosis) {
@@ -58,12 +59,12 @@ public final class Crowd extends ClientProgram {
         return new Crowd(engine, command, diagnosis);
     }
 
-    /** One client that measures how long it waits. */
+    /** Starts a single client that measures its own latency. */
     public static Crowd witness(final Engine engine, final Supplier<String> diagnosis) {
         return new Crowd(engine, List.of(CPrograms.crowd().toString(), "witness", "witness"), diagnosis);
     }
 
-    /** Microseconds that a witness has waited at most since the last question. */
+    /** Returns the latency probe's longest wait since the previous call, in microseconds. */
     public long longestWait() {
         final int before = reports("witness").size();
         command("tell");

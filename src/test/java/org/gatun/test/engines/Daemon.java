@@ -11,17 +11,17 @@ import java.util.stream.Stream;
 import org.gatun.test.hosts.Commands;
 
 /**
- * A C daemon on an engine's host, that uses the engine or serves it. Its directory /run is its own and empty at first.
- * Both of its outputs go to a file in the work directory. One thread.
+ * A C daemon on an engine's host that uses or serves the engine. It has a private, initially empty /run. Its standard
+ * output and error go to a file in the work directory. Not thread-safe.
  */
 public final class Daemon implements AutoCloseable {
     private final Engine engine;
     private final Process process;
 
     /**
-     * Starts it.
+     * Starts the daemon.
      *
-     * @param setUp shell commands that are run before, which see its files
+     * @param setUp shell commands to run first, in the daemon's mount namespace
      */
     public Daemon(final Engine engine, final String setUp, final String... command) {
         this.engine = engine;
@@ -37,7 +37,7 @@ public final class Daemon implements AutoCloseable {
         }
     }
 
-    /** Runs a command that sees the daemon's files. */
+    /** Runs a command in the daemon's mount namespace. */
     public Commands.Result run(final String... command) {
         final List<String> all =
             new ArrayList<>(List.of("nsenter", "-m", "-t", Long.toString(process.pid()), "timeout", "-k", "1", "10"));
@@ -45,7 +45,7 @@ public final class Daemon implements AutoCloseable {
         return Commands.run(engine.onHost(all), "");
     }
 
-    /** SIGTERM, on which it ends what it has started, and itself; fails if that takes longer. */
+    /** Sends SIGTERM, on which the daemon stops its children and exits. Fails if that exceeds the timeout. */
     public void stop(final Duration timeout) {
         process.destroy();
         try {
@@ -60,7 +60,7 @@ public final class Daemon implements AutoCloseable {
         }
     }
 
-    /** SIGKILL, to what it has started, too; what they leave behind is removed. */
+    /** Sends SIGKILL to the daemon and its descendants, and removes their shared memory files. */
     @Override
     public void close() {
         final List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();

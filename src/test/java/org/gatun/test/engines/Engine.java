@@ -16,8 +16,8 @@ import org.gatun.test.hosts.Commands;
 import org.gatun.test.hosts.Host;
 
 /**
- * One daemon of a cluster, on one host. It has a mount namespace of its own with an empty /run, so that pid files and
- * sockets there do not collide. May be started again after it ended. One thread.
+ * The corosync or Gatun daemon on one host of a test cluster. It runs in its own mount namespace with an empty /run, so
+ * that pid files and sockets do not collide. It can be restarted after it exits. Not thread-safe.
  */
 public abstract class Engine {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
@@ -32,7 +32,7 @@ public abstract class Engine {
     private List<String> wrapper = List.of();
     private Path sharedMemory = SHARED_MEMORY;
     private Process process;
-    /** Bytes of the log before the last start. */
+    /** Size of the log in bytes at the last start. */
     private long logStart;
 
     Engine(final EngineKind kind, final Host host, final Path configuration, final Path directory) {
@@ -42,10 +42,10 @@ public abstract class Engine {
         log = directory.resolve("log");
     }
 
-    /** The daemon's command line, staying in the foreground and logging to standard error. */
+    /** Returns the command line that runs the daemon in the foreground, logging to standard error. */
     abstract List<String> command(Path configurationFile);
 
-    /** Changes the text of the configuration file; the daemon takes note when it starts or is told to reload. */
+    /** Edits the configuration file. The change takes effect at the daemon's next start or reload. */
     public final void editConfiguration(final UnaryOperator<String> edit) {
         try {
             Files.writeString(configuration, edit.apply(Files.readString(configuration)));
@@ -54,7 +54,7 @@ public abstract class Engine {
         }
     }
 
-    /** The configuration file. */
+    /** Returns the path of the configuration file. */
     public final Path configuration() {
         return configuration;
     }
@@ -71,29 +71,29 @@ public abstract class Engine {
         return host.index();
     }
 
-    /** Gives a Gatun's Java VM these options, from its next start on. */
+    /** Sets the JVM options of a Gatun engine, effective from its next start. */
     public final void setVmOptions(final String options) {
         environment.put(VM_OPTIONS, options);
     }
 
-    /** Sets a variable of the daemon's environment, from its next start on. */
+    /** Sets an environment variable for the daemon, effective from its next start. */
     public final void setEnvironment(final String name, final String value) {
         environment.put(name, value);
     }
 
-    /** Runs the daemon, from its next start on, by this command, which is given the daemon's command line. */
+    /** Sets a command that wraps the daemon's command line, effective from its next start. */
     public final void setWrapper(final String... command) {
         wrapper = List.of(command);
     }
 
-    /** Gives the daemon, from its next start on, and its clients ({@link #onHost}) this directory as /dev/shm. */
+    /** Sets the directory that the daemon, from its next start, and its clients ({@link #onHost}) see as /dev/shm. */
     public final void setSharedMemory(final Path directory) {
         sharedMemory = directory;
     }
 
     /**
-     * {@code command} as one of this machine that runs on the engine's host and sees its /dev/shm, in a process with
-     * the same id.
+     * Wraps a command so that it runs on the engine's host and sees its /dev/shm. The wrappers exec, so the command
+     * keeps the started process's pid.
      */
     public final List<String> onHost(final List<String> command) {
         final List<String> all = new ArrayList<>();
@@ -108,13 +108,13 @@ public abstract class Engine {
         return sharedMemory.equals(SHARED_MEMORY) ? "" : "mount --bind " + sharedMemory + " " + SHARED_MEMORY + " && ";
     }
 
-    /** Starts the daemon; what it then does shows in the cluster's state. */
+    /** Starts the daemon without waiting for it to join the ring. */
     public final void start() {
         if (isRunning()) {
             throw new IllegalStateException("engine runs already: " + this);
         }
-        // In a session of its own, as a daemon is: the kernel shares the processors out among sessions first, so that
-        // an engine does not have to wait behind all that a test runs beside it.
+        // Run in a separate session, as a daemon does. The kernel divides CPU time among sessions first, so the engine
+        // does not queue behind the test's other processes.
         final List<String> command =
             new ArrayList<>(List.of("setsid", "ip", "netns", "exec", host.namespace(), "unshare", "-m", "sh", "-c",
             bindSharedMemory() + "mount -t tmpfs tmpfs /run && exec \"$@\"", "engine"));
@@ -132,10 +132,7 @@ public abstract class Engine {
         }
     }
 
-    /**
-     * SIGTERM: the daemon leaves its ring and ends; waits for the end, and kills it and throws when that takes too
-     * long.
-     */
+    /** Sends SIGTERM and waits for the daemon to leave its ring and exit. On timeout, kills it and throws. */
     public final void stop() {
         process.destroy();
         if (!awaitEnd(STOP_TIMEOUT)) {
@@ -144,7 +141,7 @@ public abstract class Engine {
         }
     }
 
-    /** SIGKILL; waits for the end. What an engine leaves behind that ended otherwise is removed, too. */
+    /** Sends SIGKILL and waits for the exit. Removes leftover shared memory, also if the engine had already exited. */
     public final void kill() {
         process.destroyForcibly();
         if (!awaitEnd(STOP_TIMEOUT)) {
@@ -153,21 +150,18 @@ public abstract class Engine {
         removeSharedMemory(pid());
     }
 
-    /**
-     * Removes what a killed process of the host leaves in the engine's shared memory: its clients' queues, and
-     * corosync's flight recorder.
-     */
+    /** Removes the shared memory files that a killed process left: its clients' queues and corosync's blackbox. */
     final void removeSharedMemory(final long killed) {
         final String prefix = " " + sharedMemory + "/qb-";
         Commands.run("sh", "-c", "rm -rf" + prefix + killed + "-*" + prefix + "corosync-" + killed + "-*").orThrow();
     }
 
-    /** SIGSTOP; nothing where it has just ended. */
+    /** Suspends the daemon with SIGSTOP, unless it has already exited. */
     public final void pause() {
         signal("STOP");
     }
 
-    /** SIGCONT; nothing where it has just ended. */
+    /** Resumes the daemon with SIGCONT, unless it has already exited. */
     public final void resume() {
         signal("CONT");
     }
@@ -176,7 +170,11 @@ public abstract class Engine {
         Commands.signal(process, name);
     }
 
-    /** Waits for the end of the daemon; whether it has come. */
+    /**
+     * Waits for the daemon to exit.
+     *
+     * @return false on timeout
+     */
     public final boolean awaitEnd(final Duration timeout) {
         try {
             return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -194,22 +192,22 @@ public abstract class Engine {
         return process.pid();
     }
 
-    /** Exit status of the last run, which must have ended: 128 + signal when one ended it. */
+    /** Returns the exit status of the last run, which must have ended. A signal gives 128 plus its number. */
     public final int exitStatus() {
         return process.exitValue();
     }
 
-    /** Resident memory of the daemon, KiB. */
+    /** Returns the daemon's resident memory in KiB. */
     public final long residentKib() {
         return ProcessFigures.residentKib(pid());
     }
 
-    /** Everything the daemon has logged, over all its runs. */
+    /** Returns everything the daemon has logged, across all runs. */
     public final List<String> log() {
         return log(0);
     }
 
-    /** What the daemon has logged since its last start. */
+    /** Returns what the daemon has logged since its last start. */
     public final List<String> logOfLastRun() {
         return log(logStart);
     }
@@ -223,13 +221,13 @@ public abstract class Engine {
         }
     }
 
-    /** The last lines of the log, for a message. */
+    /** Returns the last lines of the log, for a failure message. */
     public final String lastLogLines(final int count) {
         final List<String> lines = log();
         return String.join("\n", lines.subList(Math.max(0, lines.size() - count), lines.size()));
     }
 
-    /** Runs a tool against this engine, at most ten seconds (then it has status 124). */
+    /** Runs a tool against this engine. After ten seconds it is stopped, with exit status 124. */
     public final Commands.Result run(final String... command) {
         final List<String> all = new ArrayList<>(List.of("timeout", "-k", "1", "10"));
         all.addAll(List.of(command));

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import org.gatun.test.hosts.Host;
 import org.gatun.test.hosts.Requirement;
 
-/** The kinds of engine, each with its letter in a mix. */
+/** The engine implementations, each with the letter that denotes it in a {@link Mix}. */
 public enum EngineKind {
     /** C corosync, from the distribution's package. */
     COROSYNC('C', Requirement.C_COROSYNC),
-    /** The engine of this checkout. */
+    /** Gatun, built from this checkout. */
     GATUN('G', Requirement.GATUN_IMAGE);
 
     private final char letter;
@@ -19,7 +19,7 @@ public enum EngineKind {
         this.requirement = requirement;
     }
 
-    /** The kind in a mix. */
+    /** Returns the letter that denotes this kind in a mix. */
     public char letter() {
         return letter;
     }
@@ -37,7 +37,7 @@ public enum EngineKind {
         throw new IllegalArgumentException("no such kind of engine: letter=" + letter);
     }
 
-    /** An engine, not started, on {@code host}, with an existing directory of its own. */
+    /** Creates an engine on {@code host} without starting it. The directory must exist and be its own. */
     public Engine create(final Host host, final Path configuration, final Path directory) {
         return switch (this) {
             case COROSYNC -> new CorosyncEngine(host, configuration, directory);

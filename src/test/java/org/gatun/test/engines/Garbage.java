@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.test.hosts.Host;
 import org.gatun.test.hosts.Layout;
 
-/** Sends garbage from a host to a node's Totem port, with {@code garbage.c}; see there for the kinds. */
+/** Sends malformed datagrams to a node's Totem port using {@code garbage.c}, which documents the kinds. */
 public final class Garbage {
     private static final List<String> CAPTURES =
         List.of("udpu-3node-start", "udpu-rtr-and-recovery", "udpu-hold-cancel-and-fragments");
@@ -19,11 +19,11 @@ public final class Garbage {
     private static final int FRAME_MAX = 1500;
     private static final int PER_SECOND = 50_000;
 
-    /** How much the garbage may do. */
+    /** Which datagrams may be generated. */
     public enum Kind {
-        /** Nothing that an engine may act upon. */
+        /** Only datagrams that an engine must ignore. */
         HARMLESS,
-        /** Everything but frames of a ring that exists. */
+        /** Anything except frames of an existing ring. */
         ANY
     }
 
@@ -54,7 +54,7 @@ public final class Garbage {
         }
     }
 
-    /** The captured frames in the form that the program reads. */
+    /** Writes the captured frames in the program's input format, and returns the file. */
     private static Path frames() {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         for (final String capture : CAPTURES) {

@@ -5,7 +5,7 @@ import java.util.List;
 import org.gatun.test.hosts.Host;
 import org.gatun.test.hosts.Layout;
 
-/** The daemon of this checkout's image. */
+/** A test engine that runs {@code gatund} from this checkout's runtime image. */
 final class GatunEngine extends Engine {
     GatunEngine(final Host host, final Path configuration, final Path directory) {
         super(EngineKind.GATUN, host, configuration, directory);

@@ -7,15 +7,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds in the log of a C corosync the rings that it installed before it had all that was sent again, because it had
- * counted the token's visits on from a recovery that broke off: docs/FINDINGS.md. The log must have the debug lines of
- * the subsystem TOTEM.
+ * Finds, in a C corosync log, the rings that it installed before receiving all retransmitted messages because it
+ * carried over the token visit count of an aborted recovery. See docs/FINDINGS.md. The log must contain the debug
+ * output of the TOTEM subsystem.
  */
 public final class HastyRecoveries {
-    /** For {@link Engine#editConfiguration}: such lines without those of other subsystems. */
+    /** Configuration text for {@link Engine#editConfiguration} that enables debug logging for TOTEM only. */
     public static final String LOGGED =
         "    debug: off\n    logger_subsys {\n        subsys: TOTEM\n        debug: on\n    }\n";
-    /** What {@link #LOGGED} takes the place of. */
+    /** The configuration text that {@link #LOGGED} replaces. */
     public static final String NOT_LOGGED = "    debug: off\n";
 
     private static final String RECOVERY = "entering RECOVERY state.";
@@ -28,7 +28,7 @@ public final class HastyRecoveries {
     private HastyRecoveries() {
     }
 
-    /** Those rings, as the log names them. */
+    /** Returns the ids of the prematurely installed rings, as they appear in the log. */
     public static Set<String> in(final List<String> log) {
         final Set<String> found = new TreeSet<>();
         boolean first = false;

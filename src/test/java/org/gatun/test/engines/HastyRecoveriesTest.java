@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What a C corosync logs of recoveries. */
+/** Tests the detection of premature recoveries in C corosync logs. */
 final class HastyRecoveriesTest {
     private static final String RECOVERY = line("entering RECOVERY state.");
     private static final String GATHER =

@@ -2,7 +2,7 @@ package org.gatun.test.engines;
 
 import java.util.function.Supplier;
 
-/** One of the project's own Java programs on an engine's host, whose output is its reports. */
+/** One of the project's Java programs, running on an engine's host. Its output lines are its reports. */
 public final class JavaProgram extends ClientProgram {
     private final Class<?> main;
 

@@ -4,12 +4,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The project's own Java programs in processes of their own. */
+/** Builds command lines that run the project's Java programs in separate processes. */
 public final class JavaPrograms {
     private JavaPrograms() {
     }
 
-    /** The command of a small program with the classes of this Java VM, which starts soon and needs few threads. */
+    /**
+     * Returns a command that runs a small program with this JVM's class path, tuned for fast startup and few threads.
+     */
     public static List<String> command(final Class<?> main, final String... arguments) {
         final List<String> command =
             new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),

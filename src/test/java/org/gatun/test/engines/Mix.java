@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Which kind of engine each node of a cluster is: one letter a node, that with node id 1 first; "GCC" is one Gatun of
- * three. D is a Gatun whose ring has a thread of its own, L one that speaks knet through libknet.
+ * The engine of each node in a cluster, as one letter per node starting with node 1. For example, "GCC" is one Gatun
+ * and two C corosync nodes. D is Gatun with a dedicated ring thread, and L is Gatun using libknet.
  */
 public record Mix(String letters) {
-    /** The kinds of Gatun, with what their configuration says. */
+    /** The Gatun variants by letter, each with the setting that selects it. */
     private static final Map<Character, String> GATUNS =
         Map.of('D', "threading: dedicated", 'L', "knet_implementation: libknet");
 
-    /** Checks the letters. */
+    /** Validates the letters. */
     public Mix {
         letters.chars().forEach(letter -> kindOf((char) letter));
     }
@@ -32,7 +32,7 @@ public record Mix(String letters) {
         return kindOf(letters.charAt(nodeId - 1));
     }
 
-    /** The node's {@code gatun} section, empty where it needs none. */
+    /** Returns the node's {@code gatun} configuration section, or an empty string if it needs none. */
     String gatunSection(final int nodeId) {
         final String line = GATUNS.get(letters.charAt(nodeId - 1));
         return line == null ? "" : "gatun {\n    " + line + "\n}\n";
@@ -47,8 +47,8 @@ public record Mix(String letters) {
     }
 
     /**
-     * The mixes to run a scenario with: {@code defaults}, or where the system property {@code gatun.mixes} lists mixes
-     * ("CCC,GCC"), those of them that are as large.
+     * Returns the mixes to run a scenario with: {@code defaults}, or, if the system property {@code gatun.mixes} lists
+     * mixes ("CCC,GCC"), those of the same size.
      */
     public static Stream<Mix> selected(final String... defaults) {
         final String property = System.getProperty("gatun.mixes", "");

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A process of {@code observer.c}: a member of a CPG group that sends numbered messages and writes all that it is told
- * into a file for {@link org.gatun.test.evs.ObservedTrace}. See the C file for the commands and reports.
+ * A process running {@code observer.c}: a CPG member that sends numbered messages and records all its callbacks in a
+ * file for {@link org.gatun.test.evs.ObservedTrace}. The C file documents its commands and reports.
  */
 public final class Observer extends ClientProgram {
     private static final Duration ANSWER = Duration.ofSeconds(10);
@@ -18,32 +18,35 @@ public final class Observer extends ClientProgram {
         Pattern.compile("status members=(\\d+) tail=(\\d+) hash=(\\S+) waiting=(\\d+)");
 
     /**
-     * What an observer has.
+     * An observer's current state.
      *
-     * @param members of its group
-     * @param tail messages delivered since the last change of the group
-     * @param hash of their names in their order
-     * @param waiting own messages that have not come back
+     * @param members the number of members in its group
+     * @param tail the number of messages delivered since the last membership change
+     * @param hash a hash of those messages' ids, in delivery order
+     * @param waiting the number of its own messages not yet delivered
      */
     public record Status(int members, long tail, String hash, long waiting) {
     }
 
-    /** Starts the process, which connects and joins as soon as the engine lets it; see {@link #isReady}. */
+    /** Starts the process, which connects and joins as soon as the engine allows; see {@link #isReady}. */
     public Observer(final Engine engine, final Path directory, final String group, final Supplier<String> diagnosis) {
         super(engine, List.of(CPrograms.observer().toString(), directory.toString(), group), diagnosis);
     }
 
-    /** Whether it has been a member of its group. */
+    /** Returns whether the observer has joined its group. */
     public boolean isReady() {
         return !reports("ready ").isEmpty();
     }
 
-    /** Why it has ended by itself: its engine has gone, or it could not go on; empty where it has not. */
+    /**
+     * Returns the report that explains why the observer exited on its own (engine lost, or another failure), or empty
+     * if it has not.
+     */
     public Optional<String> lastWord() {
         return reports().stream().filter(line -> line.startsWith("gone ") || line.startsWith("failed ")).findFirst();
     }
 
-    /** Asks for its state, which it must tell within ten seconds; empty where it has ended. */
+    /** Queries the observer's state, with a timeout of ten seconds. Returns empty if it has exited. */
     public Optional<Status> status() {
         final int before = reports("status ").size();
         offer("status");
@@ -58,7 +61,7 @@ public final class Observer extends ClientProgram {
             Long.parseLong(status.group(2)), status.group(3), Long.parseLong(status.group(4))));
     }
 
-    /** Lets it write that nothing is to come; it does nothing more then. */
+    /** Makes the observer mark its trace as complete and stop all activity. */
     public void settle() {
         command("settle");
         await("settled", ANSWER);

@@ -5,17 +5,17 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What a process needs of its machine. Stateless. */
+/** Reads the CPU and memory usage of a process. Stateless. */
 public final class ProcessFigures {
     private ProcessFigures() {
     }
 
-    /** Processor time of all its threads so far. */
+    /** Returns the total CPU time of all its threads, in milliseconds. */
     public static double processorMs(final long pid) {
         return ProcessHandle.of(pid).flatMap(process -> process.info().totalCpuDuration()).orElseThrow().toMillis();
     }
 
-    /** Resident memory. */
+    /** Returns the resident memory in KiB. */
     public static long residentKib(final long pid) {
         try {
             return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()

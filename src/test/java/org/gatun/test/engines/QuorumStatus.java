@@ -8,11 +8,11 @@ import java.util.regex.Pattern;
 import org.gatun.test.hosts.Commands;
 
 /**
- * What {@code corosync-quorumtool -s} says on a node.
+ * The parsed output of {@code corosync-quorumtool -s} on a node.
  *
- * @param ringId  as printed, "NODEID.SEQ" in hexadecimal
+ * @param ringId the ring id as printed, "NODEID.SEQ" in hexadecimal
  * @param quorate whether the partition is quorate
- * @param members node ids
+ * @param members the node ids
  */
 public record QuorumStatus(String ringId, boolean quorate, SortedSet<Integer> members) {
     private static final Pattern RING = Pattern.compile("(?m)^Ring ID:\\s+(\\S+)");
@@ -20,9 +20,9 @@ public record QuorumStatus(String ringId, boolean quorate, SortedSet<Integer> me
     private static final Pattern MEMBER =
         Pattern.compile("(?m)^\\s+(\\d+)\\s+\\d+\\s+(?:\\S+\\s+)?\\S+(?: \\(local\\))?$");
 
-    /** Empty when the tool could not tell. */
+    /** Runs the tool. Returns empty if it printed no status. */
     static Optional<QuorumStatus> of(final Engine engine) {
-        // The tool's status is that of the quorum: 1 without it.
+        // Ignore the exit status, which is 1 without quorum.
         final Commands.Result result = engine.run("corosync-quorumtool", "-s");
         final Matcher ring = RING.matcher(result.output());
         final Matcher quorate = QUORATE.matcher(result.output());

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A process of {@code cpgrecorder.c}: a member of a CPG group that sends loads and reports what it sees. See that file
- * for the commands and reports.
+ * A process running {@code cpgrecorder.c}: a CPG member that sends batches of messages and reports what it delivers.
+ * The C file documents its commands and reports.
  */
 public final class Recorder extends ClientProgram {
     Recorder(final Engine engine, final String group, final Supplier<String> diagnosis) {

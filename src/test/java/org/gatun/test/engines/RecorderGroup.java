@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Recorders on several nodes of a cluster, all in one CPG group, whose reports are compared section by section. A
- * section begins and ends with a mark, which is ordered among the group's messages, so that all recorders cut at the
- * same place. One thread.
+ * Recorders on several nodes, all in one CPG group, whose reports are compared section by section. Sections are
+ * delimited by marker messages that are ordered with the group's other messages, so all recorders split at the same
+ * point. Not thread-safe.
  */
 public final class RecorderGroup implements AutoCloseable {
     private static final Duration REPORT = Duration.ofSeconds(30);
@@ -26,7 +26,7 @@ public final class RecorderGroup implements AutoCloseable {
         this.group = group;
     }
 
-    /** Starts recorders on these nodes, one after the other, and waits until each sees all. */
+    /** Starts recorders on these nodes one by one, and waits until each sees all of them. */
     public RecorderGroup join(final Collection<Integer> nodeIds) {
         for (final int id : nodeIds) {
             recorders.put(id, cluster.record(id, group));
@@ -39,21 +39,19 @@ public final class RecorderGroup implements AutoCloseable {
         return recorders.get(nodeId);
     }
 
-    /** The nodes that have a recorder, ascending. */
+    /** Returns the ids of the nodes that have a recorder, in ascending order. */
     public List<Integer> nodeIds() {
         return List.copyOf(recorders.keySet());
     }
 
-    /** Ends the recorder of a node whose engine has gone, after it has noticed so itself. */
+    /** Removes the recorder of a node whose engine has stopped, after waiting for it to exit. */
     public void forget(final int nodeId) {
         final Recorder gone = recorders.remove(nodeId);
         gone.awaitEnd(REPORT);
         gone.close();
     }
 
-    /**
-     * Waits until the last configuration change that each of these nodes reports has recorders on exactly these nodes.
-     */
+    /** Waits until the latest configuration change on each of these nodes lists exactly these nodes. */
     public void awaitMembers(final Collection<Integer> nodeIds) {
         final List<Integer> expected = nodeIds.stream().sorted().toList();
         Await.until("group members " + expected + " on each of them", REPORT, () -> {
@@ -72,23 +70,23 @@ public final class RecorderGroup implements AutoCloseable {
         return list.isEmpty() ? List.of() : Arrays.stream(list.split(",")).map(Integer::valueOf).sorted().toList();
     }
 
-    /** Lets one node end the section and begin the next on these nodes; returns when all of them have. */
+    /** Makes one node send a marker that starts the next section, and waits until the given nodes have delivered it. */
     public void mark(final int by, final String next, final Collection<Integer> nodeIds) {
         recorder(by).command("mark " + next);
         nodeIds.forEach(id -> recorder(id).await("section " + next, REPORT));
     }
 
-    /** {@link #mark(int, String, Collection)} by the lowest node, on all nodes. */
+    /** Calls {@link #mark(int, String, Collection)} with the lowest node as the sender, and waits for all nodes. */
     public void mark(final String next) {
         mark(nodeIds().getFirst(), next, nodeIds());
     }
 
-    /** Lets these nodes send, all at once; each seed gives each node another mix of the same kinds. */
+    /** Makes these nodes send concurrently. The seed gives each node a different mix of the same message kinds. */
     public void send(final Collection<Integer> nodeIds, final long seed, final String kinds) {
         nodeIds.forEach(id -> recorder(id).command("send " + (seed * 1000 + id) + " " + kinds));
     }
 
-    /** Waits until these nodes have sent, each, one load more than before. */
+    /** Waits until each of these nodes has sent at least {@code loads} batches in total. */
     public void awaitSent(final Collection<Integer> nodeIds, final int loads, final Duration timeout) {
         for (final int id : nodeIds) {
             final Recorder recorder = recorder(id);
@@ -101,29 +99,29 @@ public final class RecorderGroup implements AutoCloseable {
         }
     }
 
-    /** How many loads a node has sent. */
+    /** Returns the number of batches that a node has sent. */
     public int loadsSent(final int nodeId) {
         return recorder(nodeId).reports("sent ").size();
     }
 
-    /** Lets a node report when it has delivered so many messages of a section; to be called before it sends. */
+    /** Makes a node report when it has delivered {@code count} messages of a section. Call it before the node sends. */
     public void watch(final int nodeId, final int count) {
         recorder(nodeId).command("watch " + count);
     }
 
-    /** Waits for what {@link #watch} asked for. */
+    /** Waits for the report requested by {@link #watch}. */
     public void awaitDelivered(final int nodeId, final String section, final int count, final Duration timeout) {
         recorder(nodeId).await("reached " + section + " n=" + count, timeout);
     }
 
-    /** How a node's section ended: its count, bytes, hash and senders. */
+    /** Waits for and returns a node's summary of a section: message count, bytes, hash and senders. */
     public String end(final int nodeId, final String section) {
         return recorder(nodeId).await("end " + section + " ", REPORT);
     }
 
     /**
-     * The configuration changes of a node's section, ring changes without the place among the messages included, in
-     * order.
+     * Returns the configuration and ring changes in a node's section, in order. Ring changes carry no position among
+     * the messages.
      */
     public List<String> changes(final int nodeId, final String section) {
         final List<String> changes = new ArrayList<>();
@@ -136,7 +134,7 @@ public final class RecorderGroup implements AutoCloseable {
     }
 
     /**
-     * Fails unless these nodes delivered the same messages in the same order, all good, with the same changes between
+     * Asserts that these nodes delivered the same intact messages in the same order, with the same changes between
      * them.
      */
     public void assertSameSection(final String section, final Collection<Integer> nodeIds) {

@@ -8,9 +8,8 @@ import java.util.stream.Collectors;
 import org.gatun.test.hosts.Commands;
 
 /**
- * What the C corosync tools print on a node, without what differs from node to node of one ring by nature (the time,
- * which node is local, the order in which groups were learned): equal on every node when all see the same. A tool that
- * fails throws.
+ * Runs the C corosync tools on a node. Strips node-specific output (the time, which node is local, the order of
+ * groups), so that results are equal on nodes that agree. Throws if a tool fails.
  */
 public final class Tools {
     private static final Pattern CONNECTED = Pattern.compile("(?m)^\\s+nodeid:\\s+(\\d+):\\s+(connected|localhost)$");
@@ -31,18 +30,18 @@ public final class Tools {
         return result.output();
     }
 
-    /** {@code corosync-quorumtool -s}: members, votes, ring id. */
+    /** Returns the members, votes and ring id from {@code corosync-quorumtool -s}. */
     public String quorum() {
         return output("corosync-quorumtool", "-s").lines().filter(line -> !line.matches("(Date|Node ID): .*"))
             .map(line -> line.replace(" (local)", "")).collect(Collectors.joining("\n"));
     }
 
-    /** {@code corosync-cpgtool}: groups, each with its members, sorted. */
+    /** Returns the groups and their members from {@code corosync-cpgtool}, sorted. */
     public String groups() {
         return output("corosync-cpgtool").lines().sorted().collect(Collectors.joining("\n"));
     }
 
-    /** {@code corosync-cmapctl}: the keys that come from the same lines of everybody's configuration. */
+    /** Returns the configuration keys from {@code corosync-cmapctl} that are the same on all nodes. */
     public String configuration() {
         return output("corosync-cmapctl").lines()
             .filter(line -> line.matches("(nodelist|totem|quorum|runtime\\.config)\\..*"))
@@ -50,24 +49,24 @@ public final class Tools {
             .collect(Collectors.joining("\n"));
     }
 
-    /** {@code corosync-cmapctl}: the members' addresses and states. */
+    /** Returns the members' addresses and states from {@code corosync-cmapctl}. */
     public String members() {
         return output("corosync-cmapctl").lines()
             .filter(line -> line.matches("runtime\\.members\\.\\d+\\.(ip|status|config_version) .*"))
             .collect(Collectors.joining("\n"));
     }
 
-    /** {@code corosync-cfgtool -s}: the nodes that any link reaches, the local one included. */
+    /** Returns the nodes connected on any link, including the local one, from {@code corosync-cfgtool -s}. */
     public List<Integer> connectedNodes() {
         return numbers(CONNECTED, output("corosync-cfgtool", "-s")).stream().distinct().toList();
     }
 
-    /** {@code corosync-cfgtool -n}: the other nodes that are reachable. */
+    /** Returns the other nodes that are reachable, from {@code corosync-cfgtool -n}. */
     public List<Integer> reachableNodes() {
         return numbers(REACHABLE, output("corosync-cfgtool", "-n"));
     }
 
-    /** {@code corosync-cmapctl -m stats -g KEY}: a counter of the engine. */
+    /** Returns an engine counter from {@code corosync-cmapctl -m stats -g KEY}. */
     public long counter(final String key) {
         return Long.parseLong(output("corosync-cmapctl", "-m", "stats", "-g", key).strip().replaceAll(".* = ", ""));
     }

@@ -1,6 +1,6 @@
 package org.gatun.test.engines;
 
-/** How the nodes of a cluster reach each other. */
+/** The transport and IP version of a test cluster. */
 public enum Transport {
     UDPU_IPV4("udpu", false),
     UDPU_IPV6("udpu", true),
@@ -20,7 +20,7 @@ public enum Transport {
         this.ipv6 = ipv6;
     }
 
-    /** The value of {@code totem.transport}. */
+    /** Returns the value of {@code totem.transport}. */
     String word() {
         return word;
     }

@@ -9,11 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds in the log of a C corosync the rings with which its clients are not told of nodes that left and came back,
- * because each left in a synchronisation that broke off: docs/FINDINGS.md.
+ * Finds, in a C corosync log, the rings in which its clients were not notified that a node left and rejoined, because
+ * the node left during an aborted synchronization. See docs/FINDINGS.md.
  */
 public final class UntoldDepartures {
-    /** A ring, who joined it and who left. */
+    /** Matches the log line of a new ring, capturing its id and the nodes that joined and left. */
     static final Pattern FORMED = Pattern.compile(
         "A new membership \\(([^)]+)\\) was formed\\. Members(?: joined:((?: \\d+)+))?(?: left:((?: \\d+)+))?");
     private static final String SYNCHRONISED = "Completed service synchronization, ready to provide service.";
@@ -22,7 +22,7 @@ public final class UntoldDepartures {
     private UntoldDepartures() {
     }
 
-    /** Those rings, as the log names them. */
+    /** Returns the ids of the affected rings, as they appear in the log. */
     public static Set<String> in(final List<String> log) {
         final Set<String> found = new TreeSet<>();
         final List<Matcher> formed = new ArrayList<>();
@@ -40,10 +40,7 @@ public final class UntoldDepartures {
         return found;
     }
 
-    /**
-     * Whether a node was back by the last of these rings that had left in one before, and did not leave with the last
-     * again.
-     */
+    /** Returns whether a node left and rejoined before the last of these rings, and did not leave again in the last. */
     private static boolean hides(final List<Matcher> formed) {
         final Set<String> away = new HashSet<>();
         final Set<String> back = new HashSet<>();

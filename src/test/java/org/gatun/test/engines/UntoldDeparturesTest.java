@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What a C corosync logs of rings, and what its clients were not told. */
+/** Tests the detection of unreported departures in C corosync logs. */
 final class UntoldDeparturesTest {
     private static final String DONE =
         "Nov 26 16:12:05.671 notice  [MAIN  ] Completed service synchronization, ready to provide service.";

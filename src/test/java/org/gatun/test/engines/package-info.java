@@ -1,5 +1,5 @@
 /**
- * Engines of either kind on test hosts, behind one interface, and the programs that observe them: clusters of any mix,
- * their configuration, and recorders of what a CPG group delivers.
+ * Test fixtures that run Gatun and C corosync on virtual hosts behind one interface: clusters of any mix, their
+ * configuration, and client programs that record what a CPG group delivers.
  */
 package org.gatun.test.engines;

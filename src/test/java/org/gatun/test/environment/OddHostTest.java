@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What hosts, scripts and shells leave around an engine does not show: it starts, joins, answers and ends as on a clean
- * host.
+ * Checks that an engine starts, joins, responds and exits normally despite an unusual environment inherited from the
+ * host, a script or a shell.
  */
 @Tag("interop")
 class OddHostTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    /** Run before a command, as the same process. */
+    /** Shell commands that pollute the environment and then exec the real command. */
     private static final String SURROUNDINGS = """
         export JAVA_TOOL_OPTIONS=-javaagent:/nonexistent.jar _JAVA_OPTIONS=-Xmx1m JDK_JAVA_OPTIONS=-version CLASSPATH=/nonexistent
         export LC_ALL=xx_YY.latin1 TZ=Nowhere/Else
@@ -33,7 +33,7 @@ class OddHostTest {
         umask 000
         exec "$@"
         """;
-    /** In the background of a script, in a directory that somebody has removed, on a kernel of 2020. */
+    /** Mimics a script's background job in a deleted working directory. The test also simulates a kernel from 2020. */
     private static final String SCRIPT = """
         trap '' INT TERM
         mkdir -p "$0" && cd "$0" && rmdir "$0"
@@ -66,8 +66,7 @@ class OddHostTest {
     }
 
     /**
-     * What Debian's init script does, and pcs. Tools of a JDK, which attach by SIGQUIT where they have to, do not end
-     * it.
+     * Debian's init script and pcs rely on both. JDK tools, which may send SIGQUIT to attach, must not stop the engine.
      */
     @Test
     void shouldBeFoundByItsNameAndEndOnQuit() throws IOException {

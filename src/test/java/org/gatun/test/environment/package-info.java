@@ -1,2 +1,2 @@
-/** Engines and tools on hosts that are not as they should be. */
+/** Tests engines and tools on misconfigured or unusual hosts. */
 package org.gatun.test.environment;

@@ -1,8 +1,8 @@
 package org.gatun.test.evs;
 
 /**
- * Causal delivery: whoever delivers a message has before delivered all that its sender had delivered or sent, on the
- * same ring.
+ * Checks causal delivery: a process that delivers a message has already delivered everything that the sender had
+ * delivered or sent before it on the same ring.
  */
 final class CausalCheck {
     private final History history;
@@ -42,7 +42,10 @@ final class CausalCheck {
         }
     }
 
-    /** Elsewhere it is not causality that is broken. */
+    /**
+     * Returns whether the message is delivered on the ring it was sent on. If not, a property other than causality is
+     * violated.
+     */
     private boolean isOnItsRing(final int p, final int message, final int event) {
         final int configuration = history.processes[p].configuration(event, Field.C);
         return configuration != Trace.NONE && history.trace.regularOf(configuration) == messages.ring[message];

@@ -10,7 +10,7 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.gatun.test.evs.TraceEditor.Event;
 
-/** Falsified configurations, failures and primary components. */
+/** Trace mutations that falsify configuration changes, failures and primary components. */
 enum ChangeFalsification implements Falsification {
     FAILURE_DROPPED(EnumSet.of(Property.SEQUENTIAL), EnumSet.of(Property.SAFE), (trace, choice) -> {
         final Event failure = trace.any(choice, event -> event.is("fail"));
@@ -29,7 +29,7 @@ enum ChangeFalsification implements Falsification {
         failure.set("c", next(failure, -1, "conf").get("id"));
         return true;
     }),
-    /** One goes on alone; of its members the others have not noticed. */
+    /** One process installs a ring of its own without the other members noticing. */
     ONE_GOES_ON(EnumSet.of(Property.LAST_CONFIGURATION), none(), (trace, choice) -> {
         final Event last = trace.any(choice, event -> event.is("settled"));
         final String before = next(last, -1, "conf").get("id");
@@ -59,7 +59,7 @@ enum ChangeFalsification implements Falsification {
         return change != null && renamed(List.of(change),
                 change.members().stream().filter(id -> !id.equals(change.get("p"))).findAny().get());
     }),
-    /** A ring that is not above the one before it is, of course, the same once more. */
+    /** Installing a ring twice also violates the rule that ring numbers increase. */
     INSTALLED_TWICE(EnumSet.of(Property.UNIQUE_CONFIGURATION, Property.RINGS_GROW), none(), (trace, choice) -> {
         final Event change = trace.any(choice, event -> event.is("conf") && event.get("id").charAt(0) == 'R');
         change.copy(change.at() + 1).set("prev", change.get("id"));
@@ -109,7 +109,7 @@ enum ChangeFalsification implements Falsification {
         return true;
     }
 
-    /** Two rings without a common member, all of whose members came from one ring at once. */
+    /** Returns whether two rings are disjoint and all their members came directly from the same ring. */
     private static boolean arePieces(final TraceEditor trace, final String one, final String other) {
         final List<Event> ones = trace.all(event -> event.is("conf") && event.get("id").equals(one));
         final List<Event> others = trace.all(event -> event.is("conf") && event.get("id").equals(other));

@@ -1,21 +1,21 @@
 package org.gatun.test.evs;
 
 /**
- * Decides for each property whether a trace keeps it. Linear in the events, but for traces that break the order. Never
- * throws over what a trace contains. Keeps nothing between two traces; any thread.
+ * Checks a trace against each property of extended virtual synchrony. Runs in time linear in the number of events,
+ * except for traces that violate ordering. Never throws because of a trace's content. Stateless and thread-safe.
  */
 public final class Checker {
     private Checker() {
     }
 
-    /** Checks all that a trace has: of the ring, and of clients. */
+    /** Checks all ring and client properties of a trace. */
     public static Report check(final Trace trace) {
         final Report report = checkRing(trace);
         report.add(checkClients(trace));
         return report;
     }
 
-    /** Checks what clients of process groups saw, C1 to C9. */
+    /** Checks the properties C1 to C9 of what CPG clients observed. */
     public static Report checkClients(final Trace trace) {
         final Report report = new Report();
         final Clients clients = new Clients(trace);
@@ -32,7 +32,7 @@ public final class Checker {
         return report;
     }
 
-    /** Checks what the processes of the ring saw. */
+    /** Checks the properties of what the ring's processes observed. */
     public static Report checkRing(final Trace trace) {
         final Report report = new Report();
         final History history = new History(trace);

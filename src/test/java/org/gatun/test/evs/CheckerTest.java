@@ -8,7 +8,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The checker against traces that keep every promise. */
+/** Tests that the checker accepts traces that satisfy every property. */
 final class CheckerTest {
     private static final int SEEDS = 300;
 
@@ -41,8 +41,8 @@ final class CheckerTest {
     }
 
     /**
-     * A simulator checks thousands of traces; the fastest of some runs tells what it costs, whatever else the machine
-     * does.
+     * The simulator checks thousands of traces, so checking must be cheap. The fastest of several runs measures the
+     * cost despite other load.
      */
     @Test
     void shouldCheckTenThousandEventsAtOnce() {

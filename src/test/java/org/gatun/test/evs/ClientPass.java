@@ -6,7 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.gatun.ipc.message.CpgMessages;
 
-/** The walk along one client's events: views, reasons, its own messages, rings, and what is refused. */
+/**
+ * One pass over a client's events that checks its views, reason codes, own messages, ring changes and rejected sends.
+ */
 final class ClientPass {
     private final Clients clients;
     private final Report report;
@@ -15,12 +17,12 @@ final class ClientPass {
     private final int p;
     private final ProcessTrace client;
     private final ViewReasons reasons;
-    /** The current view's event, or {@link Clients#NEVER}. */
+    /** Index of the current view's event, or {@link Clients#NEVER}. */
     private int view = Clients.NEVER;
     private Set<Long> members = Set.of();
     private int ring = Clients.NEVER;
     private int quorum = Clients.NEVER;
-    /** Own messages that have been accepted and not come back. */
+    /** The client's own messages that were accepted and have not been delivered yet. */
     private final Set<Integer> awaited = new LinkedHashSet<>();
 
     ClientPass(final Clients clients, final Report report, final ViewSteps steps, final DroppedPackets dropped,
@@ -80,7 +82,7 @@ final class ClientPass {
         members = next;
     }
 
-    /** Each once, those of lower nodes before, of one node by process id. */
+    /** Returns whether a member list is strictly ascending by node id and then pid, and adds its members to the set. */
     private boolean isInOrder(final int event, final Field field, final Set<Long> into) {
         final long[] ids = client.entries(event, field);
         boolean grows = true;
@@ -105,7 +107,7 @@ final class ClientPass {
             final long joined = Member.withoutReason(change);
             fits &= expected.add(joined) || dropped.mayHaveMissed(Field.LEFT, joined, p, event);
         }
-        // Of the first view a client knows what has changed only.
+        // For its first view, a client knows only what has changed.
         return fits && (view == Clients.NEVER ? next.containsAll(expected) : next.equals(expected));
     }
 
@@ -169,7 +171,7 @@ final class ClientPass {
         quorum = event;
     }
 
-    /** The same ring, or one with a higher number. */
+    /** Checks that a ring is the same as the previous one or has a higher sequence number. */
     private void grows(final int before, final int event) {
         report.exercised(Property.C8);
         final int one = client.configuration(before, Field.RING);
@@ -184,7 +186,7 @@ final class ClientPass {
         return clients.trace.configuration(configuration).seq();
     }
 
-    /** Idle for good. */
+    /** Checks the properties that must hold once the system is quiescent. */
     private void end() {
         for (final int message : awaited) {
             report.broken(Property.C6, "accepted, and never came back", clients.accepted[message]);
@@ -221,7 +223,7 @@ final class ClientPass {
         }
     }
 
-    /** Whether the group is the one that a client has joined last, or told of last. */
+    /** Returns whether this is the group of a client's last join or view. */
     private static boolean isIn(final ProcessTrace other, final long group) {
         for (int event = other.size() - 1; event >= 0; event--) {
             if (other.kind(event) == EventKind.JOIN || other.kind(event) == EventKind.VIEW) {
@@ -231,12 +233,15 @@ final class ClientPass {
         return false;
     }
 
-    /** The reason codes of the local protocol, as far as they need one of the others' events. */
+    /**
+     * Returns the events of the affected client that justify a CPG reason code, or none if the code needs no such
+     * event.
+     */
     static EventKind[] excuses(final int reason) {
         return switch (reason) {
             case CpgMessages.REASON_JOIN -> new EventKind[] {EventKind.JOIN};
             case CpgMessages.REASON_LEAVE -> new EventKind[] {EventKind.LEAVE};
-            // A leave that was lost in a synchronisation is found later.
+            // A leave that was lost during synchronization is reported later as process down.
             case CpgMessages.REASON_PROCESS_DOWN -> new EventKind[] {EventKind.END, EventKind.LEAVE, EventKind.FAIL};
             default -> new EventKind[0];
         };

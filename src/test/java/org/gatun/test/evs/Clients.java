@@ -7,25 +7,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The clients of a trace with their messages and views by number: what the walks along them share. */
+/** An index of a trace's clients, with their messages and views numbered. Shared by the passes over them. */
 final class Clients {
     static final int NEVER = -1;
 
     final Trace trace;
     final ProcessTrace[] clients;
     final Messages messages = new Messages();
-    /** By client and event: the number of the message or of the view; {@link #NEVER} for other events. */
+    /** The number of the message or view, by client and event, or {@link #NEVER} for other events. */
     final int[][] nodeOf;
-    /** By client and message: the event, or {@link #NEVER}. */
+    /** The delivery event by client and message, or {@link #NEVER}. */
     final int[][] gotAt;
-    /** By message: its acceptance, or null. */
+    /** The event in which each message was accepted, or null. */
     final EventRef[] accepted;
-    /** All clients that have not ended have settled. */
+    /** Whether every client that is still running has settled. */
     final boolean settled;
     private final Map<View, Integer> views = new HashMap<>();
     private final Map<Long, Set<EventKind>> done = new HashMap<>();
 
-    /** A view, and how many equal ones the client has had before. */
+    /** A view, and the number of identical views that the client had before it. */
     private record View(int group, int ring, List<Long> members, List<Long> left, List<Long> joined, int before) {
     }
 
@@ -85,12 +85,12 @@ final class Clients {
         return views.size();
     }
 
-    /** What kinds of events a client has; none where it has no trace. */
+    /** Returns the kinds of events in a client's trace, or an empty set if it has no trace. */
     Set<EventKind> done(final long id) {
         return done.getOrDefault(id, Set.of());
     }
 
-    /** By leaving, or with its process or node; or it has never begun. */
+    /** Returns whether a client has left, exited or failed with its node, or never joined. */
     static boolean hasEnded(final ProcessTrace client) {
         for (int event = client.size() - 1; event >= 0; event--) {
             switch (client.kind(event)) {

@@ -1,31 +1,36 @@
 package org.gatun.test.evs;
 
 /**
- * A configuration's identity: a regular one is the ring's own identifier; a transitional one is (new ring, old ring),
- * so that the several that lead into one merge stay apart. As text {@code R:1.2c} and {@code T:1.2c/2.28}, as in the
- * logs: representative in decimal, sequence in hexadecimal.
+ * The identity of a configuration. A regular configuration is identified by its ring id. A transitional one is
+ * identified by the new and the old ring, which distinguishes those that lead into the same merge. The text forms are
+ * {@code R:1.2c} and {@code T:1.2c/2.28}, with the representative in decimal and the sequence in hexadecimal, as in the
+ * logs.
  *
- * @param rep representative of the ring, of the new one for a transitional configuration
- * @param seq its sequence number
- * @param oldRep representative of the ring that is left; 0 for a regular configuration
- * @param oldSeq its sequence number; 0 for a regular configuration
+ * @param rep the ring's representative; that of the new ring for a transitional configuration
+ * @param seq the ring's sequence number
+ * @param oldRep the old ring's representative, or 0 for a regular configuration
+ * @param oldSeq the old ring's sequence number, or 0 for a regular configuration
  */
 public record ConfigurationId(boolean transitional, int rep, long seq, int oldRep, long oldSeq) {
     public static ConfigurationId regular(final int rep, final long seq) {
         return new ConfigurationId(false, rep, seq, 0, 0);
     }
 
-    /** A transitional configuration on the way from one ring to another. */
+    /** Returns the id of the transitional configuration from one ring to another. */
     public static ConfigurationId transitional(final int rep, final long seq, final int oldRep, final long oldSeq) {
         return new ConfigurationId(true, rep, seq, oldRep, oldSeq);
     }
 
-    /** Itself where it is regular, else the regular one before it. */
+    /** Returns this id if it is regular, otherwise that of the preceding regular configuration. */
     public ConfigurationId regularOf() {
         return transitional ? regular(oldRep, oldSeq) : this;
     }
 
-    /** @throws IllegalArgumentException where the text is no identity */
+    /**
+     * Parses the text form.
+     *
+     * @throws IllegalArgumentException if the text is not a configuration id
+     */
     static ConfigurationId parse(final String text) {
         final String[] rings = text.substring(Math.min(2, text.length())).split("/", -1);
         if (text.startsWith("R:") && rings.length == 1) {

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import org.gatun.test.evs.TraceEditor.Event;
 
-/** Falsified sends and deliveries. */
+/** Trace mutations that falsify sends and deliveries. */
 enum DeliveryFalsification implements Falsification {
     DELIVERED_BEFORE_IT_IS_SENT(EnumSet.of(Property.PARTIAL_ORDER), none(), (trace, choice) -> {
         final Event delivery = trace.any(choice, event -> event.is("dlv") && event.isOwn()
@@ -32,7 +32,10 @@ enum DeliveryFalsification implements Falsification {
         delivery.set("c", regular.get("id"));
         return moved(delivery, regular.at() + 1);
     }),
-    /** The other members cannot have sent it yet, and in its place there is a hole. */
+    /**
+     * Moves a delivery before the configuration change. The message cannot have been sent by then, and leaves a gap
+     * behind.
+     */
     DELIVERED_BEFORE_THE_CHANGE(EnumSet.of(Property.SENT, Property.ONE_MOMENT, Property.NO_HOLES),
             EnumSet.of(Property.FAILURE_ATOMICITY, Property.NO_HOLES_BUT_DEPARTED, Property.CAUSAL_ORDER,
             Property.RELIABLE), (trace, choice) -> {
@@ -101,7 +104,9 @@ enum DeliveryFalsification implements Falsification {
                     && trace.all(other -> other.process != event.process && other.is("dlv")
                     && other.get("m").equals(event.get("m"))
                     && (other.isIn('R') || other.get("c").equals(event.get("c")))).size() > 0))),
-    /** A member died before it installed the configuration: it has not delivered what is safe there, either. */
+    /**
+     * Marks a message as safe although a member failed before installing the configuration, and so never delivered it.
+     */
     SAFE_WHERE_ONE_NEVER_WAS(EnumSet.of(Property.SAFE, Property.SAFE_INSTALLED), none(), (trace, choice) -> {
         final Event delivery =
             trace.any(choice, event -> event.is("dlv") && event.isIn('R') && hasAbsent(trace, event.get("c")));
@@ -114,7 +119,7 @@ enum DeliveryFalsification implements Falsification {
     IDLE_BUT_ONE_MISSING(EnumSet.of(Property.RELIABLE), none(),
     (trace, choice) -> dropped(trace.any(choice, event -> isLastOfRing(event)
             && next(event, 1, "conf", "fail") == null && "agreed".equals(service(trace, event))))),
-    /** The message that is missing was its sender's own. */
+    /** Delivers a departed sender's message after a gap that is the same sender's earlier message. */
     DEPARTED_SENDERS_MESSAGE_AFTER_A_HOLE(EnumSet.of(Property.CAUSAL_ORDER),
         EnumSet.of(Property.SAFE, Property.NO_HOLES_BUT_DEPARTED),
             DeliveryFalsification::deliverAfterHole),
@@ -131,7 +136,7 @@ enum DeliveryFalsification implements Falsification {
     EnumSet.of(Property.CAUSAL_ORDER, Property.FAILURE_ATOMICITY, Property.SAFE, Property.RELIABLE),
             (trace, choice) -> dropped(trace.any(choice, event -> event.is("dlv") && !event.isOwn() && event.isIn('R')
             && next(event, 1, "dlv") != null && next(event, 1, "dlv").get("c").equals(event.get("c"))))),
-    /** Departed senders may leave holes; members may not. */
+    /** Gaps are allowed for the messages of departed senders, but not for those of members. */
     HOLE_OF_A_MEMBER(EnumSet.of(Property.NO_HOLES_BUT_DEPARTED), EnumSet.of(Property.SAFE), (trace, choice) -> {
         final Event later =
             trace.any(choice, event -> event.is("dlv") && event.isIn('T') && !holes(trace, event).isEmpty());
@@ -180,7 +185,7 @@ enum DeliveryFalsification implements Falsification {
         return event != null;
     }
 
-    /** A delivery of another's message, after which the process delivers nothing of the ring. */
+    /** Returns whether the event delivers another process's message and is the process's last delivery on that ring. */
     private static boolean isLastOfRing(final Event event) {
         return event.is("dlv") && !event.isOwn()
             && (next(event, 1, "dlv") == null || !next(event, 1, "dlv").ring().equals(event.ring()));
@@ -219,7 +224,7 @@ enum DeliveryFalsification implements Falsification {
             .anyMatch(id -> installed.stream().noneMatch(event -> event.get("p").equals(id)));
     }
 
-    /** Puts an event of a new message, the last on its ring, into a process. */
+    /** Inserts an event for a new message that has the highest sequence number on its ring. */
     private static void newMessage(final TraceEditor trace, final Event like, final int at, final String kind,
         final String configuration) {
         final String ring = TraceEditor.regularOf(configuration);
@@ -236,7 +241,9 @@ enum DeliveryFalsification implements Falsification {
         }
     }
 
-    /** The sends of the departed that a process has not delivered before a delivery in a transitional configuration. */
+    /**
+     * Returns the sends of departed processes that a process skipped before a delivery in a transitional configuration.
+     */
     private static List<Event> holes(final TraceEditor trace, final Event later) {
         final List<String> members = next(later, -1, "conf").members();
         return trace.all(event -> event.is("send") && event.get("c").equals(later.ring()) && event.seq() < later.seq()
@@ -263,7 +270,7 @@ enum DeliveryFalsification implements Falsification {
         return true;
     }
 
-    /** The sends of one who has departed that nobody of a transitional configuration has delivered. */
+    /** Returns the sends of one departed process that no member of a transitional configuration delivered. */
     private static List<Event> missed(final TraceEditor trace, final Event change) {
         final List<Event> missed =
             trace.all(event -> event.is("send") && event.get("c").equals(TraceEditor.regularOf(change.get("id")))

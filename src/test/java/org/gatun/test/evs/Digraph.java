@@ -2,13 +2,13 @@ package org.gatun.test.evs;
 
 import java.util.Arrays;
 
-/** A directed graph: nodes are numbers from 0, edges too, in the order in which they are added. */
+/** A directed graph. Nodes are numbered from 0, and so are edges, in insertion order. */
 final class Digraph {
     private final int nodes;
     private int[] from = new int[64];
     private int[] to = new int[64];
     private int edges;
-    /** Edges by their start: those of node n are at start[n] to start[n + 1] in {@link #byStart}. */
+    /** Index of edges by source: those of node n are at start[n] to start[n + 1] in {@link #byStart}. */
     private int[] start;
     private int[] byStart;
 
@@ -20,7 +20,7 @@ final class Digraph {
         return nodes;
     }
 
-    /** Adds an edge, and says which number it has. */
+    /** Adds an edge and returns its number. */
     int edge(final int fromNode, final int toNode) {
         if (edges == from.length) {
             from = Arrays.copyOf(from, 2 * edges);
@@ -35,7 +35,7 @@ final class Digraph {
         return to[edge];
     }
 
-    /** Orders the edges by their start, when all are there. */
+    /** Builds the index of edges by source. Call it after all edges have been added. */
     void close() {
         start = new int[nodes + 1];
         for (int edge = 0; edge < edges; edge++) {
@@ -59,15 +59,19 @@ final class Digraph {
         return start[node + 1];
     }
 
-    /** @param place from {@link #firstEdge} of a node to before its {@link #endOfEdges} */
+    /**
+     * Returns an outgoing edge of a node.
+     *
+     * @param place an index from the node's {@link #firstEdge} (inclusive) to its {@link #endOfEdges} (exclusive)
+     */
     int edgeAt(final int place) {
         return byStart[place];
     }
 
     /**
-     * Kahn's algorithm.
+     * Sorts the nodes topologically with Kahn's algorithm.
      *
-     * @return by node its place in an order that all edges keep; -1 for those on a cycle or after one
+     * @return each node's position in the order, or -1 for nodes on or after a cycle
      */
     int[] order() {
         final int[] incoming = new int[nodes];
@@ -95,7 +99,7 @@ final class Digraph {
         return place;
     }
 
-    /** Whether an {@link #order} has all nodes: there is no cycle. */
+    /** Returns whether an {@link #order} includes all nodes, which means that the graph has no cycle. */
     static boolean isWhole(final int[] order) {
         for (final int place : order) {
             if (place < 0) {

@@ -3,9 +3,10 @@ package org.gatun.test.evs;
 import org.gatun.ipc.message.CpgMessages;
 
 /**
- * What clients of a node lack of another node that it came to: the node drops the other's packets up to the first that
- * ends with a whole message, if the first goes on with one whose beginning it does not have. Only a C corosync sender
- * causes this: Gatun restarts the interrupted message.
+ * Determines which messages a node's clients may legitimately miss from a node that it has just merged with. If the
+ * other node's first packet continues a fragmented message whose start the receiver lacks, the receiver drops packets
+ * up to the first that ends on a message boundary. Only a C corosync sender causes this, since Gatun restarts the
+ * interrupted message.
  */
 final class DroppedPackets {
     private static final long[] NOBODY = {};
@@ -17,11 +18,11 @@ final class DroppedPackets {
     }
 
     /**
-     * Whether a client may lack what a node sent, and what another client saw with an event: it is before the first
-     * message that the client gets from that node since the two nodes are in one ring. (The other client may have left
-     * that ring before.) Of its own node it lacks nothing.
+     * Returns whether a client may have missed something that a node sent and another client saw in the given event.
+     * That is so if it precedes the first message that the client receives from that node after the two nodes merged.
+     * The other client may have left that ring earlier. A client misses nothing from its own node.
      *
-     * @param to the client's event until which the nodes came together
+     * @param to the client's event before which to look for the merge
      */
     boolean mayHaveMissed(final int p, final int to, final int node, final int other, final int otherEvent) {
         final ProcessTrace client = clients.clients[p];
@@ -40,7 +41,7 @@ final class DroppedPackets {
     }
 
     /**
-     * Whether a client may have missed that a process joined or left, which others saw.
+     * Returns whether a client may have missed a process's join or leave that other clients saw.
      *
      * @param change {@link Field#JOINED} or {@link Field#LEFT}
      */
@@ -63,7 +64,7 @@ final class DroppedPackets {
         return false;
     }
 
-    /** Whether a process is among changes that are not its node's. */
+    /** Returns whether the changes include this process, for a reason other than its node going up or down. */
     private static boolean names(final long[] changes, final long process) {
         for (final long change : changes) {
             final int reason = Member.reason(change);
@@ -85,8 +86,9 @@ final class DroppedPackets {
     }
 
     /**
-     * Whether somebody was in a ring before, and nobody there knows that two nodes have stayed together. Only members
-     * of a group with processes of other nodes are told how those come and go.
+     * Returns whether two nodes may have merged in this ring: some client came from an earlier ring, and none knows
+     * that the nodes stayed together. Only a member of a group with processes on those nodes learns when they leave and
+     * return.
      */
     private boolean cameTogether(final int ring, final int one, final int other) {
         boolean known = false;
@@ -117,7 +119,7 @@ final class DroppedPackets {
         return known;
     }
 
-    /** Whether a view that comes with a ring says that a node has come or gone. */
+    /** Returns whether a view caused by a ring change reports that this node joined or left. */
     private static boolean comesOrGoes(final ProcessTrace client, final int view, final int node) {
         return isAmong(client.entries(view, Field.LEFT), node, CpgMessages.REASON_NODE_DOWN)
             || isAmong(client.entries(view, Field.JOINED), node, CpgMessages.REASON_NODE_UP);
@@ -146,8 +148,8 @@ final class DroppedPackets {
     }
 
     /**
-     * The last event before {@code to} with which another node came to the client's; the end where they were together
-     * all the time.
+     * Returns the client's last event before {@code to} in which the other node merged with the client's node, or the
+     * end of the trace if they were never apart.
      */
     private int together(final ProcessTrace client, final int to, final int node) {
         int last = client.size();

@@ -1,9 +1,9 @@
 package org.gatun.test.evs;
 
 /**
- * All events as a graph: along each process, and from each send to its deliveries. With {@code changes} all
- * installations of a configuration are one node, with {@code deliveries} all deliveries of a message are one; then a
- * virtual global time exists exactly if there is no cycle.
+ * The happens-before graph of a trace: edges run along each process, and from each send to its deliveries. With
+ * {@code changes}, all installations of a configuration share one node, and with {@code deliveries}, all deliveries of
+ * a message do. A global virtual time then exists if and only if the graph has no cycle.
  */
 final class EventGraph {
     private static final int NO_NODE = -1;
@@ -14,7 +14,10 @@ final class EventGraph {
     private final int firstOwnNode;
     private final int[] offsets;
     private final Digraph graph;
-    /** Of each edge: the process, and the events of it that make it; the first is -1 where it is the message's send. */
+    /**
+     * For each edge, the process and its two events that the edge connects. The first event is -1 if it is the
+     * message's send.
+     */
     private final int[] edgeProcess;
     private final int[] edgeFirst;
     private final int[] edgeSecond;
@@ -96,7 +99,7 @@ final class EventGraph {
         return graph;
     }
 
-    /** The first of the two events of an edge: of the process before, or the send. */
+    /** Returns an edge's source event: the process's previous event, or the send. */
     EventRef first(final int edge) {
         return edgeFirst[edge] >= 0 ? history.event(edgeProcess[edge], edgeFirst[edge])
                 : history.send(history.messageOf[edgeProcess[edge]][edgeSecond[edge]]);
@@ -106,7 +109,7 @@ final class EventGraph {
         return history.event(edgeProcess[edge], edgeSecond[edge]);
     }
 
-    /** The node of a configuration, in a graph where its installations are one. */
+    /** Returns the node of a configuration, in a graph that merges its installations. */
     static int node(final int configuration) {
         return configuration;
     }

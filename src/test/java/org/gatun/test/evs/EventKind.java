@@ -2,50 +2,50 @@ package org.gatun.test.evs;
 
 import java.util.List;
 
-/** Kinds of events, with their fields in the order in which they are kept and written. */
+/** The kinds of trace events, each with its fields in storage and output order. */
 enum EventKind {
     /** A configuration change is delivered. */
     CONF("conf", Field.ID, Field.PREV, Field.MEMBERS),
-    /** A message gets its sequence number. */
+    /** A message is sent and gets its sequence number. */
     SEND("send", Field.M, Field.C, Field.SEQ, Field.SVC, Field.H),
     DLV("dlv", Field.M, Field.C, Field.SEQ, Field.H),
-    /** The process ends, by a crash or in order; written by whoever ended it. */
+    /** The process crashes or shuts down. Recorded by the test that stopped it. */
     FAIL("fail", Field.C),
-    /** No fault since, the same configuration everywhere and nothing under way. */
+    /** The system is quiescent: no further faults, the same configuration everywhere, and no messages in flight. */
     SETTLED("settled"),
     /** The process reports whether a configuration that it has installed is quorate. */
     QUORUM("quorum", Field.C, Field.QUORATE, Field.OVERRIDE),
-    /** The process leaves the operational state: nothing is sent before the next regular configuration. */
+    /** The process leaves the operational state, and sends nothing until the next regular configuration. */
     GATHER("gather"),
-    /** A token is accepted, as it came. */
+    /** A token is accepted. The fields are those received. */
     TOKEN("token", Field.RING, Field.TSEQ, Field.SEQ, Field.ARU),
-    /** The token goes on, as it goes. */
+    /** The token is forwarded. The fields are those sent. */
     PASS("pass", Field.RING, Field.TSEQ, Field.SEQ, Field.ARU),
-    /** A message of any sender goes out again. */
+    /** A message of any sender is retransmitted. */
     REPEAT("repeat", Field.M, Field.RING, Field.SEQ, Field.H),
-    /** The process adds a request for a message to the token; aru is its own. */
+    /** The process adds a retransmit request to the token. The aru is the process's own. */
     ASK("ask", Field.RING, Field.SEQ, Field.ARU),
-    /** All messages up to a number are forgotten. */
+    /** All messages up to a sequence number are released from the retransmit buffer. */
     DISCARD("discard", Field.RING, Field.SEQ),
-    /** What flow control has to keep to. */
+    /** The flow control limits in effect. */
     LIMITS("limits", Field.WINDOW, Field.VISIT),
-    /** A client joins a group, by a call that succeeds. */
+    /** A client's call to join a group succeeds. */
     JOIN("join", Field.G),
-    /** A client leaves its group, by a call. */
+    /** A client calls leave. */
     LEAVE("leave", Field.G),
-    /** A client's process ends without a word; its node does not. */
+    /** A client's process exits without leaving, while its node keeps running. */
     END("end"),
-    /** A group's members are reported changed; the ring that the node was in then, where known. */
+    /** A change of a group's membership is delivered, with the node's ring at that time if known. */
     VIEW("view", Field.G, Field.RING, Field.MEMBERS, Field.LEFT, Field.JOINED),
-    /** The ring change call-back. */
+    /** The ring change callback is delivered. */
     RINGCHANGE("ringchange", Field.RING, Field.MEMBERS),
     /** The quorum service's notification of the ring. */
     QUORUMRING("quorumring", Field.RING),
-    /** A send is taken. */
+    /** The engine accepts a client's send. */
     ACCEPTED("accepted", Field.G, Field.M, Field.H, Field.SYNC),
-    /** A send is refused: try again. */
+    /** The engine rejects a client's send with TRY_AGAIN. */
     REFUSED("refused", Field.G, Field.SYNC),
-    /** A message of a group comes. */
+    /** A group message is delivered to a client. */
     GOT("got", Field.G, Field.M, Field.H);
 
     final String text;
@@ -65,7 +65,7 @@ enum EventKind {
         }
     }
 
-    /** Where a field lies in an event of this kind; 0 where it has none such. */
+    /** Returns a field's word offset in an event of this kind, or 0 if the kind has no such field. */
     int slot(final Field field) {
         return slots[field.ordinal()];
     }

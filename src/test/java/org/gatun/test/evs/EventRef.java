@@ -1,6 +1,6 @@
 package org.gatun.test.evs;
 
-/** An event as part of a witness. */
+/** A reference to one event of a process, used in counterexamples. */
 public record EventRef(ProcessTrace process, int event) {
     String line() {
         return process.line(event);

@@ -10,8 +10,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Events as lines of text and back: {@code p=1 inc=0 i=7 ev=dlv m=2.0.5 c=R:1.8 seq=12 h=9f}. Names and values are in
- * {@link EventKind} and {@link Field}; every field of a kind is there, in any order, and no other.
+ * Formats and parses trace events as lines such as {@code p=1 inc=0 i=7 ev=dlv m=2.0.5 c=R:1.8 seq=12 h=9f}.
+ * {@link EventKind} and {@link Field} define the names and values. A line has exactly the fields of its kind, in any
+ * order.
  */
 final class EventText {
     private static final Map<String, EventKind> KINDS =
@@ -81,9 +82,9 @@ final class EventText {
     }
 
     /**
-     * Appends the event of a line to the trace of its process.
+     * Parses a line and appends the event to the trace of its process.
      *
-     * @throws IllegalArgumentException where the line is no event
+     * @throws IllegalArgumentException if the line is not a valid event
      */
     static void parse(final String line, final Trace trace) {
         final Map<String, String> values = new HashMap<>();

@@ -4,22 +4,22 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
-/** A way to falsify a correct trace. */
+/** A mutation that makes a correct trace incorrect, used to test the checker. */
 interface Falsification {
     /**
-     * What is falsified, and what shows it.
+     * A mutation and the properties that must detect it.
      *
-     * @param breaks what is broken by it, always
-     * @param mayBreak what may be broken, too, by the same fault: it depends on what else happened there
-     * @param change see {@link #apply}
+     * @param breaks the properties that it always violates
+     * @param mayBreak the properties that it may also violate, depending on the surrounding events
+     * @param change the mutation; see {@link #apply}
      */
     record Fault(Set<Property> breaks, Set<Property> mayBreak, BiPredicate<TraceEditor, Random> change) {
     }
 
-    /** The fault. */
+    /** Returns the mutation and its expected violations. */
     Fault fault();
 
-    /** Changes something in the trace. {@code false} if it has no place for that. */
+    /** Mutates the trace. Returns {@code false} if the trace has no suitable event. */
     default boolean apply(final TraceEditor trace, final Random choice) {
         return fault().change().test(trace, choice);
     }

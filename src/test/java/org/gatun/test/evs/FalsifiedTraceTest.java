@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each falsification of a correct trace must be found, as what it is. */
+/** Checks that the checker detects each mutation of a correct trace as a violation of the expected properties. */
 @Tag("slow")
 final class FalsifiedTraceTest {
     private static final int SEEDS = 300;
     private static final int ENOUGH = 10;
-    /** Correct traces by seed: all falsifications begin with the same. */
+    /** Correct traces by seed, shared by all mutations. */
     private static final Map<Long, TraceEditor> CLUSTERS = new HashMap<>();
     private static final Map<Long, TraceEditor> GROUPS = new HashMap<>();
 
@@ -48,7 +48,7 @@ final class FalsifiedTraceTest {
         find(falsification, GROUPS, seed -> ModelGroup.settled(seed, 5, 30));
     }
 
-    /** Two are falsified in {@link ToldTraceTest} only. */
+    /** Two properties are falsified only in {@link ToldTraceTest}. */
     @Test
     void shouldFalsifyEveryProperty() {
         final Set<Property> falsified = EnumSet.of(Property.PRIMARY_CONTINUOUS, Property.ANY_START);

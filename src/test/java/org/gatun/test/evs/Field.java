@@ -1,42 +1,42 @@
 package org.gatun.test.evs;
 
-/** Fields of events: their names in the text, and how they are written. */
+/** The fields of trace events, with their names and types in the text format. */
 enum Field {
-    /** Configuration that starts. */
+    /** The configuration being installed. */
     ID("id", Type.CONFIGURATION),
-    /** Configuration that is left; {@code -} at the start of an incarnation. */
+    /** The previous configuration, or {@code -} at the start of an incarnation. */
     PREV("prev", Type.CONFIGURATION),
     MEMBERS("members", Type.PROCESSES),
-    /** Message: origin, what tells its counters apart, counter. */
+    /** A message id: origin, counter epoch and counter. */
     M("m", Type.MESSAGE),
-    /** Configuration in which it happens. */
+    /** The configuration in which the event occurs. */
     C("c", Type.CONFIGURATION),
-    /** Sequence number on the ring, 32 bits without sign. */
+    /** The sequence number on the ring, unsigned 32-bit. */
     SEQ("seq", Type.NUMBER),
     SVC("svc", Type.SERVICE),
     /** Hash of the payload. */
     H("h", Type.HASH),
     QUORATE("quorate", Type.NUMBER),
-    /** An operator took quorum by force: expected votes lowered, or the like. */
+    /** Whether an operator forced quorum, for example by lowering the expected votes. */
     OVERRIDE("override", Type.NUMBER),
-    /** Ring of a token or of what it asks for. */
+    /** The ring of a token or of a retransmit request. */
     RING("ring", Type.CONFIGURATION),
-    /** Number of the token, 32 bits without sign. */
+    /** The token sequence number, unsigned 32-bit. */
     TSEQ("tseq", Type.NUMBER),
-    /** Up to where all have received, 32 bits without sign. */
+    /** The all-received-up-to sequence number, unsigned 32-bit. */
     ARU("aru", Type.NUMBER),
-    /** Most messages of a rotation of the token. */
+    /** The maximum number of messages per token rotation. */
     WINDOW("window", Type.NUMBER),
-    /** Most messages of a visit of the token. */
+    /** The maximum number of messages per token visit. */
     VISIT("visit", Type.NUMBER),
     /** Process group. */
     G("g", Type.GROUP),
     LEFT("left", Type.CHANGES),
     JOINED("joined", Type.CHANGES),
-    /** The node is not in step with the others yet. */
+    /** Whether the node is still synchronizing with the others. */
     SYNC("sync", Type.NUMBER);
 
-    /** How a field is kept and written. */
+    /** How a field is stored and formatted. */
     enum Type {
         CONFIGURATION(1), MESSAGE(2), NUMBER(1), HASH(1), SERVICE(1), PROCESSES(1), GROUP(1), CHANGES(1);
 

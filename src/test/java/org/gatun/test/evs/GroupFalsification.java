@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.test.evs.TraceEditor.Event;
 
-/** Falsified views, reasons, messages and ring changes of clients. */
+/** Trace mutations that falsify clients' views, reason codes, messages and ring changes. */
 enum GroupFalsification implements Falsification {
     MEMBER_UNHEARD_OF(EnumSet.of(Property.C1), EnumSet.of(Property.C7),
         (trace, choice) -> changed(trace.any(choice, event -> event.is("view")
@@ -66,7 +66,7 @@ enum GroupFalsification implements Falsification {
                     && other.get("m").equals(event.get("m")))
                     .size() > 0),
             event -> event.move(event.at() + 2))),
-    /** For the others the view comes first. */
+    /** Delivers a message before a view that the other clients deliver first. */
     BEFORE_A_VIEW(EnumSet.of(Property.C4), EnumSet.of(Property.C3, Property.C5),
         (trace, choice) -> changed(trace.any(choice,
             event -> event.is("got") && event.process.get(event.at() - 1).is("view")
@@ -92,7 +92,7 @@ enum GroupFalsification implements Falsification {
             .forEach(Event::remove))),
     OTHER_BYTES(EnumSet.of(Property.C6), none(), (trace, choice) -> changed(trace.any(choice, event -> event.is("got")),
             event -> event.set("h", "1"))),
-    /** One is told that no other node is in the ring, and their clients stay. */
+    /** Reports a ring without the other nodes, while their clients remain in the view. */
     GHOST(EnumSet.of(Property.C7), EnumSet.of(Property.C2),
         (trace, choice) -> changed(trace.any(choice, event -> event.is("ringchange")
             && next(event, -1, "view") != null && next(event, -1, "view").members().stream()
@@ -136,7 +136,7 @@ enum GroupFalsification implements Falsification {
         return event != null;
     }
 
-    /** The message right before a view, or null. */
+    /** Returns the delivery that immediately precedes a view, or null. */
     private static Event before(final Event view) {
         final Event before = next(view, -1, "got", "view");
         return before == null || before.is("view") ? null : before;

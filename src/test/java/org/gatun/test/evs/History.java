@@ -5,8 +5,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * A trace with its processes, configurations and messages by number, and what the passes over the processes find for
- * the joins.
+ * An index of a trace's ring processes, configurations and messages by number. It also holds the results of the
+ * per-process passes for the checks that span processes.
  */
 final class History {
     static final int NEVER = -1;
@@ -15,24 +15,30 @@ final class History {
     final ProcessTrace[] processes;
     final Messages messages = new Messages();
     final Rings rings;
-    /** By process and event: which message is sent or delivered. */
+    /** The message sent or delivered, by process and event. */
     final int[][] messageOf;
-    /** By process and message: the event, or {@link #NEVER}. */
+    /** The delivery event by process and message, or {@link #NEVER}. */
     final int[][] deliveredAt;
-    /** By process and configuration: the event, or {@link #NEVER}. */
+    /** The installation event by process and configuration, or {@link #NEVER}. */
     final int[][] installedAt;
-    /** By process and event of a delivery: how much of the ring's order had been delivered before without gap. */
+    /**
+     * By process and delivery event, the length of the gap-free prefix of the ring's order that had been delivered
+     * before.
+     */
     final int[][] prefixBefore;
-    /** By process: the regular configurations in or right after which it failed. */
+    /** By process, the regular configurations in or immediately after which it failed. */
     final BitSet[] failedIn;
-    /** By process: the configuration it is in at the end, or {@link Trace#NONE} where it has failed. */
+    /** By process, its final configuration, or {@link Trace#NONE} if it has failed. */
     final int[] last;
-    /** By configuration: the members as the first installer has them, and that installation. */
+    /**
+     * By configuration, the members according to the first process that installed it. The next field has that
+     * installation.
+     */
     final long[][] members;
     final EventRef[] installation;
-    /** All processes that have not failed have settled. */
+    /** Whether every process that has not failed has settled. */
     final boolean settled;
-    /** The trace has tokens at all. */
+    /** Whether the trace contains any token events. */
     final boolean hasTokens;
     private final long[] ids;
 
@@ -79,7 +85,7 @@ final class History {
         return process.size() == 0;
     }
 
-    /** To be called when all messages are known. */
+    /** Allocates the delivery index. Call it once all messages are known. */
     void prepareDeliveries() {
         for (int p = 0; p < processes.length; p++) {
             deliveredAt[p] = new int[messages.count()];
@@ -87,7 +93,7 @@ final class History {
         }
     }
 
-    /** The index of a process, negative where it has no trace. */
+    /** Returns the index of a process, or a negative value if it has no trace. */
     int process(final long id) {
         return Arrays.binarySearch(ids, id);
     }
@@ -96,7 +102,7 @@ final class History {
         return new EventRef(processes[process], event);
     }
 
-    /** The send of a message that was sent. */
+    /** Returns the send event of a message, which must have one. */
     EventRef send(final int message) {
         return event(messages.sender[message], messages.sendEvent[message]);
     }

@@ -1,6 +1,9 @@
 package org.gatun.test.evs;
 
-/** Processes as numbers: node in the lower half, process id above; in lists of changes the reason is above that. */
+/**
+ * Encodes a process id in a {@code long}: the node id in the low 32 bits and the pid above it. In lists of membership
+ * changes, the top byte holds the reason code.
+ */
 public final class Member {
     private static final int REASON_SHIFT = 56;
     private static final long ID = (1L << REASON_SHIFT) - 1;
@@ -8,12 +11,16 @@ public final class Member {
     private Member() {
     }
 
-    /** @param pid below 2^24; 0 for the node's part of the ring */
+    /**
+     * Returns the encoded id of a process.
+     *
+     * @param pid less than 2^24, or 0 for the node's own ring process
+     */
     public static long id(final int nodeId, final int pid) {
         return (long) pid << 32 | Integer.toUnsignedLong(nodeId);
     }
 
-    /** A member with the reason of its change, as the local protocol numbers it. */
+    /** Adds a CPG reason code to an encoded id. */
     public static long because(final long id, final int reason) {
         return (long) reason << REASON_SHIFT | id;
     }
@@ -26,7 +33,7 @@ public final class Member {
         return (int) ((id & ID) >>> 32);
     }
 
-    /** The member alone. */
+    /** Removes the reason code from an encoded id. */
     public static long withoutReason(final long change) {
         return change & ID;
     }
@@ -35,7 +42,7 @@ public final class Member {
         return (int) (change >>> REASON_SHIFT);
     }
 
-    /** The order of members in a view. */
+    /** Compares ids in the order of members in a view: by node id, then by pid. */
     static int compare(final long one, final long other) {
         final int byNode = Integer.compareUnsigned((int) one, (int) other);
         return byNode != 0 ? byNode : Integer.compareUnsigned(pid(one), pid(other));

@@ -3,14 +3,14 @@ package org.gatun.test.evs;
 import java.util.Arrays;
 
 /**
- * The first look at all events: gives messages their numbers, finds their sends and their places in the ring's order,
- * and checks that names, numbers and bytes fit together.
+ * The first pass over all events. It numbers the messages, finds their sends and their positions in the ring's order,
+ * and checks that ids, sequence numbers and payloads are consistent.
  */
 final class MessagePass {
     private final History history;
     private final Messages messages;
     private final Report report;
-    /** By message: the event that named its number and hash first. */
+    /** By message, the first event that gave its sequence number and hash. */
     private EventRef[] first = new EventRef[256];
 
     MessagePass(final History history, final Report report) {

@@ -3,36 +3,37 @@ package org.gatun.test.evs;
 import java.util.Arrays;
 
 /**
- * The messages of a trace, each by a small number in the order of their first mention: who sent it, where, and what it
- * carried. A message that was delivered but never sent has no sender.
+ * A table of a trace's messages, densely numbered in order of first appearance, with their sender, ring and attributes.
+ * A message that was delivered but never sent has no sender.
  */
 final class Messages {
     static final int NONE = -1;
 
     private long[] origins = new long[256];
     private long[] tags = new long[256];
-    /** Number + 1 by hash of the name; open addressing. */
+    /** An open-addressing hash table from message id to message number + 1. */
     private int[] slots = new int[1024];
     private int count;
-    /** Index of the process that sent it, among those of the trace. */
+    /** The index of the sending process in the trace. */
     int[] sender = new int[256];
     int[] sendEvent = new int[256];
     /**
-     * The regular configuration that it was sent in, as far as known the one that it was delivered in or right after.
+     * The regular configuration in which the message was sent or, if that is unknown, in or right after which it was
+     * delivered.
      */
     int[] ring = new int[256];
     int[] seq = new int[256];
     boolean[] safe = new boolean[256];
-    /** How many messages the sender had delivered of the ring's order without gap when it sent this one. */
+    /** The length of the gap-free prefix of the ring's order that the sender had delivered when it sent the message. */
     int[] prefixSeen = new int[256];
-    /** The sender's message before, on the same ring. */
+    /** The same sender's previous message on the same ring. */
     int[] previousOwn = new int[256];
 
     int count() {
         return count;
     }
 
-    /** The number of a message; a new one where it is mentioned for the first time. */
+    /** Returns the number of a message, assigning a new one on first use. */
     int number(final long origin, final long tag) {
         int slot = slot(origin, tag, slots.length);
         while (slots[slot] != 0) {
@@ -59,7 +60,7 @@ final class Messages {
         return (int) (mix(tag * 31 + origin) >>> 32) & length - 1;
     }
 
-    /** Spreads bits, so that sums of the results stand for sets. */
+    /** Mixes the bits of a value, so that a sum of results can serve as the hash of a set. */
     static long mix(final long value) {
         final long once = (value ^ value >>> 30) * 0xbf58476d1ce4e5b9L;
         final long twice = (once ^ once >>> 27) * 0x94d049bb133111ebL;

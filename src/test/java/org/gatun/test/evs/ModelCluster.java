@@ -10,8 +10,9 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * A model of rings that keeps every promise, and writes the traces of its processes: load, lost and late messages,
- * partitions, merges, crashes before, in and between configurations, restarts. Everything comes from a seed.
+ * A reference model of Totem rings that satisfies every property and generates traces for testing the checker. It
+ * simulates load, lost and late messages, partitions, merges, restarts, and crashes before, in and between
+ * configurations. Deterministic for a seed.
  */
 final class ModelCluster {
     private static final int STEP = 4;
@@ -24,8 +25,10 @@ final class ModelCluster {
     private long ringSeq = STEP;
 
     /**
-     * @param firstSeq number of the first message of each ring
-     * @param firstTokenSeq number of the first token of each ring
+     * Creates a model with {@code count} nodes.
+     *
+     * @param firstSeq the sequence number of each ring's first message
+     * @param firstTokenSeq the sequence number of each ring's first token
      */
     ModelCluster(final long seed, final int count, final int firstSeq, final int firstTokenSeq) {
         choice = new Random(seed);
@@ -37,7 +40,7 @@ final class ModelCluster {
         nodes.forEach(this::start);
     }
 
-    /** A settled trace of some changes with load between them. */
+    /** Generates a settled trace of several membership changes with load between them. */
     static Trace settled(final long seed, final int changes, final int load) {
         return settled(seed, changes, load, 1, 1);
     }
@@ -58,7 +61,7 @@ final class ModelCluster {
         return ringSeq;
     }
 
-    /** Alone in a regular configuration, or with none yet, as after a start of corosync's. */
+    /** Starts a node, either alone in a regular configuration or, like a newly started corosync, without one. */
     private void start(final ModelNode node) {
         node.start();
         if (choice.nextBoolean()) {
@@ -75,7 +78,7 @@ final class ModelCluster {
         node.trace.quorum(ring.rep, ring.seq, 2 * ring.members.size() > nodes.size(), false);
     }
 
-    /** So many visits of tokens: members send, receive some, deliver some. */
+    /** Simulates token visits, in which members send, receive and deliver some messages. */
     void load(final int visits) {
         for (int i = 0; i < visits; i++) {
             final ModelNode node = nodes.get(choice.nextInt(nodes.size()));
@@ -105,7 +108,7 @@ final class ModelCluster {
         }
     }
 
-    /** Some fail, some start, the others form new rings. */
+    /** Fails and starts some nodes at random, and forms new rings from the running ones. */
     void change() {
         for (final ModelNode node : nodes) {
             if (!node.alive && choice.nextInt(3) != 0) {
@@ -129,7 +132,7 @@ final class ModelCluster {
         });
     }
 
-    /** All who live form one ring, deliver everything and are idle. */
+    /** Merges all nodes into one ring, which delivers everything and becomes idle. */
     void settle(final int load) {
         nodes.stream().filter(node -> !node.alive).forEach(this::start);
         form(nodes, Set.of());
@@ -148,7 +151,7 @@ final class ModelCluster {
         members.stream().filter(node -> node.alive).forEach(node -> enter(node, next));
     }
 
-    /** Those who come from one ring give each other what they have, and deliver what remains of it. */
+    /** Simulates recovery: members from the same old ring exchange their messages and deliver the remaining ones. */
     private void leave(final List<ModelNode> part, final ModelRing next, final Set<ModelNode> dying) {
         final int[] ids = part.stream().mapToInt(node -> node.id).toArray();
         part.forEach(node -> node.trace.gather());
@@ -179,7 +182,7 @@ final class ModelCluster {
             final int count = dying.contains(node) ? choice.nextInt(rest.size() + 1) : rest.size();
             rest.subList(0, count).forEach(node::deliverOne);
         }
-        // What one has of the others is acknowledged on the old ring, too: nobody of another part may take it for
+        // Recovered messages also count as acknowledged on the old ring, so that no other partition treats them as
         // missing.
         part.forEach(node -> node.received.or(all));
         fail(part, dying);

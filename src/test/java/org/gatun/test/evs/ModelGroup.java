@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.gatun.ipc.message.CpgMessages;
 
 /**
- * A model of clients of one process group on nodes that part and meet, which keeps every promise and writes what the
- * clients see. Everything comes from a seed.
+ * A reference model of one process group's clients on nodes that partition and merge. It satisfies every property and
+ * generates client traces for testing the checker. Deterministic for a seed.
  */
 final class ModelGroup {
     final Trace trace = new Trace();
@@ -22,7 +22,7 @@ final class ModelGroup {
     private int pids = 100;
     private long ringSeq;
 
-    /** Nodes that are one ring, their clients, and what these still have to be told, in one order. */
+    /** A partition: the nodes of one ring, their clients, and their pending deliveries in order. */
     private static final class Part {
         final TreeSet<Integer> nodes = new TreeSet<>();
         final TreeSet<Long> members =
@@ -48,7 +48,7 @@ final class ModelGroup {
         }
     }
 
-    /** A settled trace of some changes with joins, leaves and messages between them. */
+    /** Generates a settled trace of several ring changes with joins, leaves and messages between them. */
     static Trace settled(final long seed, final int changes, final int load) {
         final ModelGroup model = new ModelGroup(seed, 2 + (int) (seed % 4));
         for (int i = 0; i < changes; i++) {
@@ -135,7 +135,7 @@ final class ModelGroup {
         }
     }
 
-    /** Nodes fail, part and meet. */
+    /** Fails a node at random, and repartitions the nodes. */
     private void change(final int count) {
         final Map<Integer, Part> before = new LinkedHashMap<>();
         for (final Part part : parts) {

@@ -8,7 +8,7 @@ final class ModelNode {
     final ProcessTrace trace;
     boolean alive;
     ModelRing ring;
-    /** By place in the ring's order. */
+    /** The messages received, by position in the ring's order. */
     BitSet received = new BitSet();
     private int delivered;
     private int passedAru;
@@ -37,7 +37,7 @@ final class ModelNode {
         trace.regular(next.rep, next.seq, next.memberIds());
     }
 
-    /** A node that is alone keeps its token to itself. */
+    /** Returns whether token events are recorded, which they are not for a node that is alone. */
     private boolean isSeen() {
         return ring.members.size() > 1;
     }
@@ -64,7 +64,7 @@ final class ModelNode {
         }
     }
 
-    /** Sends a message again, if it has it. */
+    /** Retransmits a message if this node has it. */
     void repeat(final int position) {
         if (received.get(position)) {
             final ModelRing.Message message = ring.messages.get(position);
@@ -85,7 +85,7 @@ final class ModelNode {
         return ring.deliverable(received.nextClearBit(0));
     }
 
-    /** Delivers up to a place in the order. */
+    /** Delivers all messages before the given position. */
     void deliver(final int end) {
         while (delivered < end) {
             deliverOne(delivered++);

@@ -5,24 +5,27 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A ring of a {@link ModelCluster} with all messages in their order. */
+/** A ring of a {@link ModelCluster}, with all its messages in order. */
 final class ModelRing {
-    /** A message at its place in the order. */
+    /** A message in the ring's order. */
     record Message(ModelNode sender, int incarnation, long counter, boolean safe, long hash) {
     }
 
     final int rep;
     final long seq;
     final List<ModelNode> members;
-    /** Those who have entered and not left. */
+    /** The members that have installed the ring and not left it. */
     final List<ModelNode> present = new ArrayList<>();
     final List<Message> messages = new ArrayList<>();
-    /** Number of the token that is under way, and the aru that it has. */
+    /** The sequence number of the circulating token. The next field is its aru. */
     int tokenSeq;
     int aru;
     private final int firstSeq;
     private int turn;
-    /** What those have received who left or failed; nothing for those who never entered. */
+    /**
+     * The length of the prefix that each member has received, kept after it leaves or fails. Members that never
+     * installed the ring have no entry.
+     */
     private final Map<ModelNode, Integer> acknowledged = new LinkedHashMap<>();
 
     ModelRing(final int rep, final long seq, final List<ModelNode> members, final int firstSeq,
@@ -39,7 +42,7 @@ final class ModelRing {
         return present.get(turn++ % present.size());
     }
 
-    /** The lowest of what those who are there have received. */
+    /** Returns the highest sequence number up to which all present members have received. */
     int received() {
         return firstSeq - 1 + present.stream().mapToInt(node -> node.received.nextClearBit(0)).min().orElse(0);
     }
@@ -61,7 +64,8 @@ final class ModelRing {
     }
 
     /**
-     * How many of the first messages may be delivered in the regular configuration: safe ones only when all have them.
+     * Returns how many messages may be delivered in the regular configuration. A safe message needs all members to have
+     * it.
      */
     int deliverable(final int received) {
         present.forEach(node -> acknowledge(node, node.received.nextClearBit(0)));

@@ -14,12 +14,12 @@ import java.util.stream.Stream;
 import org.gatun.ipc.message.CpgMessages;
 
 /**
- * Turns what {@code observer.c} recorded, on engines of any kind, into the trace of the clients of one group. Clients
- * see neither the ring's tokens and numbers nor whether nodes synchronise: only C1 to C8 are judged of such a trace.
- * Not thread-safe.
+ * Converts the recordings of {@code observer.c}, on any engine, into a trace of one group's clients. Clients see
+ * neither tokens nor sequence numbers nor synchronization, so only C1 to C8 can be checked on such a trace. Not
+ * thread-safe.
  *
- * <p>A recording without an end is that of a process that was killed; its last send, where the answer is missing, may
- * have been taken.
+ * <p>A recording without a final event comes from a killed process. Its last send may have been accepted even though
+ * the result is missing.
  */
 public final class ObservedTrace {
     private static final String SUFFIX = ".observed";
@@ -47,18 +47,18 @@ public final class ObservedTrace {
     }
 
     /**
-     * Reads all recordings of a directory.
+     * Reads all recordings in a directory.
      *
-     * @throws IOException where a file cannot be read or has a line that is none: the message has file and line
+     * @throws IOException if a file cannot be read or has an invalid line; the message names the file and line
      */
     public static Trace read(final Path directory, final String group) throws IOException {
         return read(directory, group, ToldByEngine.NOTHING);
     }
 
     /**
-     * As {@link #read(Path, String)}.
+     * Like {@link #read(Path, String)}, allowing for known bugs of C engines.
      *
-     * @param engines what is not judged
+     * @param engines which engines are Gatun, and the rings that are exempt from checks
      */
     public static Trace read(final Path directory, final String group, final ToldByEngine engines) throws IOException {
         final List<Path> files;
@@ -156,7 +156,7 @@ public final class ObservedTrace {
         client.view(group, in.rep(), in.seq(), members, left, joined);
     }
 
-    /** The next event is the first with a ring. */
+    /** Applies a ring's exemptions to the next event, which is the first in that ring. */
     private void begins(final ConfigurationId next) {
         if (untold.contains(next)) {
             client.untold();
@@ -166,7 +166,10 @@ public final class ObservedTrace {
         }
     }
 
-    /** The ring of a view that comes with it, or is the first: it is reported after the view. */
+    /**
+     * Returns the next ring in the recording. The first view, and a view caused by a ring change, are recorded before
+     * their ring.
+     */
     private ConfigurationId nextRing(final int line) {
         return lines.stream().skip(line).filter(next -> next.startsWith("ring ")).findFirst()
             .map(next -> ring(next.split(" ")))

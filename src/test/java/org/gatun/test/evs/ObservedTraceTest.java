@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Recordings of {@code observer.c} as a trace for the checker. */
+/** Tests the conversion and checking of {@code observer.c} recordings. */
 final class ObservedTraceTest {
     private static final String ONE = """
         join
@@ -104,7 +104,7 @@ final class ObservedTraceTest {
         assertTrue(check(one, TWO, THREE_LOST_WITH_ITS_ENGINE).violated().contains(Property.C2));
     }
 
-    /** A recording that is not what its engine did must be found. */
+    /** The checker must detect a recording that has been tampered with. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         got 3 33 0 c0;got 1 11 0 a0;         | got 1 11 0 a0;got 3 33 0 c0;   | C4
@@ -146,10 +146,7 @@ final class ObservedTraceTest {
         assertTrue(message.startsWith(file + ":"), message);
     }
 
-    /**
-     * A process on node 1 that was there before process 2:22 joined, and got two messages of node 3, that both do not
-     * have.
-     */
+    /** Returns a recording with the given start and deliveries, after which node 3 leaves and the client settles. */
     private static String withMessages(final String before, final String messages) {
         return "join\n" + before + messages + "view 1:11,2:22 3:33/3 -\nring 1.c 1,2\nsettled\n";
     }
@@ -180,8 +177,8 @@ final class ObservedTraceTest {
     }
 
     /**
-     * Node 2 may have left and come back between two rings that had it; a client is told of that if a process of node 2
-     * was in the group.
+     * Node 2 may have left and rejoined between two rings that include it. A client learns of that only if a process of
+     * node 2 was in the group.
      */
     @Test
     void shouldTakeNodesForTogetherOnlyWhereAClientWouldKnowOtherwise() throws IOException {
@@ -234,7 +231,7 @@ final class ObservedTraceTest {
         return Checker.check(ObservedTrace.read(directory, "chaos", engines));
     }
 
-    /** The client of node 3, which came to the others, does not see that the one of node 2 leaves. */
+    /** The client on node 3, which has just merged with the others, does not see the client on node 2 leave. */
     private Report checkGhost(final String sent, final String got) throws IOException {
         return check("join\nview 1:11,2:22 - 1:11/1\nring 1.4 1,2\nview 1:11,2:22,3:33 - 3:33/4\nring 1.8 1,2,3\n" + got
                 + "view 1:11,3:33 2:22/2 -\nsettled\n",
@@ -249,7 +246,7 @@ final class ObservedTraceTest {
         assertEquals(EnumSet.of(Property.C7), checkGhost("send 0 b0\ntaken\n", "got 2 22 0 b0\n").violated());
     }
 
-    /** corosync tells of the end of any process, also of one that has left with its node before. */
+    /** C corosync reports the exit of any process, even one that has already left with its node. */
     @Test
     void shouldLetACorosyncTellOfTheEndOfAProcessThatWasNotToldOf() throws IOException {
         check("join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\nview 1:11,2:22 3:33/3 -\nring 1.c 1,2\nview 1:11,2:22 3:33/5 -\nsettled\n",
@@ -267,8 +264,8 @@ final class ObservedTraceTest {
     }
 
     /**
-     * The client of node 3, which came to the others, does not see that another one of node 2 joins, or leaves and
-     * joins again.
+     * The client on node 3, which has just merged with the others, does not see a second client on node 2 join, or
+     * leave and rejoin.
      */
     private Set<Property> violatedBySecondClient(final boolean again, final String sent, final String got)
         throws IOException {

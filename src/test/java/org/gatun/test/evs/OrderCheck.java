@@ -3,7 +3,10 @@ package org.gatun.test.evs;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whether a virtual global time exists: no cycle among the events, with changes and deliveries each as one moment. */
+/**
+ * Checks that a global virtual time exists: the event graph must have no cycle when each configuration change and each
+ * message's deliveries count as one instant.
+ */
 final class OrderCheck {
     private final History history;
     private final Report report;
@@ -14,10 +17,10 @@ final class OrderCheck {
     }
 
     /**
-     * Judges the order.
+     * Checks the order and reports a shortest cycle if there is one.
      *
-     * @param order of the merged graph, {@link Digraph#order}
-     * @return whether there is one
+     * @param order the topological order of the merged graph; see {@link Digraph#order}
+     * @return true if the graph has no cycle
      */
     boolean run(final EventGraph merged, final int[] order) {
         count();

@@ -5,9 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Primary components, which are the regular configurations that a member reports quorate: those without a common member
- * must be ordered, and of two consecutive ones the later keeps a member of the former, unless an operator says
- * otherwise.
+ * Checks primary components, the regular configurations that a member reports as quorate. Disjoint ones must be
+ * ordered, and consecutive ones must share a member unless an operator forced quorum.
  */
 final class PrimaryCheck {
     private final History history;
@@ -19,7 +18,11 @@ final class PrimaryCheck {
     private record Primary(int configuration, EventRef reported, boolean override) {
     }
 
-    /** @param order of the events' merged graph, which has no cycle */
+    /**
+     * Creates the check.
+     *
+     * @param order the topological order of the merged event graph, which has no cycle
+     */
     PrimaryCheck(final History history, final Report report, final Digraph graph, final int[] order) {
         this.history = history;
         this.report = report;
@@ -51,7 +54,7 @@ final class PrimaryCheck {
         }
     }
 
-    /** In the order of their configurations in the graph. */
+    /** Returns the primary components in topological order. */
     private List<Primary> primaries() {
         final Primary[] found = new Primary[history.trace.configurationCount()];
         for (final ProcessTrace process : history.processes) {

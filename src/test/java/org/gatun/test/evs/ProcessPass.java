@@ -2,7 +2,7 @@ package org.gatun.test.evs;
 
 import java.util.Arrays;
 
-/** The walk along one process's events, from the first to the last, with its current configuration. */
+/** One pass over a process's events that tracks its current configuration and checks each event against it. */
 final class ProcessPass {
     private final History history;
     private final Messages messages;
@@ -115,7 +115,10 @@ final class ProcessPass {
         count = 0;
     }
 
-    /** A transitional one leaves the ring that the process is in, and leads to the one that it names. */
+    /**
+     * Returns whether a configuration may follow the current one. A transitional configuration must start from the
+     * current ring and lead to the new ring in its id.
+     */
     private boolean follows(final int next) {
         if (current == Trace.NONE) {
             return true;

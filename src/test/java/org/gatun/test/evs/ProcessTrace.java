@@ -4,15 +4,15 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * The events of one process over all its incarnations, in their order. Recording takes no object: an event is a few
- * words in an array that grows. Record an event before the application's call-back runs, or a crash inside makes a hole
- * of a delivery. Not thread-safe.
+ * The ordered events of one process across all its incarnations. Recording allocates no objects: each event is a few
+ * words in a growing array. Record an event before running the application's callback, or a crash in the callback would
+ * look like a missed delivery. Not thread-safe.
  */
 public final class ProcessTrace {
-    /** Words of each event: kind, place (incarnation, index), and those of its fields. */
+    /** Words per event: its kind, its position (incarnation and index), and its fields. */
     static final int WORDS = 8;
     static final int HEADER = 2;
-    /** Bits of a message's counter; its epoch is above. */
+    /** Number of bits of a message's counter. The epoch occupies the bits above. */
     private static final int COUNTER_BITS = 48;
     private static final long LOW = 0xffff_ffffL;
     private static final EventKind[] KINDS = EventKind.values();
@@ -23,7 +23,7 @@ public final class ProcessTrace {
     private int size;
     private final BitSet untold = new BitSet();
     private int incompleteFrom = Integer.MAX_VALUE;
-    /** Lists, each by its start and length. */
+    /** Storage for list-valued fields, which events reference by start and length. */
     private long[] lists = new long[64];
     private int listsLength;
     private int incarnation;
@@ -50,7 +50,8 @@ public final class ProcessTrace {
     }
 
     /**
-     * The process starts, or starts again: {@code incarnation} is above all before. A process that never starts has 0.
+     * Records that the process starts or restarts. {@code incarnation} must exceed all earlier ones, and is 0 if this
+     * is never called.
      */
     public void begin(final int incarnation) {
         this.incarnation = incarnation;
@@ -58,19 +59,20 @@ public final class ProcessTrace {
         current = Trace.NONE;
     }
 
-    /** A regular configuration is delivered. */
+    /** Records the delivery of a regular configuration. */
     public void regular(final int rep, final long seq, final int... members) {
         install(ring(rep, seq), members);
     }
 
     /**
-     * A transitional configuration is delivered: the way from the old ring to the new one of those who go it together.
+     * Records the delivery of a transitional configuration, whose members move from the old ring to the new one
+     * together.
      */
     public void transitional(final int rep, final long seq, final int oldRep, final long oldSeq, final int... members) {
         install(trace.number(ConfigurationId.transitional(rep, seq, oldRep, oldSeq)), members);
     }
 
-    /** {@link Trace#ringNumber}, without a search for the ring that was named last. */
+    /** Same as {@link Trace#ringNumber}, but caches the most recently used ring. */
     public int ringNumber(final int rep, final long seq) {
         return ring(rep, seq);
     }
@@ -84,14 +86,14 @@ public final class ProcessTrace {
     }
 
     /**
-     * A message of this process gets its sequence number, in the configuration that is current.
+     * Records that a message of this process gets its sequence number in the current configuration.
      *
-     * @param epoch what tells equal counters of this process apart: its incarnation, or {@link Trace#ringNumber}; up to
-     *     65535, and all who name the message take the same
-     * @param counter names the message within the epoch; up to 2^48 - 1
-     * @param seq sequence number on the ring; its lower 32 bits count
-     * @param safe asked to be delivered only when all have it
-     * @param hash of the bytes
+     * @param epoch distinguishes equal counters of this process: its incarnation, or a {@link Trace#ringNumber}; at
+     *     most 65535, and the same in every event of the message
+     * @param counter identifies the message within the epoch; at most 2^48 - 1
+     * @param seq the sequence number on the ring, of which the low 32 bits are used
+     * @param safe whether safe delivery was requested
+     * @param hash a hash of the payload
      */
     public void send(final int epoch, final long counter, final long seq, final boolean safe, final long hash) {
         final int at = addMessage(EventKind.SEND, id, epoch, counter, seq);
@@ -99,33 +101,33 @@ public final class ProcessTrace {
         words[at + 7] = hash;
     }
 
-    /** A message is delivered in the configuration that is current; parameters as in {@link #send}, of the origin. */
+    /**
+     * Records a delivery in the current configuration. The parameters are those that the origin passed to
+     * {@link #send}.
+     */
     public void deliver(final int origin, final int epoch, final long counter, final long seq, final long hash) {
         final int at = addMessage(EventKind.DLV, Integer.toUnsignedLong(origin), epoch, counter, seq);
         words[at + 6] = hash;
     }
 
     /**
-     * The process has been ended, by a crash or in order. To be told by whoever ended it; {@link #begin} comes next, if
-     * ever.
+     * Records that the process crashed or shut down. Called by the test that stopped it. Only {@link #begin} may
+     * follow.
      */
     public void fail() {
         final int at = add(EventKind.FAIL);
         words[at + 2] = current;
     }
 
-    /**
-     * The faults are over: this process has had its configuration for long and its ring is idle. To be told by the
-     * harness.
-     */
+    /** Records that faults have ended, the configuration is stable and the ring is idle. Called by the test harness. */
     public void settled() {
         add(EventKind.SETTLED);
     }
 
     /**
-     * The process reports a regular configuration quorate, or not: the one that it is in or was in.
+     * Records whether the process reports its current or an earlier regular configuration as quorate.
      *
-     * @param override by an operator's decision: lowered expected votes, forced quorum
+     * @param override whether an operator forced the result, for example by lowering the expected votes
      */
     public void quorum(final int rep, final long seq, final boolean quorate, final boolean override) {
         final int at = add(EventKind.QUORUM);
@@ -134,22 +136,22 @@ public final class ProcessTrace {
         words[at + 4] = override ? 1 : 0;
     }
 
-    /** The process leaves the operational state. */
+    /** Records that the process leaves the operational state. */
     public void gather() {
         add(EventKind.GATHER);
     }
 
     /**
-     * A token is accepted, with what it carried when it came; a token that is dropped is no event.
+     * Records an accepted token with its fields as received. Dropped tokens are not recorded.
      *
-     * @param seq highest number given to a message
-     * @param aru up to where all have received
+     * @param seq the highest sequence number assigned to a message
+     * @param aru the sequence number up to which all members have received
      */
     public void token(final int rep, final long ringSeq, final long tokenSeq, final long seq, final long aru) {
         addToken(EventKind.TOKEN, rep, ringSeq, tokenSeq, seq, aru);
     }
 
-    /** The token goes on, after what is sent on this visit; one that is sent again is no event. */
+    /** Records that the token is forwarded after this visit's sends. Token retransmissions are not recorded. */
     public void passToken(final int rep, final long ringSeq, final long tokenSeq, final long seq, final long aru) {
         addToken(EventKind.PASS, rep, ringSeq, tokenSeq, seq, aru);
     }
@@ -163,7 +165,7 @@ public final class ProcessTrace {
         words[at + 5] = aru & LOW;
     }
 
-    /** A message goes out again, its own or another's; parameters as in {@link #deliver}. */
+    /** Records the retransmission of any process's message. The parameters are as in {@link #deliver}. */
     public void repeat(final int origin, final int epoch, final long counter, final int rep,
         final long ringSeq, final long seq,
             final long hash) {
@@ -175,7 +177,7 @@ public final class ProcessTrace {
         words[at + 6] = hash;
     }
 
-    /** A request for one message is added to the token. */
+    /** Records that a retransmit request for one message is added to the token. */
     public void ask(final int rep, final long ringSeq, final long seq, final long ownAru) {
         final int at = add(EventKind.ASK);
         words[at + 2] = ring(rep, ringSeq);
@@ -183,7 +185,7 @@ public final class ProcessTrace {
         words[at + 4] = ownAru & LOW;
     }
 
-    /** The messages up to a number are given up: nobody can ask for them any more. */
+    /** Records that the messages up to a sequence number are released and can no longer be retransmitted. */
     public void discard(final int rep, final long ringSeq, final long seq) {
         final int at = add(EventKind.DISCARD);
         words[at + 2] = ring(rep, ringSeq);
@@ -191,8 +193,8 @@ public final class ProcessTrace {
     }
 
     /**
-     * What flow control keeps to: most messages, sent or repeated, of a rotation of the token and of a visit. Once for
-     * an incarnation.
+     * Records the flow control limits, once per incarnation: the maximum number of new and retransmitted messages per
+     * token rotation and per visit.
      */
     public void limits(final int rotation, final int visit) {
         final int at = add(EventKind.LIMITS);
@@ -200,27 +202,27 @@ public final class ProcessTrace {
         words[at + 3] = visit;
     }
 
-    /** The client joins a group, by a call that succeeds. */
+    /** Records a client's successful call to join a group. */
     public void join(final int group) {
         words(EventKind.JOIN, group);
     }
 
-    /** The client leaves its group by a call; {@link #end} says that it ended without. */
+    /** Records a client's call to leave its group. Use {@link #end} if it exited without leaving. */
     public void leave(final int group) {
         words(EventKind.LEAVE, group);
     }
 
-    /** The client's process ended; {@link #fail} says that its node did. */
+    /** Records that the client's process exited. Use {@link #fail} if its node failed. */
     public void end() {
         words(EventKind.END);
     }
 
     /**
-     * The members of a group changed.
+     * Records a change of a group's membership.
      *
-     * @param rep with {@code ringSeq} the ring that the node was in then; both 0 where that is not known
-     * @param members by {@link Member#id}, in the order of the call-back
-     * @param left by {@link Member#because}, in the order of the call-back, as {@code joined}
+     * @param rep with {@code ringSeq}, the node's ring at that time; both are 0 if it is unknown
+     * @param members the ids from {@link Member#id}, in callback order
+     * @param left the ids from {@link Member#because}, in callback order, as for {@code joined}
      */
     public void view(final int group, final int rep, final long ringSeq, final long[] members, final long[] left,
         final long[] joined) {
@@ -230,60 +232,63 @@ public final class ProcessTrace {
             ofMembers, ofLeft, list(joined));
     }
 
-    /** The next event is the first since nodes left and came back of which the client was not told. */
+    /** Marks the next event as the first after nodes left and rejoined without the client being notified. */
     public void untold() {
         untold.set(size);
     }
 
-    /** Whether {@link #untold} was said of one of these events, {@code to} included. */
+    /** Returns whether {@link #untold} marked an event in this range, including {@code to}. */
     boolean isUntold(final int from, final int to) {
         final int next = untold.nextSetBit(from);
         return next >= 0 && next <= to;
     }
 
-    /** With the next event the client lacks messages of the ring before, joins and leaves of processes among them. */
+    /**
+     * Marks that from the next event on, the client lacks messages of the previous ring, including process joins and
+     * leaves.
+     */
     public void incomplete() {
         untold();
         incompleteFrom = Math.min(incompleteFrom, size);
     }
 
-    /** Whether {@link #incomplete} was said of an event up to this one. */
+    /** Returns whether {@link #incomplete} marked this event or an earlier one. */
     boolean isIncomplete(final int event) {
         return incompleteFrom <= event;
     }
 
-    /** The ring change call-back. */
+    /** Records the ring change callback. */
     public void ringChange(final int rep, final long ringSeq, final int... nodes) {
         final long ofNodes = list(nodes);
         words(EventKind.RINGCHANGE, ring(rep, ringSeq), ofNodes);
     }
 
-    /** The quorum service's notification. */
+    /** Records a notification from the quorum service. */
     public void quorumRing(final int rep, final long ringSeq) {
         words(EventKind.QUORUMRING, ring(rep, ringSeq));
     }
 
     /**
-     * A send is taken.
+     * Records that the engine accepted a send.
      *
-     * @param counter names the message among those of this client
-     * @param synchronising the services of the node are not in step with those of the other members yet
+     * @param counter identifies the message among this client's messages
+     * @param synchronising whether the node's services are still synchronizing with the other members
      */
     public void accepted(final int group, final long counter, final long hash, final boolean synchronising) {
         words(EventKind.ACCEPTED, group, id, tag(0, counter), hash, synchronising ? 1 : 0);
     }
 
-    /** A send is refused. */
+    /** Records that the engine rejected a send. */
     public void refused(final int group, final boolean synchronising) {
         words(EventKind.REFUSED, group, synchronising ? 1 : 0);
     }
 
-    /** A message comes; counter and hash as its sender has them. */
+    /** Records the delivery of a group message, with the counter and hash that its sender recorded. */
     public void got(final int group, final int nodeId, final int pid, final long counter, final long hash) {
         words(EventKind.GOT, group, Member.id(nodeId, pid), tag(0, counter), hash);
     }
 
-    /** Adds an event of these words; those that grow the lists are to be made before. */
+    /** Appends an event with these field words. Store any lists first. */
     private void words(final EventKind kind, final long... fields) {
         final int at = add(kind);
         System.arraycopy(fields, 0, words, at + HEADER, fields.length);
@@ -326,7 +331,7 @@ public final class ProcessTrace {
         return (long) incarnation << 32 | index;
     }
 
-    /** The number of a ring: the last one asked for is remembered. */
+    /** Returns the number of a ring, caching the last lookup. */
     private int ring(final int rep, final long seq) {
         if (ring == Trace.NONE || rep != ringRep || seq != ringSeq) {
             ring = trace.number(ConfigurationId.regular(rep, seq));
@@ -351,14 +356,14 @@ public final class ProcessTrace {
         return (long) listsLength << 32 | length;
     }
 
-    /** Appends an event as it is, its place too; for the reader and for tests that falsify. */
+    /** Appends an event verbatim, including its position. For the parser and for tests that falsify traces. */
     void append(final EventKind kind, final int itsIncarnation, final int itsIndex, final long[] fields) {
         final int at = add(kind);
         words[at + 1] = place(itsIncarnation, itsIndex);
         System.arraycopy(fields, 0, words, at + HEADER, fields.length);
     }
 
-    /** Keeps a list and gives what an event's field has to hold. */
+    /** Stores a list and returns the reference to put in an event's field. */
     long list(final long[] entries) {
         final long reference = reserve(entries.length);
         System.arraycopy(entries, 0, lists, listsLength, entries.length);
@@ -370,7 +375,7 @@ public final class ProcessTrace {
         return id;
     }
 
-    /** How many events there are. */
+    /** Returns the number of events. */
     public int size() {
         return size;
     }
@@ -387,12 +392,12 @@ public final class ProcessTrace {
         return (int) words[event * WORDS + 1];
     }
 
-    /** The first word of a field. */
+    /** Returns the first word of a field. */
     long get(final int event, final Field field) {
         return words[event * WORDS + kind(event).slot(field)];
     }
 
-    /** The second word of a message's name: epoch and counter. */
+    /** Returns the second word of a message id, which holds the epoch and counter. */
     long tag(final int event) {
         return words[event * WORDS + kind(event).slot(Field.M) + 1];
     }
@@ -401,7 +406,7 @@ public final class ProcessTrace {
         return (int) get(event, field);
     }
 
-    /** A copy of a field that is a list. */
+    /** Returns a copy of a list-valued field. */
     long[] entries(final int event, final Field field) {
         final long reference = get(event, field);
         final int start = (int) (reference >>> 32);
@@ -412,7 +417,7 @@ public final class ProcessTrace {
         return trace;
     }
 
-    /** The event as a line of a trace file. */
+    /** Formats an event as a line of a trace file. */
     String line(final int event) {
         return EventText.line(this, event);
     }

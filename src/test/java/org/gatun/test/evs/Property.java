@@ -1,23 +1,25 @@
 package org.gatun.test.evs;
 
 /**
- * What is checked. Those with a number are extended virtual synchrony's; the others are promises of the ring's that it
- * rests on.
+ * The properties that the checker verifies. The numbered ones are those of extended virtual synchrony; the others are
+ * guarantees of the ring below it and of the process groups above it.
  */
 public enum Property {
-    /** Nothing is before itself through others. */
+    /** No event transitively precedes itself. */
     PARTIAL_ORDER("1.1", "precedence is a partial order"),
-    /** Indices without gap; an incarnation starts when the one before has failed. */
+    /** Event indices have no gaps, and an incarnation starts only after the previous one has failed. */
     SEQUENTIAL("1.2", "a process is sequential"),
-    /** A delivered message was sent, in the regular configuration that it is delivered in or right after. */
+    /** A delivered message was sent in the regular configuration in or right after which it is delivered. */
     SENT("1.3", "nothing comes from nowhere"),
-    /** Sent once, by one process, in a regular configuration; delivered once at most by each. */
+    /**
+     * A message is sent once, by one process, in a regular configuration, and each process delivers it at most once.
+     */
     ONCE("1.4", "once only"),
-    /** Those left in a configuration are all in it to the last. */
+    /** All members of a process's final configuration end in that configuration. */
     LAST_CONFIGURATION("2.1", "agreement on the last configuration", true),
-    /** An event is in the configuration that its process is in, and the process belongs to it. */
+    /** An event occurs in its process's current configuration, and the process is a member of it. */
     CLAIMED_CONFIGURATION("2.2", "events belong to the configuration they claim"),
-    /** What is before or after a change at one process is so at all. */
+    /** What precedes or follows a configuration change at one process does so at all processes. */
     ONE_MOMENT("2.3/2.4", "a change is one moment for all"),
     SELF_DELIVERY("3", "self-delivery", true),
     FAILURE_ATOMICITY("4", "those who travel together have seen the same"),
@@ -29,27 +31,30 @@ public enum Property {
     SAFE_INSTALLED("7.2", "safe in a regular configuration: all have installed it", true),
     PRIMARY_UNIQUE("2.8-U", "primary components are ordered"),
     PRIMARY_CONTINUOUS("2.8-C", "consecutive primary components share a member"),
-    /** All who install a configuration agree on its members. */
+    /** All processes that install a configuration agree on its members. */
     CONSENSUS("consensus", "one set of members for a configuration"),
-    /** A process installs a configuration once at most, and an identifier stands for one. */
+    /** A process installs a configuration at most once, and an id identifies one configuration. */
     UNIQUE_CONFIGURATION("uniqueness", "a configuration is installed once"),
-    /** In the last configuration, idle, all have delivered the same. */
+    /** Once idle, all members of the final configuration have delivered the same messages. */
     RELIABLE("reliability", "all of the last configuration have delivered the same", true),
-    /** The order of deliveries is that of the numbers. */
+    /** Messages are delivered in sequence number order. */
     RING_ORDER("order", "a ring's messages are delivered by growing number"),
-    /** A sequence number of a ring stands for one message: same sender, same bytes, everywhere. */
+    /** A ring's sequence number identifies one message, with the same sender and payload everywhere. */
     ONE_MESSAGE_A_NUMBER("G1", "a sequence number names one message"),
     RINGS_GROW("G2", "ring ids grow, over restarts too"),
-    /** Numbers are given by the token's holder only, from the token's on without gap. */
+    /** Only the token holder assigns sequence numbers, continuing from the token's without gaps. */
     HOLDER_NUMBERS("G3", "the token's holder numbers messages"),
     TOKENS_GROW("G4", "token numbers grow"),
-    /** A token's aru is not above its seq; what is given up is not above the lowest aru of two visits in a row. */
+    /**
+     * A token's aru does not exceed its seq, and messages are released only up to the lower aru of two consecutive
+     * visits.
+     */
     STABLE("G5", "all have received what counts as received by all"),
-    /** A request is for a number above the own aru, up to the token's, on the token's ring. */
+    /** A retransmit request is for the token's ring and for a number above the process's aru, up to the token's seq. */
     REQUESTS("G6", "what is asked for is missing"),
     WINDOWS("G7", "the windows of a visit and of a rotation are kept"),
     NO_SEND_BETWEEN("G8", "nothing is sent between two regular configurations"),
-    /** Judged by {@link Report#compareStart}. */
+    /** The results do not depend on the initial sequence numbers. Checked by {@link Report#compareStart}. */
     ANY_START("G9", "the verdicts are the same wherever numbers start"),
     C1("C1", "views add up"),
     C2("C2", "reasons fit"),
@@ -63,7 +68,7 @@ public enum Property {
 
     final String number;
     final String title;
-    /** Cannot be judged before the faults are over and all is idle. */
+    /** Whether the property can be checked only after faults have ended and the system is idle. */
     final boolean needsSettled;
 
     Property(final String number, final String title) {

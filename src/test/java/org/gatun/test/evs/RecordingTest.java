@@ -7,7 +7,7 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
-/** What it costs to record. */
+/** Tests the cost of recording and the reuse of a trace. */
 final class RecordingTest {
     private static final int EVENTS = 20_000;
 
@@ -24,10 +24,7 @@ final class RecordingTest {
         }
     }
 
-    /**
-     * Once there is room for a run, the events of the next one take no memory; what is left are the names of its
-     * configurations.
-     */
+    /** Once the buffers are large enough for a run, the next run allocates only its configuration ids. */
     @Test
     void shouldTakeNoMemoryForAnEvent() {
         final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

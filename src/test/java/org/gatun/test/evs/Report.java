@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The verdicts on one trace, or on the sum of many: for each property how often its premise occurred, how often it was
- * broken, and the first witness. One thread.
+ * The checker's results for one or more traces: for each property, how often it applied, how often it was violated, and
+ * the first counterexample. Not thread-safe.
  */
 public final class Report {
     private final long[] exercised = new long[Property.values().length];
@@ -25,7 +25,7 @@ public final class Report {
         exercised[property.ordinal()] += times;
     }
 
-    /** Counts a break; the first one's sentence and events are kept. */
+    /** Counts a violation. Keeps the description and events of the first one. */
     void broken(final Property property, final String what, final EventRef... events) {
         if (broken[property.ordinal()]++ == 0) {
             final List<String> lines = new ArrayList<>();
@@ -37,14 +37,14 @@ public final class Report {
         }
     }
 
-    /** Counts a break, with the lines of its witness. */
+    /** Counts a violation, with its counterexample given as lines. */
     void broken(final Property property, final List<String> lines) {
         if (broken[property.ordinal()]++ == 0) {
             witnesses.put(property, List.copyOf(lines));
         }
     }
 
-    /** What needs a settled trace cannot be judged. */
+    /** Marks all properties that need a settled trace as inconclusive. */
     void leaveOpen() {
         for (final Property property : Property.values()) {
             if (property.needsSettled) {
@@ -57,7 +57,7 @@ public final class Report {
         open.add(property);
     }
 
-    /** Takes back what was found of a property that this trace did not promise. */
+    /** Discards the results for a property that this trace is not required to satisfy. */
     public void waive(final Property property) {
         exercised[property.ordinal()] = 0;
         broken[property.ordinal()] = 0;
@@ -74,13 +74,14 @@ public final class Report {
         return exercised[property.ordinal()] == 0 ? Verdict.NOT_EXERCISED : Verdict.HELD;
     }
 
-    /** How often the property's premise occurred. */
+    /** Returns how often the property's precondition occurred. */
     public long exercisedCount(final Property property) {
         return exercised[property.ordinal()];
     }
 
     /**
-     * What broke the property: a sentence, then the events, each as a line of the trace. Empty where it is not broken.
+     * Returns the first counterexample of a property: a description, then the events as trace lines. Empty if the
+     * property was not violated.
      */
     public List<String> witness(final Property property) {
         return witnesses.getOrDefault(property, List.of());
@@ -96,21 +97,28 @@ public final class Report {
         return violated;
     }
 
-    /** Those of the table's lines that speak of broken properties, with their witnesses; empty if there is none. */
+    /**
+     * Returns the table rows of the violated properties with their counterexamples, or an empty string if there are
+     * none.
+     */
     public String broken() {
         final StringBuilder text = new StringBuilder();
         violated().forEach(property -> append(text, property));
         return text.toString();
     }
 
-    /** @throws AssertionError with the whole report, where a property is broken */
+    /**
+     * Asserts that no property was violated.
+     *
+     * @throws AssertionError with the whole report otherwise
+     */
     public void requireHeld() {
         if (!violated().isEmpty()) {
             throw new AssertionError("broken: " + violated() + '\n' + this);
         }
     }
 
-    /** Adds another trace's verdicts. */
+    /** Adds the results for another trace. */
     public void add(final Report other) {
         for (int i = 0; i < exercised.length; i++) {
             exercised[i] += other.exercised[i];
@@ -121,9 +129,9 @@ public final class Report {
     }
 
     /**
-     * Judges {@link Property#ANY_START}.
+     * Checks {@link Property#ANY_START}.
      *
-     * @param other of the same run, but that sequence numbers start elsewhere
+     * @param other the report for the same run with different initial sequence numbers
      */
     public void compareStart(final Report other) {
         for (final Property property : Property.values()) {
@@ -140,8 +148,8 @@ public final class Report {
     }
 
     /**
-     * A table of the properties: number, verdict, how often its premise occurred, name; under those that are broken the
-     * witness.
+     * Returns a table with each property's number, verdict, exercise count and title, and a counterexample under each
+     * violated one.
      */
     @Override
     public String toString() {

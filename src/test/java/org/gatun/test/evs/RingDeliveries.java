@@ -3,8 +3,8 @@ package org.gatun.test.evs;
 import java.util.BitSet;
 
 /**
- * What one process sent and delivered of one ring's messages: from its regular configuration to the end of the
- * transitional one.
+ * Tracks and checks what one process sent and delivered on one ring, from its regular configuration to the end of the
+ * following transitional one.
  */
 final class RingDeliveries {
     private final History history;
@@ -27,7 +27,7 @@ final class RingDeliveries {
         messages = history.messages;
     }
 
-    /** A regular configuration starts. */
+    /** Starts tracking a regular configuration. */
     void open(final int regular) {
         ring = regular;
         delivered.clear();
@@ -37,7 +37,7 @@ final class RingDeliveries {
         highestTransitional = -1;
     }
 
-    /** How many messages of the ring's order have been delivered without a gap. */
+    /** Returns the length of the gap-free prefix of the ring's order that has been delivered. */
     int prefix() {
         return prefix;
     }
@@ -77,10 +77,10 @@ final class RingDeliveries {
     }
 
     /**
-     * Nothing more of the ring comes.
+     * Ends the ring and checks for gaps.
      *
-     * @param lived the process goes on, or is idle for good: its own messages must be there
-     * @param event the event that ends it
+     * @param lived whether the process continues or has settled, in which case it must have delivered its own messages
+     * @param event the event that ends the ring
      */
     void close(final boolean lived, final int event) {
         if (ring == Trace.NONE) {

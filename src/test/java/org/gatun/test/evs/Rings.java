@@ -3,11 +3,11 @@ package org.gatun.test.evs;
 import java.util.Arrays;
 
 /**
- * The order of messages on each ring: positions 0, 1, 2… from the lowest sequence number that any process mentions.
- * Sequence numbers are compared by their difference, so it is all the same where they start and wrap.
+ * The message order of each ring, as positions counted from the lowest sequence number that any process mentions.
+ * Sequence numbers are compared by difference, so their starting value and wraparound do not matter.
  */
 final class Rings {
-    /** No ring of a trace has more messages: a number farther off is wrong. */
+    /** Maximum number of messages on a ring. A sequence number further away is invalid. */
     static final int POSITIONS_MAX = 1 << 22;
 
     private final boolean[] known;
@@ -24,7 +24,7 @@ final class Rings {
         messages = new int[configurations][];
     }
 
-    /** Says whether the number can be one of the ring's. */
+    /** Records a sequence number, and returns whether it is plausible for this ring. */
     boolean mention(final int ring, final int seq) {
         if (!known[ring]) {
             known[ring] = true;
@@ -39,7 +39,10 @@ final class Rings {
         return true;
     }
 
-    /** Where in the ring's order; after all mentions. -1 where the number is not one of the ring's. */
+    /**
+     * Returns a sequence number's position in the ring's order, or -1 if it is outside the ring's range. Call it after
+     * all numbers have been recorded.
+     */
     int position(final int ring, final int seq) {
         final int position = seq - base[ring] - lowest[ring];
         return known[ring] && position >= 0 && position <= highest[ring] - lowest[ring] ? position : -1;
@@ -53,7 +56,7 @@ final class Rings {
         messages[ring][position] = message;
     }
 
-    /** The message that was sent with this place in the order, or {@link Messages#NONE}. */
+    /** Returns the message at this position, or {@link Messages#NONE}. */
     int messageAt(final int ring, final int position) {
         return messages[ring] == null ? Messages.NONE : messages[ring][position];
     }

@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The token's visits on all rings, put in their order by the token's number: who has it, and the messages of each
- * rotation.
+ * Collects the token visits of all rings, orders them by token sequence number, and checks token ownership and the
+ * message limit per rotation.
  */
 final class Rotations {
     private final History history;
@@ -36,7 +36,7 @@ final class Rotations {
         visits.get(ring).add(new Visit(tokenSeq, process, event, messages));
     }
 
-    /** Counts, when all visits are known. */
+    /** Runs the checks, once all visits are known. */
     void run() {
         for (final List<Visit> ofRing : visits) {
             if (ofRing != null) {
@@ -50,7 +50,7 @@ final class Rotations {
         }
     }
 
-    /** No two processes hold a token of one number. */
+    /** Checks that no two processes hold a token with the same sequence number. */
     private void holders(final List<Visit> ofRing) {
         for (int i = 1; i < ofRing.size(); i++) {
             final Visit before = ofRing.get(i - 1);
@@ -64,7 +64,9 @@ final class Rotations {
         }
     }
 
-    /** A rotation ends with each visit, and starts after the same process's visit before. */
+    /**
+     * Checks the window of each rotation, which ends with a visit and starts after the same process's previous visit.
+     */
     private void count(final List<Visit> ofRing) {
         final long[] upTo = new long[history.processes.length];
         long total = 0;

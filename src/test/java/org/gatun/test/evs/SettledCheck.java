@@ -1,6 +1,6 @@
 package org.gatun.test.evs;
 
-/** What can be judged only of a trace that has settled: the last configuration, and safe delivery. */
+/** Checks the properties that need a settled trace: agreement on the final configuration, and safe delivery. */
 final class SettledCheck {
     private final History history;
     private final Messages messages;

@@ -2,15 +2,15 @@ package org.gatun.test.evs;
 
 import java.util.Arrays;
 
-/** Breadth-first search along the edges of a graph. */
+/** Finds shortest paths and cycles in a graph by breadth-first search. */
 final class ShortestPath {
     private static final int[] NO_WAY = {};
-    /** A shortest cycle is searched from so many nodes. */
+    /** Maximum number of start nodes tried when searching for a shortest cycle. */
     private static final int STARTS_MAX = 2000;
 
     private final Digraph graph;
     private final int[] queue;
-    /** By node: the edge it was reached by; -1 not reached. */
+    /** By node, the edge through which it was reached, or -1. */
     private final int[] by;
     private final int[] parent;
 
@@ -22,8 +22,8 @@ final class ShortestPath {
     }
 
     /**
-     * The edges of a shortest way of one to {@code longest} edges between two nodes, which may be one; empty where
-     * there is none.
+     * Returns the edges of a shortest path of 1 to {@code longest} edges between two nodes, which may be the same, or
+     * an empty array if there is none.
      */
     int[] find(final int from, final int to, final int longest) {
         Arrays.fill(by, -1);
@@ -53,9 +53,10 @@ final class ShortestPath {
     }
 
     /**
-     * The edges of a shortest cycle, or of one found from so many nodes that it is hardly longer.
+     * Returns the edges of a shortest cycle. In a large graph, the number of start nodes is limited, so the cycle may
+     * be slightly longer.
      *
-     * @param order of the graph, {@link Digraph#order}, without a place for a node at least
+     * @param order the graph's {@link Digraph#order}, in which at least one node has no position
      */
     int[] cycle(final int[] order) {
         int[] best = NO_WAY;

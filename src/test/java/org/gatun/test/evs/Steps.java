@@ -3,9 +3,12 @@ package org.gatun.test.evs;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Steps from one configuration directly to the next: all who make the same one must have delivered the same before. */
+/**
+ * Checks failure atomicity: all processes that move directly from one configuration to the same next one must have
+ * delivered the same messages in the first.
+ */
 final class Steps {
-    /** Where a process stays that has settled. */
+    /** The pseudo-configuration that a settled process moves to. */
     static final int SETTLED = -2;
 
     private final History history;
@@ -13,7 +16,8 @@ final class Steps {
     private final Map<Long, Step> steps = new HashMap<>();
 
     /**
-     * The first process seen to make a step: its events in the configuration left, and what stands for their messages.
+     * The first process seen making a transition: its event range in the old configuration, and the hash and count of
+     * its deliveries.
      */
     private record Step(int process, int from, int to, long set, int count) {
     }
@@ -24,11 +28,11 @@ final class Steps {
     }
 
     /**
-     * A process goes on.
+     * Records a process's transition and compares it with the first such transition.
      *
-     * @param fromEvent its first event in the configuration left
-     * @param toEvent the event after its last there
-     * @param set the sum of its deliveries there, each mixed
+     * @param fromEvent its first event in the old configuration
+     * @param toEvent the event after its last one there
+     * @param set an order-independent hash of its deliveries there
      */
     void made(final int left, final int entered, final int process, final int fromEvent,
         final int toEvent, final long set,
@@ -55,7 +59,7 @@ final class Steps {
         }
     }
 
-    /** The first delivery of one that the other does not have in its part; null where it has all. */
+    /** Returns the first delivery in one range that is missing from the other, or null. */
     private EventRef firstMissing(final Step one, final Step other) {
         for (int event = one.from; event < one.to; event++) {
             if (history.processes[one.process].kind(event) == EventKind.DLV) {

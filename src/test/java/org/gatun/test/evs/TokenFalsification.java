@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import org.gatun.test.evs.TraceEditor.Event;
 
-/** Falsified tokens, requests and windows. */
+/** Trace mutations that falsify tokens, retransmit requests and flow control windows. */
 enum TokenFalsification implements Falsification {
     SENT_AFTER_THE_TOKEN(EnumSet.of(Property.HOLDER_NUMBERS), none(), (trace, choice) -> {
         final Event send =
@@ -101,7 +101,10 @@ enum TokenFalsification implements Falsification {
         return fault;
     }
 
-    /** A token of another process between one and the one before it. */
+    /**
+     * Returns a token that another process accepted between this token and its predecessor at the same process, or
+     * null.
+     */
     private static Event other(final TraceEditor trace, final Event token) {
         final Event before = next(token, -1, "token");
         if (before == null || !before.get("ring").equals(token.get("ring"))) {
@@ -118,7 +121,7 @@ enum TokenFalsification implements Falsification {
         return EnumSet.noneOf(Property.class);
     }
 
-    /** The next event of a kind, if no event of the others comes before it. */
+    /** Returns the next event of a kind, or null if an event of one of the other kinds comes first. */
     private static Event before(final Event event, final String kind, final String... others) {
         final Event found = next(event, 1, kind);
         for (final String other : others) {

@@ -1,7 +1,8 @@
 package org.gatun.test.evs;
 
 /**
- * The walk along one process's tokens: who gives numbers, how tokens and rings grow, what is asked for and given up.
+ * One pass over a process's token events. It checks sequence number assignment, increasing token and ring numbers,
+ * retransmit requests and message release.
  */
 final class TokenPass {
     private final History history;
@@ -12,19 +13,22 @@ final class TokenPass {
     /** The event that started the current regular configuration, or -1. */
     private int regular = -1;
     private boolean alone = true;
-    /** The ring's operational state has been left, by this event. */
+    /** The event with which the process left the operational state, or -1. */
     private int between = -1;
-    /** The token accepted last, or -1. */
+    /** The event of the last accepted token, or -1. */
     private int token = -1;
     private boolean holding;
     private boolean operational;
     private int sent;
     private int repeated;
-    /** Of the tokens passed last on this ring: how many, and the arus of the last two. */
+    /** The number of tokens forwarded on this ring. The next fields are the arus of the last two. */
     private int passes;
     private int aruBefore;
     private int aru;
-    /** An event that gives up messages while the token is held: to be judged by what the token then says. */
+    /**
+     * A release of messages during the current token visit, or -1. It is checked against the token when that is
+     * forwarded.
+     */
     private int discard = -1;
     private int visitMax = Integer.MAX_VALUE;
 
@@ -91,7 +95,7 @@ final class TokenPass {
         }
         regular = event;
         if (token >= 0 && process.configuration(token, Field.RING) != configuration) {
-            // Of a ring that is left; it may not have been passed on.
+            // The token belongs to the old ring and may never have been forwarded.
             endVisit();
         }
         alone = process.entries(event, Field.MEMBERS).length == 1;
@@ -109,7 +113,7 @@ final class TokenPass {
         }
         sent++;
         visit(event);
-        // A node that is alone has its token to itself.
+        // A node that is alone does not circulate its token.
         if (!history.hasTokens || alone) {
             return;
         }
@@ -123,7 +127,7 @@ final class TokenPass {
         }
     }
 
-    /** A message more on this visit. */
+    /** Checks the per-visit limit after another message has been sent. */
     private void visit(final int event) {
         if (visitMax != Integer.MAX_VALUE && holding) {
             report.exercised(Property.WINDOWS);

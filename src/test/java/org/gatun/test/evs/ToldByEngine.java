@@ -4,15 +4,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What is known of the engines of a recording: of those of C corosync, the rings with which promises of theirs to
- * clients are not kept, as their logs tell; by node, rings as a recording names them.
+ * Describes which engines produced a recording, and in which rings known bugs of C corosync broke its guarantees,
+ * according to its logs. Rings are listed by node, with their ids as in the recording.
  *
- * @param untold before these, nodes had left and come back without the node's clients being told
- * @param incomplete with these, the node and its clients lack messages of the ring before, joins and leaves of
- *     processes among them
- * @param gatun the nodes whose engines are Gatun
+ * @param untold the rings before which nodes left and rejoined without the node's clients being notified
+ * @param incomplete the rings in which the node and its clients lack messages of the previous ring, including process
+ *     joins and leaves
+ * @param gatun the nodes that run Gatun
  */
 public record ToldByEngine(Map<Integer, Set<String>> untold, Map<Integer, Set<String>> incomplete, Set<Integer> gatun) {
-    /** Nothing. */
+    /** No exempt rings, and no node known to run Gatun. */
     public static final ToldByEngine NOTHING = new ToldByEngine(Map.of(), Map.of(), Set.of());
 }

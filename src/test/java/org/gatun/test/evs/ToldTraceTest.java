@@ -7,7 +7,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Small traces, told event by event, in which exactly one thing is wrong, or nothing. */
+/** Tests the checker with small hand-written traces that have one defect or none. */
 final class ToldTraceTest {
     private final Trace trace = new Trace();
     private final ProcessTrace a = trace.process(1);
@@ -36,7 +36,7 @@ final class ToldTraceTest {
         return report;
     }
 
-    /** Each saw two configurations, in different orders; no message tells. */
+    /** Both processes install two configurations in different orders, with no messages involved. */
     @Test
     void shouldFindChangesThatAreNoMoment() {
         a.regular(1, 4, 1, 2);
@@ -68,7 +68,7 @@ final class ToldTraceTest {
         assertEquals("a cycle of 3", report.witness(Property.TOTAL_ORDER).get(0).substring(0, 12));
     }
 
-    /** Only one delivers the two, so there is still one order for all. */
+    /** Only one process delivers both messages, so total order still holds. */
     @Test
     void shouldFindASendersMessagesInAnotherOrder() {
         all(1, 4);

@@ -12,12 +12,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the processes of one run saw, those of the ring and clients of process groups: a {@link ProcessTrace} for each,
- * and the configurations and groups they name, each by a small number.
- * Made once and used for many runs with {@link #clear}. Not thread-safe.
+ * The events that the ring processes and CPG clients of one run observed: a {@link ProcessTrace} for each, and the
+ * configurations and groups that they refer to, densely numbered. Can be reused for many runs with {@link #clear}. Not
+ * thread-safe.
  */
 public final class Trace {
-    /** No configuration: at the start of an incarnation. */
+    /** No configuration, as at the start of an incarnation. */
     static final int NONE = -1;
 
     private static final Pattern PLACE = Pattern.compile("p=(\\S+) inc=(\\d+) i=(\\d+) ev=");
@@ -29,12 +29,12 @@ public final class Trace {
     private final List<String> groups = new ArrayList<>();
     private IntPredicate corosyncNodes = node -> false;
 
-    /** The trace of one process of the ring, by its node id; made where there is none yet. */
+    /** Returns the trace of a node's ring process, creating it if necessary. */
     public ProcessTrace process(final int nodeId) {
         return process(Member.id(nodeId, 0));
     }
 
-    /** The trace of a client, which is a member of one group at most at a time; made where there is none yet. */
+    /** Returns the trace of a client, creating it if necessary. A client is in at most one group at a time. */
     public ProcessTrace client(final int nodeId, final int pid) {
         return process(Member.id(nodeId, pid));
     }
@@ -47,12 +47,12 @@ public final class Trace {
         corosyncNodes = nodes;
     }
 
-    /** Whether a node's engine is known to be corosync. */
+    /** Returns whether a node is known to run C corosync. */
     boolean isCorosync(final int nodeId) {
         return corosyncNodes.test(nodeId);
     }
 
-    /** The number of a group, by its name. */
+    /** Returns the number of a group, assigning one on first use. */
     public int group(final String name) {
         final int known = groups.indexOf(name);
         if (known >= 0) {
@@ -80,17 +80,17 @@ public final class Trace {
         return processes.computeIfAbsent(id, key -> new ProcessTrace(this, key));
     }
 
-    /** A small number for a ring, the same whenever asked: for messages that are named by their ring. */
+    /** Returns a small, stable number for a ring, for use in message ids. */
     public int ringNumber(final int rep, final long seq) {
         return number(ConfigurationId.regular(rep, seq));
     }
 
-    /** All processes, by growing id. */
+    /** Returns all processes in ascending id order. */
     public Collection<ProcessTrace> processes() {
         return Collections.unmodifiableCollection(processes.values());
     }
 
-    /** The event that a line of a witness has; {@code null} where it has none of this trace. */
+    /** Returns the event that a line of a counterexample refers to, or {@code null} if it is not in this trace. */
     public EventRef event(final String line) {
         final Matcher place = PLACE.matcher(line);
         final ProcessTrace process = place.find() ? processes.get(EventText.parseProcess(place.group(1))) : null;
@@ -103,7 +103,7 @@ public final class Trace {
         return null;
     }
 
-    /** Forgets all events, for the next run; the room for them stays, and so do the processes, without events. */
+    /** Removes all events for the next run, keeping the processes and their buffers. */
     public void clear() {
         processes.values().forEach(ProcessTrace::clear);
         configurations.clear();
@@ -138,7 +138,7 @@ public final class Trace {
         return regularOf.get(number) != number;
     }
 
-    /** The configuration itself where it is regular, else the regular one before it. */
+    /** Returns the configuration itself if it is regular, otherwise the preceding regular one. */
     int regularOf(final int number) {
         return regularOf.get(number);
     }

@@ -9,12 +9,12 @@ import java.util.Random;
 import java.util.function.Predicate;
 
 /**
- * A trace as lists of events that can be changed, to falsify it. Indices are given anew when it becomes a trace again.
+ * A mutable copy of a trace, as lists of events, for falsifying it. Events are renumbered when it is converted back.
  */
 final class TraceEditor {
     final List<List<Event>> processes = new ArrayList<>();
 
-    /** An event as names and values of text, and where it is. */
+    /** An event as name-value pairs, with the process list that contains it. */
     static final class Event {
         final List<Event> process;
         final Map<String, String> values = new LinkedHashMap<>();
@@ -69,7 +69,7 @@ final class TraceEditor {
             return this;
         }
 
-        /** Puts a copy into the same process, which may be changed. */
+        /** Inserts a copy of this event into the same process, and returns the copy. */
         Event copy(final int at) {
             final Event copy = new Event(process, this);
             process.add(at, copy);
@@ -109,7 +109,7 @@ final class TraceEditor {
         }
     }
 
-    /** A copy of what another has, to be changed on its own. */
+    /** Creates an independent copy of another editor. */
     TraceEditor(final TraceEditor original) {
         for (final List<Event> process : original.processes) {
             final List<Event> events = new ArrayList<>();
@@ -123,7 +123,7 @@ final class TraceEditor {
         return slash < 0 ? configuration : "R:" + configuration.substring(slash + 1);
     }
 
-    /** One of the events that are so, or null. */
+    /** Returns a random event that matches the predicate, or null. */
     Event any(final Random choice, final Predicate<Event> wanted) {
         final List<Event> found = all(wanted);
         return found.isEmpty() ? null : found.get(choice.nextInt(found.size()));
@@ -133,7 +133,7 @@ final class TraceEditor {
         return processes.stream().flatMap(List::stream).filter(wanted).toList();
     }
 
-    /** The event before or after another at the same process, of one of the kinds; null where there is none. */
+    /** Returns the nearest earlier or later event of one of the given kinds in the same process, or null. */
     static Event next(final Event event, final int step, final String... kinds) {
         for (int at = event.at() + step; at >= 0 && at < event.process.size(); at += step) {
             if (Arrays.asList(kinds).contains(event.process.get(at).get("ev"))) {
@@ -148,7 +148,7 @@ final class TraceEditor {
         return found.isEmpty() ? null : found.get(0);
     }
 
-    /** The trace, with indices 0, 1, 2… for each incarnation. */
+    /** Converts to a trace, renumbering each incarnation's events from 0. */
     Trace trace() {
         for (final List<Event> events : processes) {
             int index = 0;
@@ -160,7 +160,7 @@ final class TraceEditor {
         return asItIs();
     }
 
-    /** The trace with the indices that the events have. */
+    /** Converts to a trace, keeping the events' current indices. */
     Trace asItIs() {
         final Trace trace = new Trace();
         processes.forEach(events -> events.forEach(event -> EventText.parse(event.line(), trace)));

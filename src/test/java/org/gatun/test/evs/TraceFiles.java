@@ -8,14 +8,14 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Traces as files of text: one for each process, append-only, an event a line. */
+/** Reads and writes traces as append-only text files, with one file per process and one event per line. */
 public final class TraceFiles {
     private static final String SUFFIX = ".trace";
 
     private TraceFiles() {
     }
 
-    /** Appends all events of all processes to the files of a directory, which is made where there is none. */
+    /** Appends all events of all processes to the files in a directory, creating it if necessary. */
     public static void append(final Trace trace, final Path directory) throws IOException {
         Files.createDirectories(directory);
         for (final ProcessTrace process : trace.processes()) {
@@ -24,9 +24,9 @@ public final class TraceFiles {
     }
 
     /**
-     * Appends the events of one process from the given one on.
+     * Appends the events of one process, starting at the given index.
      *
-     * @return how many events the process has: where to go on
+     * @return the process's event count, from which to continue next time
      */
     public static int append(final ProcessTrace process, final int from, final Path file) throws IOException {
         try (BufferedWriter writer = Files.newBufferedWriter(file, StandardOpenOption.CREATE,
@@ -39,9 +39,9 @@ public final class TraceFiles {
     }
 
     /**
-     * Reads all trace files of a directory.
+     * Reads all trace files in a directory.
      *
-     * @throws IOException where a file cannot be read or a line is no event: the message has file and line
+     * @throws IOException if a file cannot be read or has an invalid line; the message names the file and line
      */
     public static Trace read(final Path directory) throws IOException {
         final List<Path> files;

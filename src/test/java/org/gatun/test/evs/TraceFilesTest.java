@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Traces as files of text. */
+/** Tests reading and writing trace files. */
 final class TraceFilesTest {
     private static final String GOOD = "p=1 inc=0 i=0 ev=conf id=R:1.2c prev=- members=1,2\n";
 

@@ -1,11 +1,11 @@
 package org.gatun.test.evs;
 
-/** What a trace says of a property. */
+/** The result of checking one property against a trace. */
 public enum Verdict {
     HELD,
     VIOLATED,
-    /** Not broken, but the trace ends before the faults were over. */
+    /** Inconclusive: not violated, but the trace ends before the system has settled. */
     OPEN,
-    /** Its premise never occurred. */
+    /** The property's precondition never occurred. */
     NOT_EXERCISED
 }

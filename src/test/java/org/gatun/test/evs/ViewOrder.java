@@ -3,7 +3,7 @@ package org.gatun.test.evs;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One order for all clients: of the messages, and of the views that they share. */
+/** Checks that all clients see messages and shared views in one total order. */
 final class ViewOrder {
     private final Clients clients;
     private final Report report;

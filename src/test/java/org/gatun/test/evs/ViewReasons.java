@@ -6,15 +6,14 @@ import java.util.Set;
 import org.gatun.ipc.message.CpgMessages;
 
 /**
- * Whether the reasons in one client's views fit: to what the others did, and to the ring change that is reported right
- * after.
+ * Checks that the reason codes in one client's views match what the other clients did and the ring change that follows.
  */
 final class ViewReasons {
     private final Clients clients;
     private final Report report;
     private final int p;
     private final ProcessTrace client;
-    /** Changes by nodes that wait for their ring change: those that came up, and the event of any. */
+    /** Members that joined with their node and await the ring change. The next field is the view that awaits it. */
     private final List<Long> cameUp = new ArrayList<>();
     private int waiting = Clients.NEVER;
 
@@ -53,7 +52,7 @@ final class ViewReasons {
         }
     }
 
-    /** The other must have done what the reason says. */
+    /** Checks that the affected client did what the reason code claims. */
     private void excuse(final long change, final int event) {
         final Set<EventKind> done = clients.done(Member.withoutReason(change));
         for (final EventKind kind : ClientPass.excuses(Member.reason(change))) {
@@ -65,7 +64,7 @@ final class ViewReasons {
             clients.event(p, event));
     }
 
-    /** Nodes come and go with a ring change, which is reported before any message. */
+    /** Checks that no ring change is pending, since it must be reported before any message. */
     void message(final int event) {
         if (waiting != Clients.NEVER) {
             report.broken(Property.C2, "nodes are said to have come or gone, without a ring change",

@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Steps from one view to the next: all clients that see the same two must get the same messages between them. Those of
- * a client that was not told of all who left and came back are not judged.
+ * Checks that all clients that see the same two consecutive views deliver the same messages between them. Transitions
+ * with an unreported departure are exempt.
  */
 final class ViewSteps {
     private static final long SETTLED = 0xffff_ffffL;
@@ -25,7 +25,11 @@ final class ViewSteps {
         this.report = report;
     }
 
-    /** @param next the event of the next view, or the size of the trace if the client settled in this view */
+    /**
+     * Records a client's transition between views and compares it with the first such transition.
+     *
+     * @param next the event of the next view, or the size of the trace if the client settled in this view
+     */
     void made(final int client, final int view, final int next) {
         if (clients.clients[client].isUntold(view + 1, next)) {
             return;
@@ -56,7 +60,7 @@ final class ViewSteps {
         return set;
     }
 
-    /** Whether it is a message that came, for the first time. */
+    /** Returns whether the event is the first delivery of a message. */
     private boolean isMessage(final int client, final int event) {
         return clients.clients[client].kind(event) == EventKind.GOT
             && clients.gotAt[client][clients.nodeOf[client][event]] == event;

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 import org.gatun.natives.linux.Errno;
 
 /**
- * The errors that each function can have, {@code errors.txt}, and the places that matter most, {@code vital.txt}.
- * Immutable.
+ * The errors that each C function can return ({@code errors.txt}), and the call sites that are essential for startup
+ * ({@code vital.txt}). Immutable.
  */
 final class ErrorTable {
-    /** Those that the engine has no name for. */
+    /** Error numbers for which the bindings have no constant. */
     private static final Map<String, Integer> OTHERS = Map.of("ENOLCK", 37, "EDQUOT", 122);
 
     private final Map<String, List<String>> errors = new TreeMap<>();
@@ -42,12 +42,12 @@ final class ErrorTable {
         }
     }
 
-    /** Whether an engine may refuse to start when a call fails there. */
+    /** Returns whether the engine may refuse to start if a call at this site fails. */
     boolean isVital(final Place place) {
         return vital.stream().anyMatch(pattern -> pattern.matcher(place.toString()).matches());
     }
 
-    /** Fails for a function that is not in the table. */
+    /** Returns the names of a function's possible errors. Fails if the function is not in the table. */
     List<String> of(final String function) {
         final List<String> names = errors.get(function);
         if (names == null) {

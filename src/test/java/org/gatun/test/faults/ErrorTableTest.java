@@ -15,8 +15,8 @@ import org.gatun.test.hosts.Layout;
 import org.junit.jupiter.api.Test;
 
 /**
- * The table has each function that the bindings link, and no other; whether it has errors that do not exist shows when
- * it is read.
+ * Checks that the error table lists exactly the functions that the bindings link. Loading the table also rejects
+ * unknown error names.
  */
 class ErrorTableTest {
     private static final Pattern LINKED = Pattern.compile("(?:function|withErrno)\\(\\s*\"(\\w+)\"");

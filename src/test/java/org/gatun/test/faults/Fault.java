@@ -1,11 +1,11 @@
 package org.gatun.test.faults;
 
 /**
- * What happens to calls at a place.
+ * An error or delay to inject into the native calls at one call site.
  *
- * @param error name of the error number, empty where the call only takes long
- * @param delayMs before the call is made or fails
- * @param times how many calls in a row it strikes
+ * @param error the errno name, or empty if the call is only delayed
+ * @param delayMs the delay before the call is made or fails
+ * @param times the number of consecutive calls affected
  */
 record Fault(Place place, String error, int delayMs, int times) {
     private static final int ALWAYS = Integer.MAX_VALUE;
@@ -30,7 +30,7 @@ record Fault(Place place, String error, int delayMs, int times) {
         return error.isEmpty() ? 0 : ErrorTable.number(error);
     }
 
-    /** What bin/faults --only takes. */
+    /** Returns the name that {@code bin/faults --only} matches against. */
     @Override
     public String toString() {
         return place + ":" + (error.isEmpty() ? delayMs + "ms" : error) + (isLasting() ? ":lasting" : "");

@@ -8,7 +8,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bin/faults}. */
+/** Implements {@code bin/faults}, which injects errors and delays into each of an engine's native calls. */
 @Command(name = "faults", mixinStandardHelpOptions = true,
     description = "Makes each native call of the engine fail or stall, one at a time; needs root.")
 public final class FaultCommand implements Runnable {
@@ -29,7 +29,7 @@ public final class FaultCommand implements Runnable {
 
     private final FaultRuns runs = new FaultRuns();
 
-    /** The exit status is 1 where the engine did not stand a fault. */
+    /** Runs the command, and exits with status 1 if the engine did not tolerate a fault. */
     public static void main(final String[] arguments) {
         final FaultCommand command = new FaultCommand();
         final int status = new CommandLine(command).execute(arguments);

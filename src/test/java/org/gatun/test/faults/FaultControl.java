@@ -24,8 +24,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The test's end of the socket to the engine's {@code FaultInjector}. One thread uses it; one of its own takes what the
- * engine says.
+ * The test's end of the control socket to the engine's {@code FaultInjector}. A background thread reads the engine's
+ * messages. Not thread-safe.
  */
 final class FaultControl implements AutoCloseable {
     private static final int ANSWER_S = 20;
@@ -33,13 +33,17 @@ final class FaultControl implements AutoCloseable {
     private final Path directory;
     private final ServerSocketChannel server;
     private final Consumer<Place> seen;
-    /** In the order in which they were struck first. */
+    /** The call sites at which a fault has triggered, in order of first occurrence. */
     private final Set<Place> struck = Collections.synchronizedSet(new LinkedHashSet<>());
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
     private SocketChannel engine;
     private Thread listener;
 
-    /** @param seen takes each place when the engine calls from there for the first time; on the other thread */
+    /**
+     * Opens the control socket.
+     *
+     * @param seen called on the background thread when the engine first uses a call site
+     */
     FaultControl(final Consumer<Place> seen) {
         this.seen = seen;
         try {
@@ -52,14 +56,14 @@ final class FaultControl implements AutoCloseable {
         }
     }
 
-    /** What the engine's variable GATUN_FAULTS names. */
+    /** Returns the socket path for the engine's GATUN_FAULTS environment variable. */
     String socket() {
         return directory.resolve("control").toString();
     }
 
     /**
-     * Waits for the engine that has been started, unless it ends before, and lets it go on, with faults that wait for
-     * their calls.
+     * Waits for the started engine to connect, arms the faults and lets it proceed. Returns early if the engine exits
+     * first.
      */
     void accept(final List<Fault> faults, final BooleanSupplier isRunning) {
         struck.clear();
@@ -99,7 +103,7 @@ final class FaultControl implements AutoCloseable {
         } catch (final IOException e) {
             answers.add("gone " + e.getMessage());
         }
-        // Who waits for an answer will see that the engine has ended.
+        // Wake a thread that waits for a response, so that it notices that the engine has exited.
         answers.add("gone");
     }
 
@@ -136,7 +140,7 @@ final class FaultControl implements AutoCloseable {
         }
     }
 
-    /** The engine has ended: waits until all is heard that it said. */
+    /** Waits until all messages of an engine that has exited have been read. */
     void awaitEnd() {
         try {
             if (listener != null) {
@@ -147,7 +151,7 @@ final class FaultControl implements AutoCloseable {
         }
     }
 
-    /** Where faults have struck since they were armed, in that order. */
+    /** Returns the call sites at which faults have triggered since they were armed, in order. */
     List<Place> struck() {
         synchronized (struck) {
             return List.copyOf(struck);

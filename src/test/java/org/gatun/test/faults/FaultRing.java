@@ -21,23 +21,23 @@ import org.gatun.test.engines.Mix;
 import org.gatun.test.hosts.HostThread;
 
 /**
- * A ring whose first node runs an engine with a {@link FaultControl}; the third one leaves and comes. Witnesses on all
- * nodes tell what became of it. One thread.
+ * A three-node ring for fault injection. The first node's engine is driven by a {@link FaultControl}, and the third
+ * node leaves and rejoins. A {@link Witness} on each node observes the outcome. Not thread-safe.
  */
 final class FaultRing implements AutoCloseable {
     private static final int FAULTY = 1;
     private static final int STEADY = 2;
     private static final int MOVING = 3;
-    /** Longer than anything takes on a busy machine; only what goes wrong takes so long. */
+    /** A timeout that exceeds every normal operation, even on a busy machine. */
     private static final long PATIENCE_MS = 30_000;
     private static final int STEP_MS = 2;
     private static final int MESSAGES = 10;
-    /** How long calls go on failing where the fault lasts. */
+    /** How long calls keep failing under a persistent fault. */
     private static final long LASTING_MS = 500;
-    /** Within that the engine calls what it calls in a stage: at most, and when it starts. */
+    /** Time within which the engine reaches the call sites of a stage. The next constant applies to startup. */
     private static final long REACH_MS = 300;
     private static final long START_MS = 5000;
-    /** Log lines for one fault. */
+    /** Maximum number of log lines per fault. */
     private static final int LINES_MAX = 60;
 
     private final Map<Place, Stage> places = new ConcurrentHashMap<>();
@@ -66,18 +66,18 @@ final class FaultRing implements AutoCloseable {
         return stage;
     }
 
-    /** Runs the engine from its next start on from the image that can have faults, and by a command. */
+    /** Makes the engine run from the fault-injection image, wrapped in the given command, from its next start. */
     private void wrap(final String... command) {
         final Stream<String> instead = Stream.of("sh", "-c", "shift; exec \"$0\" \"$@\"", gatund);
         faulty.setWrapper(Stream.concat(Stream.of(command), instead).toArray(String[]::new));
     }
 
-    /** Places from which the engine has called, with the stage in which it did so first. */
+    /** Returns the call sites that the engine has used, each with the stage in which it first did. */
     Map<Place, Stage> places() {
         return places;
     }
 
-    /** Goes through all stages without a fault. */
+    /** Runs through all stages without faults, to discover the call sites. */
     void explore() {
         start(List.of());
         expectGood(settle());
@@ -96,9 +96,9 @@ final class FaultRing implements AutoCloseable {
     }
 
     /**
-     * Lets faults happen whose places the engine calls from in one stage.
+     * Injects faults whose call sites are all reached in one stage.
      *
-     * @return the outcome of all that {@link #struck}
+     * @return the combined outcome of those that were {@link #struck}
      */
     Outcome run(final Stage when, final List<Fault> faults) {
         final int[] before;
@@ -132,7 +132,7 @@ final class FaultRing implements AutoCloseable {
         return outcome;
     }
 
-    /** Lets something happen to one of the engine's files, all through its life. */
+    /** Injects a fault on one of the engine's files, from its start to its shutdown. */
     Outcome run(final FileFault fault) {
         if (faulty.isRunning()) {
             faulty.stop();
@@ -164,12 +164,15 @@ final class FaultRing implements AutoCloseable {
         }
     }
 
-    /** Where the faults of the last run have struck, in that order. */
+    /** Returns the call sites at which the last run's faults triggered, in order. */
     List<Place> struck() {
         return control.struck();
     }
 
-    /** Waits until the engine has come to the end of the stage, and ends the faults some time later. */
+    /**
+     * Waits until the faults have triggered or the stage is over, then disarms them, after a delay if they are
+     * persistent.
+     */
     private void letThemHappen(final List<Fault> faults) {
         final long endNs =
             System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(stage == Stage.START ? START_MS : REACH_MS);
@@ -224,7 +227,7 @@ final class FaultRing implements AutoCloseable {
         try {
             calls.orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS).join();
         } catch (final CompletionException e) {
-            // That the engine does not answer shows when it is judged; the thread stays behind.
+            // The evaluation will detect the unresponsive engine. Abandon the blocked thread.
             guests = new HostThread(faulty.host());
         }
     }
@@ -235,7 +238,10 @@ final class FaultRing implements AutoCloseable {
         faulty.run("corosync-cfgtool", "-R");
     }
 
-    /** Departures that the steady node saw, connections of the faulty node's witness, log lines. */
+    /**
+     * Returns a snapshot of three counters: departures seen by the steady node, connections made by the faulty node's
+     * client, and log lines.
+     */
     private int[] state() {
         witnesses.forEach(Witness::forgetGap);
         return new int[] {witness(STEADY).departures(), witness(FAULTY).connections(), faulty.logOfLastRun().size()};
@@ -276,7 +282,7 @@ final class FaultRing implements AutoCloseable {
             ? Outcome.UNTOUCHED : Outcome.GOES_ON;
     }
 
-    /** Waits until all that run are in one ring and each gets the messages of all. */
+    /** Waits until all running nodes form one ring and each receives messages from all. */
     private Outcome settle() {
         final Set<Integer> running = new TreeSet<>();
         final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
@@ -316,7 +322,7 @@ final class FaultRing implements AutoCloseable {
         return true;
     }
 
-    /** The engine has ended by itself: with a status of its own and a reason, or as it should not. */
+    /** Classifies an engine that exited on its own: with a proper exit status and a logged reason, or abnormally. */
     private Outcome howItEnded() {
         control.awaitEnd();
         final int status = faulty.exitStatus();
@@ -329,7 +335,7 @@ final class FaultRing implements AutoCloseable {
             : Outcome.REFUSED_TO_START;
     }
 
-    /** The last lines of the faulty engine's log. */
+    /** Returns the last lines of the faulty engine's log. */
     String lastWords(final int lines) {
         return faulty.lastLogLines(lines);
     }

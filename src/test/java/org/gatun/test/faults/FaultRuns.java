@@ -15,17 +15,18 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * All faults on one {@link FaultRing}, and the counts. An engine that stands faults at many places at once stands each
- * of them, so places share a run; where something goes wrong, smaller runs find the one that did it. One thread.
+ * Runs all faults on one {@link FaultRing} and counts the outcomes. An engine that tolerates faults at many call sites
+ * at once tolerates each of them, so faults are batched, and a failing batch is bisected to find the cause. Not
+ * thread-safe.
  */
 final class FaultRuns {
     private static final int SLOW_MS = 5000;
-    /** Of so many runs one is of those that take long for one fault. */
+    /** One run in this many is a slow run of a single fault. */
     private static final int ALONE_EACH = 4;
-    /** Of the log of an engine that did not stand a fault. */
+    /** Number of log lines printed for an engine that did not tolerate a fault. */
     private static final int LINES = 15;
 
-    /** Faults of different places in one stage. */
+    /** Faults at different call sites in the same stage. */
     private record Batch(Stage stage, List<Fault> faults) {
     }
 
@@ -33,7 +34,7 @@ final class FaultRuns {
     private final Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
     private final List<String> findings = new ArrayList<>();
     private final Deque<Batch> waiting = new ArrayDeque<>();
-    /** Slow calls, and errors that may keep the engine from starting. */
+    /** Faults that run alone: delays, and errors that may prevent the engine from starting. */
     private final List<Batch> alone = new ArrayList<>();
     private final Deque<FileFault> files = new ArrayDeque<>();
     private int places;
@@ -41,9 +42,9 @@ final class FaultRuns {
     private int runs;
 
     /**
-     * Lets faults happen until all have or the time is over.
+     * Injects faults until all have run or the time is up.
      *
-     * @param chosen takes the name of a fault
+     * @param chosen selects faults by name
      */
     void run(final FaultRing ring, final Predicate<String> chosen, final long seconds) {
         final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -63,7 +64,7 @@ final class FaultRuns {
         }
     }
 
-    /** Every error once at every place, then every error for a while, then every call slowly. */
+    /** Plans each error once at each call site, then each error persistently, then a delay of each call. */
     private void plan(final Map<Place, Stage> all, final Predicate<String> chosen) {
         final List<BiFunction<Place, String, Fault>> kinds = List.of(Fault::once, Fault::lasting);
         final int most = all.keySet().stream().mapToInt(place -> errors.of(place.function()).size()).max().orElse(0);
@@ -77,7 +78,7 @@ final class FaultRuns {
                         }
                     }
                     faults.removeIf(fault -> !chosen.test(fault.toString()));
-                    // An engine that ends at one does not come to others.
+                    // An engine that exits at one call site never reaches the others.
                     final Predicate<Fault> isVital = fault -> stage == Stage.START && errors.isVital(fault.place());
                     faults.stream().filter(isVital).forEach(fault -> alone.add(new Batch(stage, List.of(fault))));
                     add(stage, faults.stream().filter(isVital.negate()).toList());
@@ -90,7 +91,7 @@ final class FaultRuns {
                 alone.add(new Batch(all.get(place), List.of(fault)));
             }
         }
-        // Always in the same order, and of each kind some early.
+        // Shuffle reproducibly, so that some faults of each kind run early.
         Collections.shuffle(alone, new Random(1));
     }
 
@@ -136,7 +137,7 @@ final class FaultRuns {
         }
     }
 
-    /** What the engine did not stand. */
+    /** Returns the faults that the engine did not tolerate. */
     List<String> findings() {
         return findings;
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The first faults of {@link FaultRuns}, as many as fit the time; {@code bin/faults} has all. */
+/** Runs as many faults of {@link FaultRuns} as fit in the time limit. {@code bin/faults} runs all of them. */
 @Tag("interop")
 final class FaultsTest {
     private static final int SECONDS = 35;

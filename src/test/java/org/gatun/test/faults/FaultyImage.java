@@ -12,8 +12,8 @@ import java.util.jar.JarOutputStream;
 import org.gatun.test.hosts.Layout;
 
 /**
- * The image of the build with one jar more, which has the {@code FaultInjector}: the last in the class path, so that
- * the cache still fits.
+ * Builds a copy of the runtime image with an extra jar that contains the {@code FaultInjector}. The jar is last on the
+ * class path, so that the AOT cache stays valid.
  */
 final class FaultyImage {
     private static final String PACKAGE = "org/gatun/natives/link/";
@@ -22,7 +22,7 @@ final class FaultyImage {
     private FaultyImage() {
     }
 
-    /** Makes it; the daemon. */
+    /** Creates the image and returns the path of its {@code gatund}. */
     static Path gatund() {
         final Path image = Layout.gatund().getParent().getParent();
         final Path faulty = Layout.work("faults/image-" + ProcessHandle.current().pid());

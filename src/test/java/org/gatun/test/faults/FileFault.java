@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What happens to one of the engine's own files. The Java VM reads and writes them by itself, so {@code strace} stands
- * between it and the kernel.
+ * An error or delay injected into the system calls on one of the engine's files. The JVM accesses these files without
+ * the bindings, so {@code strace} injects the fault.
  *
- * @param file   relative to the engine's directory
- * @param calls  system calls, as strace names them
- * @param action of an {@code inject} expression
+ * @param file the path, relative to the engine's directory
+ * @param calls the system calls, as strace names them
+ * @param action the action of an {@code inject} expression
  */
 record FileFault(String file, String calls, String action) {
     private static final List<String> WRITING = List.of("write,pwrite64", "fsync,fdatasync");
-    /** The first call of each thread. */
+    /** Delays the first call of each thread by five seconds. */
     private static final String SLOW = "delay_enter=5000000:when=1";
 
-    /** Each call refused for each reason, or slow. */
+    /** Returns every combination of file, call and error, and a delay for each call. */
     static List<FileFault> all() {
         final List<FileFault> faults = new ArrayList<>();
         for (final String file : List.of("state/ringid_1", "/run/corosync.pid")) {
@@ -36,7 +36,7 @@ record FileFault(String file, String calls, String action) {
         faults.add(new FileFault(file, calls, SLOW));
     }
 
-    /** The command that runs another one with the fault, and writes what it has struck to {@code log}. */
+    /** Returns a wrapper command that injects the fault and logs the affected calls to {@code log}. */
     String[] command(final String log, final String path) {
         return Stream.of("strace", "-D", "-f", "-qq", "--seccomp-bpf", "-o", log, "-P", path,
             "-e", "trace=" + calls, "-e", "inject=" + calls + ":" + action).toArray(String[]::new);

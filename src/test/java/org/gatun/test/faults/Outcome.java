@@ -1,6 +1,6 @@
 package org.gatun.test.faults;
 
-/** What became of the engine that had a fault. */
+/** How the engine reacted to an injected fault. */
 enum Outcome {
     UNTOUCHED("the call did not come", true),
     GOES_ON("goes on", true),

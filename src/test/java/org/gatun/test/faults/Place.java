@@ -1,9 +1,9 @@
 package org.gatun.test.faults;
 
 /**
- * Where the engine calls a function of C.
+ * A location at which the engine calls a C function.
  *
- * @param site the calling method and its caller, as the engine under test names them
+ * @param site the calling method and its caller, as the engine under test reports them
  */
 record Place(String function, String site) implements Comparable<Place> {
     @Override

@@ -17,8 +17,8 @@ import org.gatun.client.VoteQuorumListener;
 import org.gatun.ipc.IpcEndpoint;
 
 /**
- * A client of each service that comes, asks and goes. What it is refused does not matter here: that it is answered
- * does.
+ * Connects to each service, makes a few requests and disconnects. Errors are ignored, since only getting a response
+ * matters.
  */
 final class ServiceCalls {
     private static final int LENGTH = 100_000;
@@ -31,7 +31,7 @@ final class ServiceCalls {
     private ServiceCalls() {
     }
 
-    /** Runs on a thread of the engine's host. */
+    /** Calls every service. Must run on a thread in the engine's network namespace. */
     static boolean makeAll() {
         attempt(ServiceCalls::cpg);
         attempt(ServiceCalls::cmap);
@@ -45,7 +45,7 @@ final class ServiceCalls {
         try {
             client.run();
         } catch (final CsException e) {
-            // The fault may have struck this client.
+            // The injected fault may have affected this client.
             return;
         }
     }

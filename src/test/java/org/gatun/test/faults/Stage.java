@@ -1,19 +1,19 @@
 package org.gatun.test.faults;
 
-/** The parts of an engine's life, in their order. */
+/** The stages of an engine's life cycle in a fault injection run, in order. */
 enum Stage {
-    /** It starts, joins the ring and lets clients in. */
+    /** The engine starts, joins the ring and accepts clients. */
     START,
-    /** Messages go round. */
+    /** Messages are exchanged. */
     MESSAGES,
-    /** Clients of all services come, ask and go. */
+    /** Clients of all services connect, make requests and disconnect. */
     CLIENTS,
-    /** Its configuration changes. */
+    /** The configuration is reloaded. */
     RELOAD,
     /** Another node leaves. */
     LEAVE,
-    /** It comes back. */
+    /** The other node rejoins. */
     JOIN,
-    /** It is told to leave. */
+    /** The engine is shut down. */
     STOP
 }

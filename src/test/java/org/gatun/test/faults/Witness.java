@@ -22,8 +22,8 @@ import org.gatun.test.hosts.Host;
 import org.gatun.test.hosts.HostThread;
 
 /**
- * A member of a process group that numbers its messages and looks for gaps in those of others. Connects again when it
- * is cut off. A thread of its own dispatches; another one sends.
+ * A CPG member that numbers its messages and detects gaps in those it receives. It reconnects when it is disconnected.
+ * A background thread dispatches events, while another thread sends.
  */
 final class Witness implements AutoCloseable {
     private static final String GROUP = "witnesses";
@@ -40,7 +40,7 @@ final class Witness implements AutoCloseable {
     private volatile int connections;
     private volatile int departures;
     private volatile String gap = "";
-    /** Guarded by this: no call may be inside when it is closed. */
+    /** Guarded by this, so that no send is in progress when it is closed. */
     private Cpg cpg;
     private long sent;
 
@@ -92,7 +92,7 @@ final class Witness implements AutoCloseable {
         opened.close();
     }
 
-    /** Sends the next message; whether the engine took it. */
+    /** Sends the next message, and returns whether the engine accepted it. */
     synchronized boolean send() {
         if (cpg == null || !view.contains(nodeId)) {
             return false;
@@ -105,12 +105,12 @@ final class Witness implements AutoCloseable {
         return true;
     }
 
-    /** The number of the last message that was taken. */
+    /** Returns the number of the last accepted message. */
     synchronized long sent() {
         return sent;
     }
 
-    /** Whether a message has come, or a later one, from a node. */
+    /** Returns whether this message or a later one has been received from a node. */
     boolean has(final int from, final long number) {
         synchronized (numbers) {
             return numbers.getOrDefault(from, 0L) >= number;
@@ -121,17 +121,20 @@ final class Witness implements AutoCloseable {
         return view;
     }
 
-    /** How often it had to connect. */
+    /** Returns how many times it has connected. */
     int connections() {
         return connections;
     }
 
-    /** How often a node has left its ring. */
+    /** Returns how many members it has seen leave because their node went down. */
     int departures() {
         return departures;
     }
 
-    /** What messages it lacks, of a sender that was in its view all the time; empty if none. */
+    /**
+     * Describes the messages missed from a sender that stayed in its view, or returns an empty string if there are
+     * none.
+     */
     String gap() {
         return gap;
     }

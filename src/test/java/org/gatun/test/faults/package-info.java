@@ -1,5 +1,5 @@
 /**
- * Faults of calls into C, one after the other, through the whole life of an engine; what becomes of it and of its ring
- * is judged.
+ * Injects failures into native calls, one at a time, from engine startup to shutdown, and checks the effect on the
+ * engine and its ring.
  */
 package org.gatun.test.faults;

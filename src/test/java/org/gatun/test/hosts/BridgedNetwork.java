@@ -3,7 +3,10 @@ package org.gatun.test.hosts;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Hosts joined by a plain bridge of the kernel: no faults, and no cost of ours in what is measured. One thread. */
+/**
+ * A test network that connects its hosts through a kernel bridge. It injects no faults and adds no user-space overhead
+ * to measurements. Not thread-safe.
+ */
 public final class BridgedNetwork extends Network {
     private final String bridgeNamespace;
 

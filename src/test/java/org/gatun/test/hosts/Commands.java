@@ -8,26 +8,30 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs commands of this machine to their end. Any thread. */
+/** Runs local commands to completion. Thread-safe. */
 public final class Commands {
-    /** For commands that hang: some run a dozen of Java's tools, one after the other. */
+    /** Timeout for a command, in seconds. It is long because some commands run a dozen Java tools in sequence. */
     private static final long TIMEOUT_S = 90;
 
     private Commands() {
     }
 
     /**
-     * What a command left.
+     * The result of a finished command.
      *
-     * @param status exit status, 128 + signal as a shell reports it
-     * @param output standard output and standard error, as they came
+     * @param status the exit status, or 128 + the signal number as in a shell
+     * @param output standard output and standard error, interleaved
      */
     public record Result(List<String> command, int status, String output) {
         public boolean isSuccess() {
             return status == 0;
         }
 
-        /** This result, or an {@link IllegalStateException} that tells the command and its output when it failed. */
+        /**
+         * Returns this result if the command succeeded.
+         *
+         * @throws IllegalStateException with the command and its output, if the command failed
+         */
         public Result orThrow() {
             if (status != 0) {
                 throw new IllegalStateException(
@@ -42,7 +46,9 @@ public final class Commands {
     }
 
     /**
-     * Runs {@code command} with {@code input} as its standard input; it is killed, and this throws, after 90 seconds.
+     * Runs {@code command} with {@code input} as its standard input.
+     *
+     * @throws IllegalStateException if the command runs for more than 90 seconds, in which case it is killed
      */
     public static Result run(final List<String> command, final String input) {
         Path output = null;
@@ -76,7 +82,7 @@ public final class Commands {
         }
     }
 
-    /** Sends a signal to a process that has been started here; nothing where it has just ended. */
+    /** Sends a signal to a child process. Does nothing if the process has just exited. */
     public static void signal(final Process process, final String name) {
         final Result result = run("kill", "-" + name, Long.toString(process.pid()));
         try {

@@ -3,9 +3,10 @@ package org.gatun.test.hosts;
 import java.util.SplittableRandom;
 
 /**
- * One directed link of the switch: decides from its own random source what becomes of each frame, so that the decisions
- * on a link depend only on the seed and the frames of that link. Faults are set by any thread, all else belongs to the
- * switch thread.
+ * One directed link of the fault-injecting switch. Each link has its own random generator, so its faults depend only on
+ * the seed and on its own frames.
+ *
+ * <p>Any thread may set the faults. Everything else is confined to the switch thread.
  */
 final class FaultLink {
     private static final int ETHERNET_HEADER = 14;
@@ -34,11 +35,11 @@ final class FaultLink {
     }
 
     /**
-     * Draws the fate of a frame: {@link #copies} of it pass (0..2), with {@link #corruptBit} turned when it is not
-     * negative.
+     * Chooses the faults for one frame. Afterwards, {@link #copies} is the number of copies to forward (0 to 2), and
+     * {@link #corruptBit} is the bit to flip, or negative for none.
      *
-     * @param laterFragment whether it is a fragment of an IP packet, and not the first: none of its bits are turned,
-     *     because checksums of UDP do not see some changes of two bits
+     * @param laterFragment true for an IP fragment other than the first. It is never corrupted, because the UDP
+     *     checksum misses some two-bit errors
      */
     void decide(final int frameLength, final int etherType, final boolean laterFragment) {
         final LinkFaults now = faults;
@@ -74,7 +75,7 @@ final class FaultLink {
         return corruptBit;
     }
 
-    /** Draws how long a copy is under way, nanoseconds; 0 = it passes at once. */
+    /** Returns a random delay for one copy of the frame in nanoseconds, or 0 to forward it immediately. */
     long drawDelayNs() {
         final LinkFaults now = faults;
         if (!concerned) {

@@ -12,9 +12,11 @@ import org.gatun.natives.linux.Events;
 import org.gatun.natives.linux.Files;
 
 /**
- * An Ethernet switch in user space: reads the frames of its TAP devices, applies the faults of each directed link, and
- * writes them to the device of their destination, to all others when it is multicast, broadcast or unknown. One thread,
- * its own, owns the devices from {@link #start} to {@link #close}; faults and counters may be used by any thread.
+ * A user-space Ethernet switch between TAP devices that applies the faults of each directed link. Multicast, broadcast
+ * and unknown destinations are flooded to all other ports.
+ *
+ * <p>The switch thread owns the devices from {@link #start} to {@link #close}. Any thread may access faults and
+ * counters.
  */
 final class FaultSwitch implements Runnable {
     private static final ValueLayout.OfShort NETWORK_SHORT =
@@ -39,7 +41,7 @@ final class FaultSwitch implements Runnable {
     private long order;
     private volatile Throwable failure;
 
-    /** A frame under way: later frames with the same time stay behind earlier ones. */
+    /** A delayed frame. Frames that are due at the same time keep their order. */
     private record Delayed(long dueNs, long order, int to, FaultLink link, byte[] frame)
         implements Comparable<Delayed> {
         @Override
@@ -49,7 +51,11 @@ final class FaultSwitch implements Runnable {
         }
     }
 
-    /** @param devices device {@code i} has the hardware address whose last byte is {@code i + 1} */
+    /**
+     * Creates a switch with one port per device.
+     *
+     * @param devices the ports; the MAC address of device {@code i} ends in the byte {@code i + 1}
+     */
     FaultSwitch(final List<TapDevice> devices, final long seed) {
         this.devices = List.copyOf(devices);
         final int count = devices.size();
@@ -71,12 +77,12 @@ final class FaultSwitch implements Runnable {
         return links[from][to];
     }
 
-    /** Why the switch thread ended early, or null. */
+    /** Returns the exception that terminated the switch thread, or null. */
     Throwable failure() {
         return failure;
     }
 
-    /** Ends the thread and closes the devices. */
+    /** Stops the switch thread and closes the devices. */
     void close() {
         Events.eventfdWrite(stopEvent, 1);
         try {
@@ -122,7 +128,10 @@ final class FaultSwitch implements Runnable {
         }
     }
 
-    /** Waits for the next frame under way, rounded down: the last part of a millisecond is polled. */
+    /**
+     * Returns the time until the next delayed frame is due, or -1 if there is none. Rounds down, so the last fraction
+     * of a millisecond is busy-polled.
+     */
     private int timeoutMs() {
         final Delayed next = delayed.peek();
         return next == null ? -1 : (int) Math.max(0, (next.dueNs() - System.nanoTime()) / NS_PER_MS);
@@ -153,7 +162,7 @@ final class FaultSwitch implements Runnable {
         }
     }
 
-    /** The port of the frame's destination, -1 = all. */
+    /** Returns the destination port of a frame, or -1 to flood it. */
     private int destination(final MemorySegment frame) {
         final boolean group = (frame.get(ValueLayout.JAVA_BYTE, 0) & 1) != 0;
         final int port = (frame.get(ValueLayout.JAVA_BYTE, 5) & 0xff) - 1;

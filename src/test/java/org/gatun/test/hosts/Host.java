@@ -5,40 +5,41 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A host: a network namespace with one interface, {@code eth0}. Made and removed by its {@link Network}. Immutable; any
- * thread.
+ * A test host: a network namespace with one interface, {@code eth0}. Its {@link Network} creates and removes it.
+ * Immutable.
  *
- * @param index     1 for the first host of a network; also the last byte of its addresses
- * @param namespace name of the network namespace
+ * @param index the 1-based index in the network, which is also the last byte of the host's addresses
+ * @param namespace the name of the network namespace
  */
 public record Host(int index, String namespace) {
-    /** {@code 10.77.0.INDEX}, in a /24. */
+    /** Returns the host's IPv4 address, {@code 10.77.0.INDEX}, in a /24 network. */
     public String ipv4() {
         return "10.77.0." + index;
     }
 
-    /** {@code fd77::INDEX}, in a /64. */
+    /** Returns the host's IPv6 address, {@code fd77::INDEX}, in a /64 network. */
     public String ipv6() {
         return "fd77::" + Integer.toHexString(index);
     }
 
-    /** The MAC address of {@code eth0}. */
+    /** Returns the MAC address of {@code eth0}. */
     public String hardwareAddress() {
         return String.format("02:67:74:00:00:%02x", index);
     }
 
-    /** Runs a command on this host to its end; see {@link Commands#run(List, String)}. */
+    /** Runs a command on this host and waits for it to exit. See {@link Commands#run(List, String)}. */
     public Commands.Result run(final String... command) {
         return Commands.run(onHost(List.of(command)), "");
     }
 
-    /** Takes its interface down or up, as pulling its cable does. */
+    /** Brings the interface up or down, to simulate plugging in or pulling the cable. */
     public void setInterfaceUp(final boolean up) {
         Commands.run("ip", "-n", namespace, "link", "set", "eth0", up ? "up" : "down").orThrow();
     }
 
     /**
-     * {@code command} as a command of this machine that runs it in the host's network, in a process with the same id.
+     * Wraps a command so that it runs in this host's network namespace. The wrapper does not fork, so the command keeps
+     * its PID.
      */
     public List<String> onHost(final List<String> command) {
         final List<String> all = new ArrayList<>(List.of("nsenter", "--net=" + Path.of("/run/netns", namespace)));
@@ -46,7 +47,10 @@ public record Host(int index, String namespace) {
         return all;
     }
 
-    /** {@code ip(8)} commands that give eth0, which must exist, its addresses and routes, and all neighbours theirs. */
+    /**
+     * Returns the {@code ip(8)} commands that set the addresses, routes and neighbor entries of eth0, which must
+     * already exist.
+     */
     List<String> configure(final int hostCount) {
         final List<String> lines = new ArrayList<>(List.of(
             "link set lo up",
@@ -56,7 +60,7 @@ public record Host(int index, String namespace) {
             "addr add " + ipv6() + "/64 dev eth0 nodad",
             "route add 224.0.0.0/4 dev eth0",
             "route add 255.255.255.255/32 dev eth0"));
-        // Neighbours are fixed, so that a fault on the network never shows as a lost address resolution, seconds long.
+        // Neighbor entries are static, so an injected fault never stalls address resolution for seconds.
         for (int i = 1; i <= hostCount; i++) {
             if (i != index) {
                 final Host peer = new Host(i, "");

@@ -9,8 +9,8 @@ import org.gatun.natives.linux.Files;
 import org.gatun.natives.linux.Processes;
 
 /**
- * A thread of this JVM that lives in a host's network namespace: the sockets that it makes are the host's, and stay so
- * when other threads use them. Any thread calls.
+ * A thread of this JVM that runs in a test host's network namespace. Sockets that it creates stay in that namespace,
+ * even when other threads use them. Thread-safe.
  */
 public final class HostThread implements AutoCloseable {
     private final ExecutorService thread;
@@ -31,7 +31,9 @@ public final class HostThread implements AutoCloseable {
     }
 
     /**
-     * Runs on the thread and waits for the result; a checked exception comes as the cause of an IllegalStateException.
+     * Runs an action on this thread and returns its result.
+     *
+     * @throws IllegalStateException if the action throws, with that exception as the cause
      */
     public <T> T call(final Callable<T> action) {
         try {

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Where things are in the checkout: the root comes from the build ({@code -Dgatun.root}), else it is looked for
- * upwards.
+ * Paths in the source checkout. The root is taken from {@code -Dgatun.root}, which the build sets, or found by
+ * searching the parent directories.
  */
 public final class Layout {
     private Layout() {
@@ -26,22 +26,22 @@ public final class Layout {
         return directory;
     }
 
-    /** The daemon that the build leaves. */
+    /** Returns the path of the built daemon. */
     public static Path gatund() {
         return root().resolve("target/image/sbin/gatund");
     }
 
-    /** The {@code gatun} command that the build leaves. */
+    /** Returns the path of the built {@code gatun} command. */
     public static Path gatun() {
         return root().resolve("target/image/bin/gatun");
     }
 
-    /** Sources of the C programs that tests build. */
+    /** Returns the source directory of the C programs that tests compile. */
     public static Path cSources() {
         return root().resolve("src/test/c");
     }
 
-    /** An existing directory below the module's build directory, for what tests make. */
+    /** Returns a work directory for test output under the module's build directory, creating it if necessary. */
     public static Path work(final String name) {
         try {
             return Files.createDirectories(root().resolve("src/test/target/work").resolve(name));

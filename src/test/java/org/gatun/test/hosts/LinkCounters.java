@@ -1,6 +1,6 @@
 package org.gatun.test.hosts;
 
-/** What happened to frames on one directed link. Written by the switch thread only, read by any. */
+/** Frame counters of one directed link. Only the switch thread writes them; any thread may read them. */
 public final class LinkCounters {
     private volatile long passed;
     private volatile long lost;
@@ -14,7 +14,7 @@ public final class LinkCounters {
     LinkCounters() {
     }
 
-    /** Frames given to the receiver's interface, copies counted. */
+    /** Returns the number of frames written to the receiver's interface, including duplicates. */
     public long passed() {
         return passed;
     }
@@ -31,7 +31,7 @@ public final class LinkCounters {
         return duplicated;
     }
 
-    /** Frames held back so that others overtook them. */
+    /** Returns the number of frames that were delayed so that later frames could overtake them. */
     public long reordered() {
         return reordered;
     }
@@ -40,12 +40,12 @@ public final class LinkCounters {
         return corrupted;
     }
 
-    /** Frames longer than the link's MTU. */
+    /** Returns the number of frames dropped for exceeding the link's MTU. */
     public long oversized() {
         return oversized;
     }
 
-    /** Frames that the receiver's interface did not take, as when it is down. */
+    /** Returns the number of frames that the receiver's interface rejected, for example because it was down. */
     public long refused() {
         return refused;
     }

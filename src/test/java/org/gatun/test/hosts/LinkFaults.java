@@ -1,34 +1,33 @@
 package org.gatun.test.hosts;
 
 /**
- * What happens to frames on one directed link. Immutable. Probabilities are 0..1, drawn for each frame and link by
- * itself.
+ * The faults injected on one directed link. Probabilities range from 0 to 1 and apply independently to each frame and
+ * link. Immutable.
  *
- * @param loss      probability that a frame is lost
+ * @param loss probability that a frame is lost
  * @param duplicate probability that a frame arrives twice
- * @param reorder   probability that a frame is held back for up to {@code reorderNs}, so that later ones overtake it
- * @param corrupt   probability that one bit of a frame is turned
- * @param delayNs   delay of every frame, nanoseconds
- * @param jitterNs  further delay, drawn evenly from 0..jitterNs
- * @param reorderNs longest time a frame is held back
- * @param mtu       longest IP packet that passes, bytes; 0 = any
- * @param cut       true when nothing passes
- * @param etherType the only frames that are concerned, {@link #IPV4} or {@link #IPV6}, the others pass; {@link #ANY} =
- *     all are
+ * @param reorder probability that a frame is delayed by up to {@code reorderNs}, so that later frames overtake it
+ * @param corrupt probability that one bit of a frame is flipped
+ * @param delayNs delay of every frame, in nanoseconds
+ * @param jitterNs maximum additional delay in nanoseconds, uniformly distributed
+ * @param reorderNs maximum delay of a reordered frame, in nanoseconds
+ * @param mtu size of the largest IP packet that is forwarded, in bytes, or 0 for no limit
+ * @param cut true to drop all frames
+ * @param etherType the frames that the faults apply to: {@link #IPV4}, {@link #IPV6} or {@link #ANY}
  */
 public record LinkFaults(double loss, double duplicate, double reorder, double corrupt, long delayNs, long jitterNs,
     long reorderNs, int mtu, boolean cut, int etherType) {
 
-    /** All frames. */
+    /** Wildcard EtherType that matches all frames. */
     public static final int ANY = 0;
-    /** The Ethernet type of IPv4. */
+    /** The EtherType of IPv4. */
     public static final int IPV4 = 0x0800;
-    /** The Ethernet type of IPv6. */
+    /** The EtherType of IPv6. */
     public static final int IPV6 = 0x86DD;
 
     private static final long REORDER_NS = 2_000_000;
 
-    /** A link that does nothing to frames. */
+    /** A link without faults. */
     public static final LinkFaults NONE = new LinkFaults(0, 0, 0, 0, 0, 0, REORDER_NS, 0, false, ANY);
 
     public LinkFaults withLoss(final double probability) {
@@ -61,7 +60,7 @@ public record LinkFaults(double loss, double duplicate, double reorder, double c
             mtu, nothingPasses, etherType);
     }
 
-    /** The same faults for one kind of frame only. */
+    /** Returns a copy whose faults apply only to frames of the given EtherType. */
     public LinkFaults withOnly(final int type) {
         return new LinkFaults(loss, duplicate, reorder, corrupt, delayNs, jitterNs, reorderNs, mtu, cut, type);
     }

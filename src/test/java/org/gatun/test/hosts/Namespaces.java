@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The network namespaces of this JVM: names that no other run uses, removed when the JVM ends, whatever way a test
- * went. What an earlier JVM left behind when it was killed is removed by the first use. Any thread.
+ * Manages the network namespaces of this JVM. Names are unique across test runs, and a shutdown hook removes the
+ * namespaces. The first use also removes those left behind by a killed JVM. Thread-safe.
  */
 final class Namespaces {
     private static final String PREFIX = "gatun";
@@ -27,7 +27,7 @@ final class Namespaces {
     private Namespaces() {
     }
 
-    /** A name of its own for {@code role}, as "gatun-PID-COUNT-ROLE". */
+    /** Returns a unique namespace name of the form "gatun-PID-COUNT-ROLE". */
     static String newName(final String role) {
         return PREFIX + "-" + ProcessHandle.current().pid() + "-" + NEXT.incrementAndGet() + "-" + role;
     }
@@ -40,7 +40,7 @@ final class Namespaces {
         Commands.run("ip", "netns", "add", name).orThrow();
     }
 
-    /** Kills what still runs in the namespace, and removes it with its devices. */
+    /** Kills all processes in the namespace, then removes it and its devices. */
     static void remove(final String name) {
         for (final long pid : pids(name)) {
             ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);

@@ -3,11 +3,11 @@ package org.gatun.test.hosts;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Hosts on one Ethernet segment. {@link #close} removes them with everything that still runs on them. One thread. */
+/** Test hosts on one Ethernet segment. {@link #close} removes the hosts and kills their processes. Not thread-safe. */
 public abstract class Network implements AutoCloseable {
     private final List<Host> hosts;
 
-    /** Makes the namespaces; the subclass joins them and then calls {@link #configureHosts}. */
+    /** Creates the namespaces. The subclass must connect them and then call {@link #configureHosts}. */
     Network(final int hostCount) {
         if (hostCount < 1 || hostCount > 250) {
             throw new IllegalArgumentException("host count out of range 1..250: hostCount=" + hostCount);
@@ -21,12 +21,12 @@ public abstract class Network implements AutoCloseable {
         hosts = List.copyOf(made);
     }
 
-    /** The hosts, that with index 1 first. */
+    /** Returns the hosts in index order. */
     public final List<Host> hosts() {
         return hosts;
     }
 
-    /** The host with this index, from 1. */
+    /** Returns the host with the given 1-based index. */
     public final Host host(final int index) {
         return hosts.get(index - 1);
     }
@@ -35,23 +35,23 @@ public abstract class Network implements AutoCloseable {
         for (final Host host : hosts) {
             Commands.run(List.of("ip", "-n", host.namespace(), "-batch", "-"),
                 String.join("\n", host.configure(hosts.size())) + "\n").orThrow();
-            // Recovery frames are longer than the link's MTU. Half of one that was lost would take room for up to a
-            // minute, and soon all of it: then no such frame arrives any more.
+            // Recovery frames exceed the MTU and are fragmented. After a loss, the remaining fragments would occupy
+            // reassembly memory for up to a minute, soon exhaust it, and block all further fragmented frames.
             Commands.run(host.onHost(List.of("sysctl", "-qw", "net.ipv4.ipfrag_time=1", "net.ipv6.ip6frag_time=1")), "")
                 .orThrow();
         }
     }
 
-    /** Sets the MTU of every host's interface, in bytes of IP packet. */
+    /** Sets the MTU of every host's interface, in bytes. */
     public void setMtu(final int mtu) {
         for (final Host host : hosts) {
             Commands.run("ip", "-n", host.namespace(), "link", "set", "eth0", "mtu", Integer.toString(mtu)).orThrow();
         }
     }
 
-    /** Throws when the network has failed to carry what it should have carried. */
+    /** Throws an exception if the test network itself has malfunctioned. */
     public void check() {
-        // The kernel's own networks do not fail.
+        // A kernel network has no such failures.
     }
 
     @Override

@@ -9,9 +9,8 @@ import java.util.function.BooleanSupplier;
 import org.opentest4j.TestAbortedException;
 
 /**
- * What a whole-system test needs of the machine. {@link #require} is the one place that decides what becomes of a test
- * whose machine lacks something: it is aborted with the names of what is missing, and fails when the environment says
- * {@code CI=true}.
+ * A prerequisite that a system test has on the machine. If one is missing, {@link #require} aborts the test and names
+ * it, or fails the test if the environment has {@code CI=true}.
  */
 public enum Requirement {
     ROOT("root rights", () -> "0".equals(Commands.run("id", "-u").output().strip())),
@@ -73,7 +72,7 @@ public enum Requirement {
         return met;
     }
 
-    /** Returns when all are met; otherwise aborts the test, or fails it where {@code CI=true}. */
+    /** Aborts the test unless all requirements are met. With {@code CI=true}, fails it instead. */
     public static void require(final Requirement... requirements) {
         final List<String> missing = new ArrayList<>();
         for (final Requirement requirement : requirements) {

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A file system in memory of a small size, mounted on a directory, that can be filled to the last byte. It goes with
- * {@link #close} or with the JVM; what a JVM left behind that was killed is removed by the next. One thread.
+ * A small tmpfs that tests can fill completely to simulate a full disk. It is unmounted by {@link #close} or at JVM
+ * exit. Mounts left behind by a killed JVM are removed by the next one. Not thread-safe.
  */
 public final class SmallDisk implements AutoCloseable {
     private static final String DEVICE = "gatun-";
@@ -26,7 +26,7 @@ public final class SmallDisk implements AutoCloseable {
     private final Path directory;
     private boolean full;
 
-    /** Mounts it on a directory, which is made where there is none. */
+    /** Mounts the file system on a directory, creating the directory if necessary. */
     public SmallDisk(final Path directory, final int kib) {
         try {
             this.directory = Files.createDirectories(directory).toRealPath();
@@ -46,7 +46,7 @@ public final class SmallDisk implements AutoCloseable {
         return full;
     }
 
-    /** Takes all room that is left. */
+    /** Uses up all free space. */
     public void fill() {
         full = true;
         final byte[] page = new byte[4096];
@@ -61,7 +61,7 @@ public final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /** Gives the room back. */
+    /** Frees the space taken by {@link #fill}. */
     public void empty() {
         full = false;
         try {
@@ -77,7 +77,7 @@ public final class SmallDisk implements AutoCloseable {
         MOUNTED.remove(directory);
     }
 
-    /** At once, whoever still uses it. */
+    /** Unmounts lazily, so that it succeeds even if the file system is in use. */
     private static void unmount(final Path directory) {
         Commands.run("umount", "-l", directory.toString());
     }

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 /**
- * Hosts joined by a user-space switch that injects faults on each directed link, drawn from a seed. Host indices count
- * from 1. The switch runs on a thread of its own; the methods here are for one thread.
+ * A test network whose user-space switch injects seeded random faults on each directed link. Host indices start at 1.
+ * The switch runs on its own thread. Not thread-safe.
  */
 public final class SwitchedNetwork extends Network {
     private static final AtomicInteger NEXT_DEVICE = new AtomicInteger();
@@ -41,20 +41,19 @@ public final class SwitchedNetwork extends Network {
         }
     }
 
-    /** Changes the faults of the link from one host to another, not those of the way back. */
+    /** Changes the faults of the link from one host to another. The reverse direction is not affected. */
     public void setFaults(final int from, final int to, final UnaryOperator<LinkFaults> change) {
         final FaultLink link = fabric.link(from - 1, to - 1);
         link.setFaults(change.apply(link.faults()));
     }
 
-    /** Takes all faults, cuts and partitions away. Frames under way still arrive. */
+    /** Removes all faults, cuts and partitions. Frames that are already delayed still arrive. */
     public void heal() {
         setFaults(faults -> LinkFaults.NONE);
     }
 
     /**
-     * Cuts every link between hosts that are not in the same group, and mends those within; a host in no group is
-     * alone.
+     * Cuts the links between groups and restores the links within each group. A host that is in no group is isolated.
      */
     public void partition(final List<List<Integer>> groups) {
         for (final Host from : hosts()) {
@@ -66,7 +65,7 @@ public final class SwitchedNetwork extends Network {
         }
     }
 
-    /** Sets the MTU of the interfaces, and lets the links drop what is longer. */
+    /** Sets the MTU of the interfaces and makes the links drop larger packets. */
     @Override
     public void setMtu(final int mtu) {
         super.setMtu(mtu);
@@ -77,7 +76,7 @@ public final class SwitchedNetwork extends Network {
         return fabric.link(from - 1, to - 1).counters();
     }
 
-    /** Fails when the switch has ended by an error: what was tested since is not what it seems. */
+    /** Throws an exception if the switch thread has died, which invalidates the test's results. */
     @Override
     public void check() {
         if (fabric.failure() != null) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Datagrams between the hosts of a switched network, seen by the counters of the links. */
+/** Sends datagrams between the hosts of a switched network and checks the link counters. */
 @Tag("interop")
 class SwitchedNetworkTest {
     private static final int COUNT = 400;
@@ -37,13 +37,15 @@ class SwitchedNetworkTest {
         network.heal();
     }
 
-    /** Sends datagrams of {@code bytes} to port 9, where nobody listens. */
+    /** Sends datagrams of the given size to port 9, which has no listener. */
     private static void send(final int from, final String address, final int count, final int bytes) {
         network.host(from).run("bash", "-c", "p=$(printf '%*s' " + bytes + " x); for ((i = 0; i < " + count
             + "; i++)); do printf %s \"$p\" >/dev/udp/" + address + "/9; done");
     }
 
-    /** A host also sends a few frames of its own: solicitations of routers, reports of multicast groups. */
+    /**
+     * Allows for the few extra frames that a host sends by itself, such as router solicitations and multicast reports.
+     */
     private static void assertAbout(final long expected, final long actual) {
         assertTrue(actual >= expected && actual <= expected + 20, "expected about " + expected + ", was " + actual);
     }

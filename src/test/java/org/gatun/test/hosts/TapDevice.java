@@ -8,10 +8,9 @@ import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Files;
 
 /**
- * A TAP device: an Ethernet interface whose cable ends in a descriptor of this process. What the kernel sends on the
- * interface is read, what is written the interface receives, a frame a call. The device goes with the descriptor. Not
- * thread-safe.
- *
+ * A TAP device: a virtual Ethernet interface backed by a file descriptor of this process. Each read returns one frame
+ * that the kernel sent on the interface, and each write injects one received frame. Closing the descriptor removes the
+ * device. Not thread-safe.
  * <pre>
  *  offset  size  struct ifreq
  *       0    16  ifr_name   C string
@@ -33,7 +32,7 @@ final class TapDevice {
         this.descriptor = descriptor;
     }
 
-    /** Makes the interface {@code name} (at most 15 characters) in this process's network namespace. */
+    /** Creates the interface {@code name} (at most 15 characters) in this process's network namespace. */
     static TapDevice open(final String name) {
         final byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
         if (bytes.length >= FLAGS_OFFSET) {
@@ -58,12 +57,20 @@ final class TapDevice {
         return descriptor;
     }
 
-    /** Length of the frame read into {@code buffer}, or a negated errno: EAGAIN when there is none. */
+    /**
+     * Reads one frame into {@code buffer}.
+     *
+     * @return the frame length, or a negated errno (EAGAIN if no frame is available)
+     */
     int read(final MemorySegment buffer) {
         return (int) Files.read(descriptor, buffer, 0, buffer.byteSize());
     }
 
-    /** Gives the interface a frame; false when it did not take it (it is down). */
+    /**
+     * Injects one frame into the interface.
+     *
+     * @return false if the interface rejected it because it is down
+     */
     boolean write(final MemorySegment buffer, final long length) {
         return Files.write(descriptor, buffer, 0, length) == length;
     }

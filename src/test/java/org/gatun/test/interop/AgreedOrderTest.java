@@ -12,14 +12,18 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * All nodes send at once, and all deliver the same sequence: on a clean network, on bad ones, and while a node dies.
+ * Checks that all nodes deliver the same sequence when all send concurrently: on a clean network, on faulty networks,
+ * and during a node crash.
  */
 @Tag("interop")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
 class AgreedOrderTest extends RingScenario {
     private static final List<String> FULL_LOAD = List.of("CGG", "GCC");
-    /** Where each lost token costs the time until it is sent again. */
+    /**
+     * The mixes that get the full load under packet loss, which is slow because each lost token costs a retransmit
+     * timeout.
+     */
     private static final List<String> FULL_LOAD_WITH_LOSS = List.of("CGG");
     private static final int FULL = 100;
     private static final int REDUCED = 25;
@@ -29,12 +33,12 @@ class AgreedOrderTest extends RingScenario {
         return Mix.selected("GCC", "CGG", "GGG", "DDC");
     }
 
-    /** The probability that a packet is lost on a bad network. */
+    /** Returns the packet loss probability of the lossy network. */
     double loss() {
         return 0.05;
     }
 
-    /** All of it with these mixes, and with others a part. */
+    /** Returns the full load if the current mix is in the given list, and a reduced load otherwise. */
     private Load load(final List<String> all) {
         return Load.of(all.contains(mix().letters()) ? FULL : REDUCED);
     }

@@ -69,7 +69,7 @@ class FailoverTest {
         }
     }
 
-    /** The nodes do not reload at the same instant, so each finds the new port of another closed for a moment. */
+    /** The nodes do not reload simultaneously, so each briefly finds another node's new port closed. */
     @Test
     void shouldFollowAReloadAndReplaceAKilledCompanion() {
         try (ObservedRing ring = new ObservedRing(GATUN, SETTINGS)) {
@@ -88,7 +88,7 @@ class FailoverTest {
         }
     }
 
-    /** Node 3 cannot object while it is paused, and its host answers with ICMP errors as if it had exited. */
+    /** Node 3 cannot refute the evidence while it is paused, and its host returns ICMP errors as if it had exited. */
     @Test
     void shouldIgnoreIcmpErrorsAndForgedOrReplayedNotices() throws InterruptedException {
         try (ObservedRing ring = new ObservedRing(GATUN, ENCRYPTED)) {
@@ -133,7 +133,10 @@ class FailoverTest {
         }
     }
 
-    /** The timeouts take 2.5 times as long as this allows. {@code bin/bench failover} measures the real time. */
+    /**
+     * Asserts that a node is excluded within the token timeout. Detection by timeout takes 2.5 times as long.
+     * {@code bin/bench failover} measures the actual time.
+     */
     private static void assertExcludedAtOnce(final ObservedRing ring, final int nodeId, final Consumer<Engine> end) {
         final List<Long> timesMs = ring.end(nodeId, end);
         assertTrue(timesMs.stream().allMatch(ms -> ms < TOKEN_MS), () -> timesMs + " ms\n" + ring.cluster().diagnosis());

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Rings of five nodes: one Gatun among C nodes, one C among Gatun nodes, half and half. */
+/** Tests five-node rings: one Gatun node among C nodes, one C node among Gatun nodes, and alternating nodes. */
 @Tag("interop")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Rings form over every transport and family, and the C tools show the same on every node, with the timers of a real
- * cluster.
+ * Checks that a ring forms over every transport and address family with production timeouts, and that the C tools
+ * report the same state on every node.
  */
 @Tag("interop")
 class FormationTest {
@@ -67,7 +67,7 @@ class FormationTest {
     @MethodSource("mixes")
     void shouldFormOneRingWhenNodesStartOneAfterAnother(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 2)) {
-            // The lowest node id, which then represents the ring, comes last.
+            // The node with the lowest id starts last and takes over as representative.
             final List<Integer> started = new ArrayList<>();
             for (final int id : mix.nodeIds().reversed()) {
                 cluster.engine(id).start();

@@ -6,13 +6,19 @@ import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Garbage;
 
-/** Garbage on the first node's port, from the address of the second: no crash, no hang, no growth. */
+/**
+ * Base class for tests that flood node 1 with invalid datagrams from the address of node 2. The node must not crash,
+ * hang or leak memory.
+ */
 abstract class GarbageScenario extends RingScenario {
     private static final int TARGET = 1;
     private static final int SENDER = 2;
     private static final int WARM_UP = 50_000;
     private static final int COUNT = Integer.getInteger("gatun.garbage", 1_000_000);
-    /** A virtual machine's heap and code cache still settle; one lost buffer of a datagram each would be a gigabyte. */
+    /**
+     * Allowed growth of resident memory in KiB, for the JVM's heap and code cache. Leaking one buffer per datagram
+     * would take a gigabyte.
+     */
     private static final long GROWTH_KIB_MAX = 64 * 1024;
 
     final Engine target() {
@@ -20,8 +26,10 @@ abstract class GarbageScenario extends RingScenario {
     }
 
     /**
-     * Sends garbage, {@code percent} of a million, and checks that the node has not grown by it; returns how much it
-     * was.
+     * Sends {@code percent} percent of the configured number of invalid datagrams (a million by default) and asserts
+     * that the node's memory has not grown.
+     *
+     * @return the number of datagrams sent, including the warm-up
      */
     final int sendWithoutGrowth(final Garbage.Kind kind, final int percent) {
         final int count = COUNT / 100 * percent;
@@ -38,7 +46,7 @@ abstract class GarbageScenario extends RingScenario {
         assertTrue(target().isRunning(), () -> target() + " ended\n" + cluster().diagnosis());
     }
 
-    /** All nodes send, and all deliver the same. */
+    /** Asserts that all nodes deliver the same messages when all of them send. */
     final void assertMessagesFlow(final String section) {
         group().mark(section);
         group().send(nodes(), 5, "200:1:1400 2:1:100000");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A million random, truncated and senseless frames: the ring does not notice, and the counters count. */
+/** Checks that a million random, truncated and malformed frames do not disturb the ring and are counted as dropped. */
 @Tag("interop")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
@@ -31,7 +31,7 @@ class GarbageTest extends GarbageScenario {
         assertEquals(List.of(), group().changes(target().nodeId(), "garbage"),
             () -> mix() + ": the ring noticed\n" + cluster().diagnosis());
         final long counted = new Tools(target()).counter("stats.srp.rx_msg_dropped") - dropped;
-        // A sixth of it is of an unknown type; what the socket's buffer could not hold was never seen.
+        // A sixth of the frames have an unknown type. Frames that overflowed the socket buffer are not counted.
         assertTrue(counted > sent / 20, () -> target() + " counted " + counted + " of " + sent);
     }
 }

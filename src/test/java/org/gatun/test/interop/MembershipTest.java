@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Nodes go and come in every way, the first (which represents the ring) and the last: all end in one ring, and those
- * that stay report the same configuration changes in the same order, at the same place among the messages.
+ * Kills, stops, pauses and partitions the first node (the representative) or the last. All nodes must end up in one
+ * ring. The survivors must report the same configuration changes at the same positions in the message stream.
  */
 @Tag("interop")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MembershipTest extends RingScenario {
     private static final Duration CHANGE = Duration.ofSeconds(20);
 
-    /** Which node the scenario befalls. */
+    /** The node that the fault is injected into. */
     enum Victim {
         FIRST, LAST
     }
@@ -39,7 +39,7 @@ class MembershipTest extends RingScenario {
         return victim == Victim.FIRST ? 1 : mix().size();
     }
 
-    /** The changes that the nodes report in a section, which must be the same. */
+    /** Asserts that the nodes recorded the same section, and returns its configuration changes. */
     private List<String> sameChanges(final String section, final List<Integer> nodeIds) {
         group().assertSameSection(section, nodeIds);
         return group().changes(nodeIds.getFirst(), section);
@@ -123,8 +123,8 @@ class MembershipTest extends RingScenario {
     }
 
     /**
-     * The node that was away and the others merge; those report the loss and the return alike, and messages flow to
-     * all.
+     * Asserts that the excluded node rejoins, that the other nodes report its leave and join identically, and that all
+     * nodes deliver messages.
      */
     private void assertMergesAgain(final int id, final List<Integer> others, final String section) {
         final RecorderGroup group = group();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Some links are gone, and no ring can have all nodes. */
+/** Tests partial connectivity, where failed links prevent a ring of all nodes. */
 @Tag("interop")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MissingLinksTest {
@@ -29,7 +29,7 @@ class MissingLinksTest {
         cluster.network().setFaults(other, one, faults -> faults.withCut(true));
     }
 
-    /** Node 1 loses all but node 2. */
+    /** Starts the cluster and cuts node 1 off from all nodes except node 2. */
     private static void startAndCut(final Cluster cluster) {
         cluster.start();
         cut(cluster, 1, 3);
@@ -40,7 +40,9 @@ class MissingLinksTest {
         return cluster.engines().stream().map(engine -> new Tools(engine).counter("stats.srp.gather_entered")).toList();
     }
 
-    /** Node 1 reaches node 2 only, which reaches all: with two rings of two, nobody would have quorum. */
+    /**
+     * Node 1 reaches only node 2, which reaches all nodes. If they formed two rings of two, neither would have quorum.
+     */
     @Test
     void shouldSettleOnTheRingThatHasQuorum() throws InterruptedException {
         try (Cluster cluster = new Cluster(new Mix("GGGG"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4),
@@ -62,7 +64,7 @@ class MissingLinksTest {
         }
     }
 
-    /** A C node in the middle begins one ring after the other. That ends when the links are back. */
+    /** A C node that reaches both sides keeps starting new rings until the links are restored. */
     @Test
     void shouldMeetAgainWhenTheNodeBetweenIsC() throws InterruptedException {
         try (Cluster cluster = new Cluster(new Mix("GCGG"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4),

@@ -10,9 +10,9 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Real frames changed at random, joins among them, which every engine must believe since nothing authenticates them:
- * the nodes live through it and are one ring again at its end. For rings of Gatun only: C corosync 3.1.7 smashes its
- * stack on the lists of joins that add up to more than it has room for.
+ * Sends randomly mutated real frames, including joins, which an engine must accept because they are not authenticated.
+ * The nodes must survive and end up in one ring. Runs on Gatun-only rings, because C corosync 3.1.7 overflows a stack
+ * buffer when the lists of joins together exceed its capacity.
  */
 @Tag("interop")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A nodelist of host names, whose addresses change while the engines run. */
+/** Tests a nodelist of host names whose addresses change while the engines are running. */
 @Tag("interop")
 class NamesTest {
     private static final Duration CHANGE = Duration.ofSeconds(20);
@@ -50,7 +50,7 @@ class NamesTest {
             Files.writeString(names, "10.77.0.1 member1\nfd77::1 member1\n10.77.0.2 member2\nfd77::2 member2\n");
             assertRefused(one, "addr changed from 10.77.0.1 to fd77::1");
             Files.writeString(names, "10.77.0.1 member1\n");
-            // The name server takes three times the token timeout to say nothing.
+            // The name server never replies, so the lookup blocks for three times the token timeout.
             try (HostThread host = new HostThread(cluster.engine(2).host());
                 DatagramSocket silent = host.call(() -> new DatagramSocket(53))) {
                 assertTrue(silent.isBound());
@@ -59,7 +59,7 @@ class NamesTest {
             cluster.awaitRing(List.of(1, 2), CHANGE);
             assertEquals(ring, cluster.status(1).orElseThrow().ringId());
 
-            // The second node moves: it is taken out of the list, and comes back under its new address.
+            // Node 2 changes its address: it is removed from the nodelist and added again with the new one.
             final String both = Files.readString(one.configuration());
             cluster.engine(2).stop();
             one.editConfiguration(text -> text.replaceFirst(NODE_2, ""));
@@ -87,7 +87,7 @@ class NamesTest {
             && line.contains(reason)) ? Optional.empty() : Optional.of(engine.lastLogLines(5)), () -> "");
     }
 
-    /** The cable of a node's only link is out when it looks for itself. */
+    /** The node's only interface has no carrier when it looks up its own nodelist entry. */
     @Test
     void shouldFindItselfByAnAddressWithoutACable() throws IOException {
         try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 37)) {

@@ -92,7 +92,10 @@ final class ObservedRing implements AutoCloseable {
         return losses(nodeId).getFirst();
     }
 
-    /** Ends an engine, and returns the times at which the others lost it. They must keep each other and their quorum. */
+    /**
+     * Terminates an engine and returns the times at which the other nodes excluded it. Asserts that they stay together
+     * and keep quorum.
+     */
     List<Long> end(final int nodeId, final Consumer<Engine> action) {
         mark();
         action.accept(engine(nodeId));

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Changes of the configuration while a ring runs, by file and by key, and what the daemon says when it cannot run. */
+/**
+ * Tests configuration changes on a running ring, by file reload and by cmap key, and the daemon's errors when it cannot
+ * start.
+ */
 @Tag("interop")
 class ReloadTest {
     private static final Duration CHANGE = Duration.ofSeconds(20);
@@ -72,7 +75,7 @@ class ReloadTest {
         }
     }
 
-    /** What the log says of interface and members. */
+    /** Returns the log lines about the network interface and the transport's members. */
     private static List<String> transportLines(final Engine engine) {
         return engine.log().stream()
             .filter(line ->
@@ -95,7 +98,7 @@ class ReloadTest {
                 awaitOutput(cluster, id, text -> text.contains("= 1500"), "corosync-cmapctl", "-g",
                     "runtime.config.totem.token");
                 if (mix.kind(id) == EngineKind.GATUN) {
-                    // A C node shows what it cannot use as the value in force.
+                    // Gatun only: a C node reports even an invalid value as the effective one.
                     cluster.engine(id).run("corosync-cmapctl", "-s", "totem.token", "u32", "10").orThrow();
                     assertEquals("runtime.config.totem.token (u32) = 1500\n",
                         cluster.engine(id).run("corosync-cmapctl", "-g", "runtime.config.totem.token").output());
@@ -167,7 +170,7 @@ class ReloadTest {
         assertTrue(result.isSuccess(), () -> result.output() + "\n" + cluster.diagnosis());
     }
 
-    /** What {@code corosync-cmapctl} prints of the keys that begin so. */
+    /** Returns the {@code corosync-cmapctl} output for the keys with the given prefix. */
     private static String key(final Cluster cluster, final int id, final String prefix) {
         return cluster.engine(id).run("corosync-cmapctl", prefix).output();
     }

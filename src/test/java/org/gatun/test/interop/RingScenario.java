@@ -15,8 +15,8 @@ import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 
 /**
- * A scenario whose tests share one ring of a mix: each test begins with the whole ring on a network without faults, and
- * with a recorder on every node.
+ * Base class for tests that share one ring per engine mix. Each test starts with a complete ring, a fault-free network
+ * and a recorder on every node.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -27,7 +27,7 @@ abstract class RingScenario {
     private Cluster cluster;
     private RecorderGroup group;
 
-    /** What the ring is configured with. */
+    /** Returns the configuration of the ring. */
     ClusterSettings settings() {
         return ClusterSettings.QUICK;
     }
@@ -43,7 +43,7 @@ abstract class RingScenario {
     @BeforeEach
     final void makeWhole(final TestInfo test) {
         if (cluster == null) {
-            // Here and not once for the class, so that what the machine lacks is told for each test by name.
+            // Created here rather than once per class, so that a missing requirement is reported for each test.
             cluster = new Cluster(mix, settings(), 42);
         }
         cluster.network().heal();

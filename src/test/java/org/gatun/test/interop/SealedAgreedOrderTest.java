@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The same over knet, with packets sealed. */
+/** Runs the agreed-order tests over knet with encryption. */
 @Tag("interop")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
@@ -17,7 +17,7 @@ class SealedAgreedOrderTest extends AgreedOrderTest {
         return Mix.selected("GCC", "CGG", "LCL");
     }
 
-    /** A frame is up to 47 packets here, and all of them must arrive. */
+    /** Returns a low loss rate, because a knet frame spans up to 47 packets that must all arrive. */
     @Override
     double loss() {
         return 0.002;

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The network takes less than engines can send, and these may not have larger socket buffers than anybody, as in a
- * container.
+ * Tests backpressure from a network that is slower than the engines. As in a container, the engines lack the privilege
+ * to enlarge their socket buffers.
  */
 @Tag("interop")
 class SlowNetworkTest {
@@ -56,7 +56,7 @@ class SlowNetworkTest {
             cluster.start();
             try (RecorderGroup group = new RecorderGroup(cluster, "slow").join(mix.nodeIds())) {
                 final Load load = new Load(100, 60, 4);
-                // The ring keeps the token for one that talks alone.
+                // Covers a lone sender, for which the token stays on one node.
                 group.send(List.of(mix.size()), 1, load.kinds());
                 group.awaitSent(List.of(mix.size()), 1, LOAD_TIMEOUT);
                 assertEquals(0, new Tools(cluster.engine(mix.size())).counter(SENT_AGAIN), cluster::diagnosis);
@@ -73,7 +73,9 @@ class SlowNetworkTest {
         }
     }
 
-    /** A shaper drops what is longer than its burst, for ever, and says what it says of a full queue. */
+    /**
+     * A traffic shaper always drops packets larger than its burst size, and reports the same error as for a full queue.
+     */
     @Test
     void shouldNotWaitForRoomThatNeverComes() {
         try (Cluster cluster = Cluster.bridged(new Mix("GG"),
@@ -93,7 +95,7 @@ class SlowNetworkTest {
         }
     }
 
-    /** Some kernels spoil datagrams that they cut from one message. Here hosts drop such messages whole. */
+    /** Some kernels corrupt datagrams sent with UDP segmentation offload. Here the hosts drop such sends entirely. */
     @ParameterizedTest
     @EnumSource(names = {"KNET_IPV4", "UDPU_IPV4"})
     void shouldCarryWhatTheKernelSpoils(final Transport transport) {

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The ring goes on where disks are full and nobody reads what an engine says. */
+/** Checks that the ring keeps running when disks are full and an engine's standard error is blocked. */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StuckHostTest {
     private static final Duration STEP = Duration.ofSeconds(20);
     private static final int STATE_KIB = 64;
-    /** Gives the command a standard error that is full from the start. */
+    /** Shell wrapper that runs a command with its standard error on a pipe that is already full. */
     private static final String UNREAD =
         "mkfifo \"$0\" && exec 3<>\"$0\" && head -c 65536 /dev/zero >&3 && exec \"$@\" 2>&3 3>&-";
 

@@ -27,7 +27,10 @@ class TimeoutFailoverTest {
     private static final int CONSENSUS_MS = 2400;
     private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.withTokenMs(TOKEN_MS)
         .withTransport(Transport.KNET_IPV4).with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
-    /** How far apart the nodes may have seen their last token, with an allowance for scheduling. */
+    /**
+     * Maximum difference between the times at which nodes saw their last token, in milliseconds, including scheduling
+     * delays.
+     */
     private static final int SKEW_MS = TOKEN_MS / 2;
 
     /** Neither C corosync nor libknet can receive a notice, and both would log it as an invalid packet. */
@@ -57,7 +60,7 @@ class TimeoutFailoverTest {
         }
     }
 
-    /** Fencing by watchdog relies on the isolated node losing quorum when the others go on without it. */
+    /** Watchdog fencing relies on the isolated node losing quorum by the time the others continue without it. */
     @Test
     void shouldNotLeaveQuorumOnBothSidesOfARejectingFirewall() {
         try (ObservedRing ring = new ObservedRing(new Mix("GGG"), SETTINGS)) {

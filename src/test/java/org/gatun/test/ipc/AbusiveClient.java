@@ -11,8 +11,8 @@ import org.gatun.test.engines.CPrograms;
 import org.gatun.test.engines.Engine;
 
 /**
- * A process of {@code ipcabuse.c} on an engine's host; see that file for its modes. Killed when it runs for too long.
- * One thread.
+ * A misbehaving IPC client: a process of {@code ipcabuse.c} on an engine's host. That file describes the modes. The
+ * process is killed if it runs for too long. Not thread-safe.
  */
 final class AbusiveClient implements AutoCloseable {
     private static final long LONGEST_S = 60;
@@ -20,7 +20,7 @@ final class AbusiveClient implements AutoCloseable {
     private final Process process;
     private final BufferedReader reports;
 
-    /** Returns when it has begun. */
+    /** Starts the process and waits until it reports that it is ready. */
     AbusiveClient(final Engine engine, final String mode, final String... arguments) {
         final List<String> command = new ArrayList<>(List.of(CPrograms.ipcAbuse().toString(), mode));
         command.addAll(List.of(arguments));
@@ -36,7 +36,7 @@ final class AbusiveClient implements AutoCloseable {
         await("ready");
     }
 
-    /** Waits for its next report, which must be this. */
+    /** Reads the next report line and asserts that it equals {@code report}. */
     void await(final String report) {
         try {
             final String line = reports.readLine();
@@ -48,7 +48,7 @@ final class AbusiveClient implements AutoCloseable {
         }
     }
 
-    /** Ends its standard input. */
+    /** Closes the process's standard input. */
     void endInput() {
         try {
             process.outputWriter().close();
@@ -61,7 +61,7 @@ final class AbusiveClient implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** SIGKILL; waits for the end. */
+    /** Kills the process with SIGKILL and waits for it to exit. */
     @Override
     public void close() {
         process.destroyForcibly();

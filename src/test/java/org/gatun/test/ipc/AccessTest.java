@@ -11,7 +11,9 @@ import org.gatun.test.hosts.Commands;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Who may connect, besides root: the users and groups of {@code uidgid}, the same with both kinds of engine. */
+/**
+ * Checks that, besides root, only the users and groups in {@code uidgid} may connect, with Gatun and C corosync alike.
+ */
 @Tag("interop")
 class AccessTest {
     private static final int NOBODY = 65_534;

@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Two hundred clients of all libraries, of several users, C and Java, at work on one node and killed anywhere in it:
- * others are served all the time, nothing of them stays in the engine, and it does not grow from one crowd to the next.
+ * Runs 200 C and Java clients of all libraries and several users on one node, and kills them at random points. Other
+ * clients must be served throughout, and the engine must leak no resources or memory between rounds.
  */
 @Tag("interop")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -37,22 +37,27 @@ class CrowdTest {
     private static final int ALLOWED = 65_534;
     private static final int REFUSED = 2;
     private static final int CLIENTS = 200;
-    /** A C engine was seen to end by an assertion in cpg.c when two hundred clients sent at once. */
+    /**
+     * Number of clients for a C engine, which was seen to abort on an assertion in cpg.c when 200 clients sent at once.
+     */
     private static final int CLIENTS_OF_C = 50;
     private static final int KILLS = 200;
     private static final int JAVA_KILLS = 2;
     private static final int ROUNDS = 3;
     private static final Duration ROUND = Duration.ofSeconds(60);
     /**
-     * Who is not served waits for as long as the crowd is there. Two processors that have two hundred other processes
-     * to run let a client wait for up to half of this, as do machines that stand still for a moment.
+     * Maximum allowed latency, in microseconds. A starved client would wait for the whole round. Two CPUs shared with
+     * 200 processes, or a brief machine pause, cause up to half of this value.
      */
     private static final int WAIT_MAX_US = 2 * ClusterSettings.QUICK.tokenMs() * 1000;
     private static final Pattern DONE =
         Pattern.compile(
         "done cpg=(\\d+) cmap=(\\d+) quorum=(\\d+) votequorum=(\\d+) cfg=(\\d+) allowed=(\\d+) refused=(\\d+)");
     private static final int ANSWERS_MIN = 100;
-    /** The heap has its room from the start, and touches more of it bit by bit; what is in it is measured by itself. */
+    /**
+     * Allowed growth of resident memory, in KiB. The heap is reserved at startup but touched gradually, so live objects
+     * are measured separately.
+     */
     private static final long RESIDENT_GROWTH_KIB_MAX = 48 * 1024;
     private static final long HEAP_GROWTH_MAX = 1 << 20;
 
@@ -124,7 +129,8 @@ class CrowdTest {
         }
         for (final Crowd witness : witnesses) {
             final long wait = witness.longestWait();
-            // A C engine with a crowd has let a token pass its timeout, so that both nodes' clients waited for seconds.
+            // Gatun only: an overloaded C engine has been seen to time out the token, which stalled clients on both
+            // nodes for seconds.
             if (engine.kind() == EngineKind.GATUN) {
                 assertTrue(wait < WAIT_MAX_US, () -> "waited for " + wait + " us: " + witness
                     + "\n" + cluster.diagnosis());

@@ -17,13 +17,13 @@ import org.gatun.test.engines.Tools;
 import org.gatun.test.hosts.Commands;
 
 /**
- * What clients cost an engine.
+ * A snapshot of the resources that an engine uses for its clients, for leak checks.
  *
- * @param connections as the engine counts them, the one that asks included
- * @param descriptors open in the engine
- * @param threads of the engine, without the JVM's compiler threads and process reaper, which exit when idle
- * @param mappings of connections' files
- * @param directories of connections in /dev/shm
+ * @param connections the engine's connection count, including the querying tool
+ * @param descriptors the number of open file descriptors
+ * @param threads the number of threads, except for the JVM's compiler threads and process reaper, which exit when idle
+ * @param mappings the number of memory-mapped connection files
+ * @param directories the number of connection directories in /dev/shm
  */
 record EngineFootprint(long connections, int descriptors, long threads, long mappings, int directories) {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -31,7 +31,7 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
     private static final Pattern HISTOGRAM_SUM = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
 
     static EngineFootprint of(final Engine engine) {
-        // First, so that what is left of the asking tool is its own connection at most.
+        // Queried first, so that at most the tool's own connection is left when the rest is measured.
         final long connections = new Tools(engine).counter("stats.ipcs.global.active");
         final Path process = Path.of("/proc", Long.toString(engine.pid()));
         return new EngineFootprint(connections, process.resolve("fd").toFile().list().length,
@@ -49,7 +49,7 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
         return text(file).lines();
     }
 
-    /** Empty where its thread has ended. */
+    /** Returns the content of a /proc file, or an empty string if its thread has exited. */
     private static String text(final Path file) {
         try {
             return Files.readString(file);
@@ -60,7 +60,7 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
         }
     }
 
-    /** Bytes of the objects that a Gatun engine has, after a collection of all garbage. */
+    /** Returns the size of a Gatun engine's live objects after a full GC, in bytes. */
     static long liveHeap(final Engine engine) {
         final String histogram = Commands.run(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
             Long.toString(engine.pid()), "GC.class_histogram").orThrow().output();
@@ -72,8 +72,8 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
     }
 
     /**
-     * As {@link #of}, once the connections of tools that have just ended are gone: the same twice in a row, and a
-     * directory for each connection but the one that asks.
+     * Returns the footprint after the connections of recently exited tools have closed. Two consecutive samples must be
+     * equal, with one directory for each connection except the querying one.
      */
     static EngineFootprint settled(final Engine engine) {
         final EngineFootprint[] last = {of(engine)};

@@ -28,9 +28,9 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Clients of the first node die, stop and break their shared memory, while recorders on every node send: the recorders
- * all deliver the same and no other change than the loss of the hostile clients, the engine goes on, and nothing of
- * theirs stays behind.
+ * Clients of node 1 crash, stall and corrupt their shared memory while recorders send on every node. The recorders must
+ * deliver the same messages and see no change except the loss of those clients. The engine must keep running and leak
+ * nothing.
  */
 @Tag("interop")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -40,7 +40,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class HostileClientsTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final String LOAD = "200:1:1400 5:1:100000";
-    /** A heap settles; what 200 connections have in memory is several hundred thousand KiB. */
+    /**
+     * Allowed growth of resident memory in KiB, for heap warm-up. Leaking 200 connections would take several hundred
+     * MiB.
+     */
     private static final long GROWTH_KIB_MAX = 48 * 1024;
     private static final int CROWD = 200;
 
@@ -58,7 +61,7 @@ class HostileClientsTest {
     @BeforeEach
     void begin(final TestInfo test) {
         if (cluster == null) {
-            // Here and not once for the class, so that what the machine lacks is told for each test by name.
+            // Created here rather than once per class, so that a missing requirement is reported for each test.
             cluster = new Cluster(mix, ClusterSettings.QUICK, 51).start();
         }
         group = new RecorderGroup(cluster, test.getTestMethod().orElseThrow().getName()).join(mix.nodeIds());
@@ -66,7 +69,7 @@ class HostileClientsTest {
         group.mark("hostile");
     }
 
-    /** All recorders have seen the same, and the engine is as it was. */
+    /** Asserts that all recorders saw the same events and that the engine's footprint is unchanged. */
     @AfterEach
     void everythingIsAsBefore() {
         if (group == null) {
@@ -98,7 +101,7 @@ class HostileClientsTest {
         return cluster.engine(1);
     }
 
-    /** Every node's recorder sends a load, and has delivered it. */
+    /** Sends a load from every node's recorder the given number of times, waiting for its delivery each time. */
     private void load(final int times) {
         for (int i = 1; i <= times; i++) {
             group.send(mix.nodeIds(), i, LOAD);
@@ -130,7 +133,7 @@ class HostileClientsTest {
     @Test
     void shouldDeliverAllToAClientThatReadsAgain() {
         group.recorder(1).pause();
-        // More than a ring holds.
+        // More data than a ring buffer holds.
         if (mix.size() > 1) {
             group.send(List.of(2), 1, "20:1000000:1000000 500:1:1400");
             group.awaitSent(List.of(2), 1, SOON);

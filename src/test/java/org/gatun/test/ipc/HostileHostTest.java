@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Users of one host, those whom its engine refuses and those whom it accepts, do all that they can to it at once. A
- * client of another node hardly notices, the membership stays, and root's tools get through.
+ * Authorized and unauthorized local users attack one engine at the same time. A client on another node must be barely
+ * affected, the membership must not change, and root's tools must still be served.
  */
 @Tag("interop")
 @Isolated("measures how long clients wait")
@@ -36,7 +36,8 @@ class HostileHostTest {
     private static final int REFUSED = 2;
     private static final int SECONDS = 7;
     /**
-     * The longest wait in most seconds: in some of them a busy machine itself keeps a client from running for longer.
+     * Limit for the median of the per-second maximum latencies, in microseconds. In some seconds a busy machine alone
+     * causes longer delays.
      */
     private static final int WAIT_MAX_US = 100_000;
     private static final int STANDSTILL_US = ClusterSettings.QUICK.tokenMs() * 1000;

@@ -23,9 +23,9 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 
 /**
- * Clients of all services in one process that connect, track, send and ask until it is killed, each in a thread of its
- * own; the twins of the clients of {@code crowd.c}. Reports "ready" when each has had a connection, and "failed WHAT"
- * where an answer is wrong, and ends. The argument says by 1 or 0 whether keys are iterated over.
+ * The Java counterpart of {@code crowd.c}: a process whose threads connect to every service, track, send and query
+ * until it is killed. Prints "ready" once every client has connected. On a wrong response, prints "failed WHAT" and
+ * exits. The argument is 1 to iterate over cmap keys, or 0 not to.
  */
 final class JavaClients {
     private static final int CLIENTS_OF_EACH = 4;
@@ -35,7 +35,7 @@ final class JavaClients {
     private static final int GROUPS = 5;
     private static final int MESSAGE_MAX = 20_000;
 
-    /** One connection, from open to close. */
+    /** A client workload that opens, uses and closes one connection. */
     private interface Client {
         void run(CountDownLatch connected) throws CsException;
     }
@@ -102,7 +102,7 @@ final class JavaClients {
     private static void cpg(final CountDownLatch connected) throws CsException {
         final CpgListener deaf = (nodeId, pid, message, offset, length) -> { };
         try (Cpg cpg = Cpg.open(IpcEndpoint.abstractNames(), deaf, false); Arena arena = Arena.ofConfined()) {
-            // A process is in a group once, so that each of these threads needs one of its own.
+            // A process can join a group only once, so each thread needs its own group.
             final String group = "crowd-java-" + Thread.currentThread().threadId() + "-" + draw(GROUPS);
             final CsError joined = cpg.join(group);
             check(joined, CsError.OK);

@@ -33,8 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A client shares files for its messages that it cuts short, or whose messages are too long: that costs nobody else a
- * message.
+ * Checks that other clients lose no messages when one client truncates its zero-copy buffer files or sends oversized
+ * messages from them.
  */
 @Tag("interop")
 class SharedBufferTest {
@@ -102,7 +102,9 @@ class SharedBufferTest {
         assertEquals(CsError.OK, callWhenThereIsRoom(client, request));
     }
 
-    /** Has the engine send a message of this length from a new file, of which only a page may be left then. */
+    /**
+     * Sends a zero-copy message of the given length from a new file, optionally truncating the file to one page first.
+     */
     private static CsError send(final IpcClient client, final int length, final boolean isCut) throws IOException {
         final int size = REQUEST + CpgMessages.MULTICAST_DATA + length;
         final Path file = Files.createTempFile(Path.of("/dev/shm"), "gatun-test-", "");

@@ -1,2 +1,2 @@
-/** The local protocol of a running engine: clients that break it, and who may connect. */
+/** Tests of a running engine's IPC server: access control and misbehaving clients. */
 package org.gatun.test.ipc;

@@ -6,12 +6,12 @@ import java.util.List;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.RecorderGroup;
 
-/** Whether a ring carries messages of all sizes from everybody to everybody. */
+/** Asserts that a ring delivers messages of all sizes from every node to every node. */
 final class Carried {
     private Carried() {
     }
 
-    /** Has every node send, and demands that all of it arrives everywhere in one order. */
+    /** Sends from every node and asserts that all nodes deliver all messages in the same order. */
     static void assertEverything(final Cluster cluster) {
         final List<Integer> nodes = cluster.mix().nodeIds();
         try (RecorderGroup group = new RecorderGroup(cluster, "knet").join(nodes)) {

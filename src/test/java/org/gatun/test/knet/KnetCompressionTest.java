@@ -16,9 +16,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Rings whose nodes compress what they send. Every packet says in which way, so that nodes may differ; but not with
- * zstd, which libknet 1.25 opens with what it has of the node's own model, and ends the process by a segmentation fault
- * where that is another.
+ * Tests rings with compression. Each packet names its algorithm, so nodes may use different ones. The exception is
+ * zstd: libknet 1.25 decompresses it with the state of the node's own model, and segfaults if that model is not zstd.
  */
 @Tag("interop")
 class KnetCompressionTest {

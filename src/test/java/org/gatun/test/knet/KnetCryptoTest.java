@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Sealed rings of both kinds of engine: every cipher and hash, either library, keys of either form, and a key that is
- * wrong.
+ * Tests encrypted rings of Gatun and C nodes with every cipher and hash, both crypto libraries, both key formats, and a
+ * wrong key.
  */
 @Tag("interop")
 class KnetCryptoTest {

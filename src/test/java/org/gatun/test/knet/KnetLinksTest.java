@@ -23,20 +23,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Rings of two links, of different IP families: what is sent keeps its order and arrives, whatever becomes of one of
- * them.
- */
+/** Tests rings with one IPv4 and one IPv6 link. Messages must be delivered in order despite any fault on one link. */
 @Tag("interop")
 class KnetLinksTest {
     private static final ClusterSettings CLEAR = ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS);
     private static final ClusterSettings SETTINGS = CLEAR.with(ClusterSettings.crypto("nss", "aes256", "sha256"));
-    /** libknet finds a link down long before the ring gives up. */
+    /** Settings with which libknet detects a dead link long before the token times out. */
     private static final ClusterSettings PATIENT = SETTINGS.withTokenMs(6000).with(Stream.of(0, 1).map(link ->
         "interface {\n        linknumber: " + link
         + "\n        knet_ping_interval: 200\n        knet_ping_timeout: 400\n    }").toList());
     private static final Duration CHANGE = Duration.ofSeconds(20);
-    /** A probe that is too long waits for its answer until a timeout. */
+    /** Timeout for path MTU discovery, which is slow because each oversized probe has to time out. */
     private static final Duration DISCOVERY = Duration.ofSeconds(60);
     private static final Duration SENDING = Duration.ofSeconds(60);
     private static final String LOAD = "150:1:1400 3:1:100000";
@@ -87,7 +84,7 @@ class KnetLinksTest {
         }
     }
 
-    /** What is sent right after a cut goes out on the dead link until libknet has found it so. */
+    /** Packets sent right after a cut use the dead link until libknet detects the failure. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
     void shouldLoseNothingWhenLinksFlapUnderLoad(final Mix mix) {
@@ -146,7 +143,7 @@ class KnetLinksTest {
         }
     }
 
-    /** Whether a section had no bad message, and so many of a sender. */
+    /** Asserts that a section has no corrupt message and exactly {@code count} messages from the sender. */
     private static void assertDelivered(final String end, final int sender, final int count) {
         assertTrue(end.matches(".* bad=0 from=(.*,)?" + sender + ":" + count + "(,.*)?"),
             () -> "sender " + sender + ": " + end);
@@ -171,8 +168,8 @@ class KnetLinksTest {
     }
 
     /**
-     * With sealed packets libknet waits minutes for probes that are too long, and sends short packets meanwhile. Nor
-     * does it begin to send by a link then that comes up, so the ring is there before.
+     * With encryption, libknet waits minutes for oversized probes and sends small packets meanwhile. During that time
+     * it also does not start using a link that comes up, so the ring is formed first.
      */
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
@@ -194,7 +191,8 @@ class KnetLinksTest {
     }
 
     /**
-     * Sends from all nodes while faults are there: every message arrives everywhere, in one order, and the ring stays.
+     * Sends from all nodes under the given faults. Asserts that all nodes deliver every message in the same order and
+     * that the membership does not change.
      */
     private static void assertCarriesWith(final Cluster cluster, final String name,
         final UnaryOperator<LinkFaults> faults) {
@@ -212,7 +210,10 @@ class KnetLinksTest {
         }
     }
 
-    /** Waits until every node has every link to every other in these states, a digit a link: 3 = connected, 1 = not. */
+    /**
+     * Waits until every node's links to all peers have the given states, one digit per link: 3 for connected, 1 for
+     * disconnected.
+     */
     private static void awaitLinks(final Cluster cluster, final String states) {
         for (final Engine engine : cluster.engines()) {
             Await.until(engine + " has its links in the states " + states, CHANGE, () -> {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The network device of the nozzle section, between nodes of both kinds over sealed links. */
+/** Tests the nozzle TAP device between Gatun and C nodes over encrypted links. */
 @Tag("interop")
 class KnetNozzleTest {
     private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS)
@@ -71,7 +71,9 @@ class KnetNozzleTest {
         }
     }
 
-    /** Sets a Gatun's device down, and has a datagram come for it. A C engine would give it up. */
+    /**
+     * Takes a Gatun node's device down and broadcasts a datagram that reaches it. A C engine would abandon the device.
+     */
     private static void setDown(final Engine engine, final Cluster cluster) {
         assertEquals(0, engine.run("ip", "link", "set", DEVICE, "down").status());
         try (HostThread receiving = new HostThread(cluster.engine(2).host());
@@ -101,7 +103,7 @@ class KnetNozzleTest {
             });
             assertCarries(cluster, "fd77:1::");
             reload(cluster, "");
-            // The log tells of it a moment after the device is gone.
+            // The log line appears shortly after the device is removed.
             cluster.engines().forEach(engine -> Await.until(engine + " has removed its device", CHANGE,
                 () -> link(engine).isEmpty() && nozzleLines(engine).getLast().equals(" Removed nozzle device")
                 ? Optional.empty() : Optional.of(link(engine) + nozzleLines(engine)), cluster::diagnosis));
@@ -113,7 +115,7 @@ class KnetNozzleTest {
         }
     }
 
-    /** As in the C engine, what is wrong with the section costs the node the device, not the ring. */
+    /** As in the C engine, an invalid nozzle section disables the device but does not affect the ring. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
     void shouldGoOnWithoutADeviceWhenAValueIsWrong(final Mix mix) {
@@ -126,7 +128,7 @@ class KnetNozzleTest {
             text -> text.replace("ipprefix", "macaddr: 54:54:01\n    ipprefix"),
             text -> text.replace("noz0", "lo"));
         try (Cluster cluster = new Cluster(mix, SETTINGS, 23).start()) {
-            // Nothing is sent by itself then: see reloadInTurn.
+            // Without IPv6, new devices send no frames by themselves. See reloadInTurn.
             cluster.engines().forEach(engine -> assertEquals(0,
                 engine.run("sh", "-c", "echo 1 >/proc/sys/net/ipv6/conf/default/disable_ipv6").status()));
             for (final UnaryOperator<String> mistake : mistakes) {
@@ -145,9 +147,8 @@ class KnetNozzleTest {
     }
 
     /**
-     * First on the C node, then on the others. A C engine gives up its device for good when a frame comes for it
-     * between the moment when libknet knows it and the one when it is up, and new devices tell their neighbours of
-     * themselves.
+     * Reloads on the C node first, then on the others. A C engine permanently abandons its device if a frame arrives
+     * after libknet has registered it but before it is up, and new devices announce themselves to their neighbors.
      */
     private static void reloadInTurn(final Cluster cluster, final String nozzle) {
         configure(cluster.engine(2), nozzle);
@@ -161,8 +162,8 @@ class KnetNozzleTest {
     }
 
     /**
-     * Until all have read their files: the tool has its answer from one node, and a file that is changed too early is
-     * read too late.
+     * Reloads and waits until all nodes have read their files. The tool returns after one node has replied, so the next
+     * edit could otherwise overtake another node's read.
      */
     private static void reload(final Cluster cluster) {
         final List<Long> before = cluster.engines().stream().map(KnetNozzleTest::configurations).toList();
@@ -173,12 +174,15 @@ class KnetNozzleTest {
             : Optional.of(engine.lastLogLines(10)), cluster::diagnosis));
     }
 
-    /** How often an engine has configured its links, which it does whenever it has read its file. */
+    /**
+     * Returns how many times an engine has configured its links, which it does after each read of its configuration
+     * file.
+     */
     private static long configurations(final Engine engine) {
         return engine.log().stream().filter(line -> line.contains("Configured link number 1")).count();
     }
 
-    /** Scripts that say which they are, and fail, as only then what they say goes to the log. */
+    /** Installs up and down scripts that print their name and fail. Only the output of a failed script is logged. */
     private static void addScripts(final Engine engine) {
         try {
             for (final String script : SCRIPTS) {
@@ -206,7 +210,7 @@ class KnetNozzleTest {
         }, cluster::diagnosis);
     }
 
-    /** Has every host ping every other, and send it a datagram that does not fit into one frame. */
+    /** Asserts that every host can ping every other and send it a datagram larger than one frame. */
     private static void assertCarries(final Cluster cluster, final String network) {
         for (final Engine to : cluster.engines()) {
             try (HostThread receiving = new HostThread(to.host());
@@ -218,7 +222,7 @@ class KnetNozzleTest {
         }
     }
 
-    /** As no transport that is lossless lies below, anything may be sent again. */
+    /** Asserts that a ping and a datagram arrive. Retries, because the underlying transport may lose packets. */
     private static void assertArrives(final Cluster cluster, final Engine from,
         final Engine to, final InetAddress address, final DatagramSocket socket) {
         final byte[] sent = (from + " to " + to + ' ').repeat(DATAGRAM).substring(0, DATAGRAM)
@@ -246,7 +250,7 @@ class KnetNozzleTest {
         }
     }
 
-    /** What the log says of the device, without what differs from node to node. */
+    /** Returns the log lines about the nozzle device, with node-specific values masked. */
     private static List<String> nozzleLines(final Engine engine) {
         return engine.log().stream().filter(line -> line.matches(".*\\[TOTEM \\].*(ozzle|Opened|this is ).*"))
             .filter(line -> !line.contains("Can't find datafd"))

@@ -25,11 +25,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Changes of {@code corosync.conf} while a mixed ring runs. */
+/** Tests reloads of {@code corosync.conf} on a running ring of Gatun and C nodes. */
 @Tag("interop")
 class KnetReloadTest {
     private static final Duration CHANGE = Duration.ofSeconds(20);
-    /** Messages of each node during a change. */
+    /** Number of messages that each node sends during a change. */
     private static final int LOAD = 20_000;
     private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS);
     private static final ClusterSettings SEALED = SETTINGS.with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
@@ -42,14 +42,15 @@ class KnetReloadTest {
         return Mix.selected("CGL", "GGG");
     }
 
-    /** Cipher, then key, then neither, each while all nodes send. */
+    /** Changes the cipher, then the key, then disables encryption, each time under load. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixesAndGatun")
     void shouldLoseNothingWhenCipherAndKeyChange(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, SEALED.withTokenMs(5000), 7).start();
             RecorderGroup group = new RecorderGroup(cluster, "rollover").join(mix.nodeIds());
             RecorderGroup marks = new RecorderGroup(cluster, "marks").join(mix.nodeIds())) {
-            // Another cipher alone is lossy with libknet: the old hash fits, so that the other settings are not tried.
+            // Changing only the cipher loses packets with libknet: the old HMAC still matches, so it does not try the
+            // other configuration.
             changeUnderLoad(cluster, group, marks, 1, "crypto reconfigured on index 2: openssl/aes128/sha512",
                 text -> text.replace("crypto_cipher: aes256", "crypto_cipher: aes128")
                 .replace("crypto_hash: sha256", "crypto_hash: sha512"));
@@ -101,7 +102,7 @@ class KnetReloadTest {
         assertEquals(List.of(), group.changes(1, section));
     }
 
-    /** One after the other on a running ring. */
+    /** Switches a running ring through all suites in turn. */
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = "CGG")
     void shouldCarryMessagesWithEveryCipherAndHash(final String mix) {
@@ -119,8 +120,8 @@ class KnetReloadTest {
     }
 
     /**
-     * Every cipher with every hash; both change each time, since with the old hash libknet does not try the other
-     * settings.
+     * Returns every combination of cipher and hash. Both change at each step, because libknet does not try the other
+     * configuration while the old HMAC matches.
      */
     private static List<String> suites() {
         final List<String> ciphers = List.of("aes128", "aes192", "aes256");
@@ -191,8 +192,8 @@ class KnetReloadTest {
     }
 
     /**
-     * Waits until all nodes have forgotten the old settings: each sends two messages in turn about that, the second
-     * when the first has come back, and what it sends afterwards is delivered afterwards.
+     * Waits until all nodes have discarded the old crypto configuration. Each node sends two rollover messages, the
+     * second after the first is delivered, so marks sent in later rounds are delivered after both.
      */
     private static void awaitRollOver(final RecorderGroup marks, final String change) {
         for (int round = 1; round <= 3; round++) {
@@ -230,7 +231,7 @@ class KnetReloadTest {
         }
     }
 
-    /** Waits until every node is connected to all others by so many links. */
+    /** Waits until every node is connected to all others by the given number of links. */
     private static void awaitLinks(final Cluster cluster, final List<Integer> nodes, final int links) {
         for (final int id : nodes) {
             Await.until("node " + id + " has " + links + " links", CHANGE, () -> {

@@ -1,2 +1,2 @@
-/** Rings over knet, with C corosync and libknet as peers. */
+/** Interoperability tests of the knet transport against C corosync and libknet. */
 package org.gatun.test.knet;

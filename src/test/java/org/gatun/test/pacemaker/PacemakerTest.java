@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Pacemaker on each node of a ring: a resource runs on one node, and on another when that one is in standby, loses its
- * engine, leaves or dies. Who is lost is fenced first.
+ * Runs pacemaker on every node and checks that a resource fails over when its node goes into standby, loses its engine,
+ * leaves or crashes. A lost node must be fenced first.
  */
 @Tag("interop")
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -53,7 +53,7 @@ class PacemakerTest {
             final int second = place(pacemakers);
             assertTrue(first != second, "standby");
             pacemakers.run(first, "crm_attribute", "-N", "node" + first, "-n", "standby", "-D");
-            // Who leaves while resources run there is fenced, too.
+            // A node that leaves while it runs resources is fenced too.
             cluster.engine(second).stop();
             final int third = shouldGoOnWithout(pacemakers, second);
             cluster.engine(second).start();
@@ -73,7 +73,11 @@ class PacemakerTest {
         return resources.get("probe").node();
     }
 
-    /** The others fence a node that is lost, and run the resource themselves; where. */
+    /**
+     * Asserts that the other nodes fence a lost node and take over the resource.
+     *
+     * @return the node that now runs the resource
+     */
     private static int shouldGoOnWithout(final Pacemakers pacemakers, final int lost) {
         final Set<Integer> others = new TreeSet<>(ALL);
         others.remove(lost);

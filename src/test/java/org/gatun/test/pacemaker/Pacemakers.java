@@ -20,8 +20,8 @@ import org.gatun.test.engines.Engine;
 import org.gatun.test.hosts.Commands;
 
 /**
- * Pacemaker on the nodes of a cluster, with resources of its agent Dummy. Each node keeps what pacemaker keeps in
- * /var/lib/pacemaker in the directory of its engine. One thread.
+ * Runs pacemaker with Dummy resources on the nodes of a test cluster. Each node's /var/lib/pacemaker is mounted from
+ * its engine's directory. Not thread-safe.
  */
 final class Pacemakers implements AutoCloseable {
     static final Duration CHANGE = Duration.ofSeconds(60);
@@ -33,7 +33,10 @@ final class Pacemakers implements AutoCloseable {
         + " && mount -t tmpfs tmpfs /var/log/pacemaker && cd /var/lib/pacemaker"
         + " && install -d -o hacluster -g haclient -m 750 cib pengine blackbox cores /var/log/pacemaker/bundles"
         + " && chown -R hacluster:haclient cib";
-    /** Who is there first takes 20 s to find out that it is alone, unless it is told to wait for less. */
+    /**
+     * Template of the initial CIB. It lowers dc-deadtime, because the first node would otherwise wait 20 s for a
+     * designated controller.
+     */
     private static final String CONFIGURATION = """
         <cib crm_feature_set="3.0.0" validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0">
           <configuration>
@@ -58,10 +61,10 @@ final class Pacemakers implements AutoCloseable {
     private final Map<Integer, Daemon> daemons = new TreeMap<>();
 
     /**
-     * Writes the configuration that all begin with.
+     * Writes the initial configuration on all nodes.
      *
-     * @param options   of the cluster, as {@code <nvpair>}
-     * @param resources {@link #dummy} and others
+     * @param options the cluster options, as {@code <nvpair>} elements
+     * @param resources the resource definitions, for example from {@link #dummy}
      */
     Pacemakers(final Cluster cluster, final String options, final String resources) {
         this.cluster = cluster;
@@ -75,7 +78,7 @@ final class Pacemakers implements AutoCloseable {
         }
     }
 
-    /** A resource that is a file on the node where it runs. */
+    /** Returns the XML of a Dummy resource, which creates a state file on the node where it runs. */
     static String dummy(final String name) {
         return "<primitive id=\"" + name + "\" class=\"ocf\" provider=\"pacemaker\" type=\"Dummy\">"
             + "<instance_attributes id=\"" + name + "-attributes\"><nvpair id=\"" + name + "-state\" name=\"state\""
@@ -94,12 +97,12 @@ final class Pacemakers implements AutoCloseable {
         }
     }
 
-    /** Has a node leave in order. */
+    /** Shuts pacemaker down gracefully on a node. */
     void stop(final int node) {
         daemons.remove(node).stop(CHANGE);
     }
 
-    /** Ends all at once that is left on a node, its resources included, as the end of the host does. */
+    /** Simulates a host crash by killing pacemaker on a node and deleting the state of its resources. */
     void kill(final int node) {
         final Daemon daemon = daemons.remove(node);
         if (daemon != null) {
@@ -108,7 +111,7 @@ final class Pacemakers implements AutoCloseable {
         Commands.run("find", directory(cluster.engine(node)).toString(), "-name", '*' + SUFFIX, "-delete").orThrow();
     }
 
-    /** Runs a command that sees pacemaker, and may fail. */
+    /** Runs a command in pacemaker's environment on a node, without checking its exit status. */
     Commands.Result offer(final int node, final String... command) {
         return daemons.get(node).run(command);
     }
@@ -117,7 +120,7 @@ final class Pacemakers implements AutoCloseable {
         return offer(node, command).orThrow().output();
     }
 
-    /** Waits until these nodes, and no other, are online, as each of them sees it, and there is nothing left to do. */
+    /** Waits until each of the given nodes sees exactly these nodes online, and the cluster has no pending actions. */
     void awaitOnline(final Set<Integer> expected) {
         Await.until("pacemaker sees the nodes " + expected, CHANGE, () -> {
             for (final int node : expected) {
@@ -134,8 +137,8 @@ final class Pacemakers implements AutoCloseable {
     }
 
     /**
-     * Where each resource runs, and since when: its agent makes the file when it starts it, and removes it when it
-     * stops it.
+     * Returns where and since when each resource runs. This is read from the state files that the agent creates on
+     * start and removes on stop.
      */
     Map<String, Run> resources() {
         final Map<String, Run> runs = new TreeMap<>();
@@ -157,7 +160,7 @@ final class Pacemakers implements AutoCloseable {
         return runs;
     }
 
-    /** One run of a resource, from a start to a stop. */
+    /** One activation of a resource on a node, from start to stop. */
     record Run(int node, String start) {
     }
 

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A cluster at work changes from C corosync to Gatun node by node, and back. Only resources of the node that changes
- * move, or none at all; there is always quorum; and all messages arrive everywhere in the same order.
+ * Performs a rolling upgrade of a loaded cluster from C corosync to Gatun, and back. At most the resources of the node
+ * being upgraded may move. Quorum must never be lost, and all nodes must deliver all messages in the same order.
  */
 @Tag("interop")
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -33,7 +33,7 @@ class UpgradeTest {
     private static final Set<Integer> ALL = Set.of(1, 2, 3);
     private static final String RESOURCES =
         Pacemakers.dummy("address") + Pacemakers.dummy("disk") + Pacemakers.dummy("service");
-    /** About five hundred messages a second from each node. */
+    /** About 500 messages per second from each node. */
     private static final String LOAD = "flow 2000";
 
     private Cluster cluster;
@@ -89,7 +89,7 @@ class UpgradeTest {
         assertEquals(stay, after, "while node " + node + " changed");
     }
 
-    /** A node's programs end in order, then its engine; another one starts in its place, and the programs again. */
+    /** Stops a node's clients and engine gracefully, starts an engine of the given kind, and restarts the clients. */
     private void change(final int node, final EngineKind kind) {
         final List<Integer> others = ALL.stream().filter(id -> id != node).sorted().toList();
         beginSection(node, "without-" + node + "-" + kind, ALL);
@@ -108,7 +108,10 @@ class UpgradeTest {
         load(node);
     }
 
-    /** Ends a section of the messages, which must have been the same on these nodes, if any. */
+    /**
+     * Starts a new section of the message log, and asserts that the previous one was identical on the given nodes, if
+     * any.
+     */
     private void beginSection(final int by, final String next, final Collection<Integer> same) {
         group.mark(by, next, ALL);
         if (!same.isEmpty()) {

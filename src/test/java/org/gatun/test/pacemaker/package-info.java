@@ -1,2 +1,2 @@
-/** Pacemaker, unchanged, on rings of engines of both kinds. */
+/** Tests of unmodified pacemaker on rings of Gatun and C corosync nodes. */
 package org.gatun.test.pacemaker;

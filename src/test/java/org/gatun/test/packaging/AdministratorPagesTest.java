@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whoever does what the pages for administrators say, command by command, gets what they promise. */
+/** Runs the commands in the administrator documentation and checks that they have the documented effect. */
 @Tag("interop")
 @Timeout(value = 8, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class AdministratorPagesTest {
     private static final String BOTH_ONLINE = "crm_mon -1 | grep -F 'Online: [ alpha beta ]'";
-    /** The kernel's own settings cannot be changed there. */
+    /** Mounts a file over a sysctl, because the test hosts cannot change real kernel settings. */
     private static final String SOMETHING_TO_TUNE =
         "echo 1 >/run/timers && mount --bind /run/timers /proc/sys/kernel/timer_migration";
 
@@ -26,7 +26,7 @@ class AdministratorPagesTest {
             Requirement.SYSTEMD, Requirement.C_COROSYNC, Requirement.PACEMAKER, Requirement.GATUN_IMAGE);
     }
 
-    /** On hosts that never had a cluster engine. */
+    /** Starts from hosts that have no cluster engine installed. */
     @Test
     void shouldSetUpAndRunACluster() {
         try (PageHosts hosts = new PageHosts("pages-new",
@@ -44,7 +44,7 @@ class AdministratorPagesTest {
         }
     }
 
-    /** A cluster at work, with the configuration that the page on installation shows. */
+    /** Starts from a running C corosync cluster with the configuration from INSTALL.md. */
     @Test
     void shouldMoveAClusterAndBack() {
         try (PageHosts hosts = new PageHosts("pages-move", "")) {

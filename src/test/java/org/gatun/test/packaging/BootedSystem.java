@@ -13,14 +13,14 @@ import org.gatun.test.hosts.Commands;
 import org.gatun.test.hosts.Host;
 
 /**
- * A {@link SystemRoot} that has been booted: systemd runs in it, with processes and shared memory of its own, in the
- * network of a host. One thread.
+ * A {@link SystemRoot} booted with systemd. It has its own processes and shared memory, and uses the network of a test
+ * host. Not thread-safe.
  */
 final class BootedSystem implements AutoCloseable {
     private static final Duration BOOT = Duration.ofSeconds(60);
     /**
-     * The second part runs in the new namespaces, and becomes systemd, which may not touch the machine's kernel and
-     * clock.
+     * The boot script. Its inner part runs in the new namespaces and executes systemd, without the capabilities to
+     * change the machine's kernel or clock.
      */
     private static final String START = """
         groups=$(mktemp -d) && mount -t cgroup2 cgroup2 "$groups" && group=$groups/gatun-$$ && mkdir "$group" || exit
@@ -41,7 +41,7 @@ final class BootedSystem implements AutoCloseable {
 
     private final Process process;
 
-    /** Boots it with this unit, and what that needs, on a host that gets this name. */
+    /** Boots the system into a unit and its dependencies, with the given host name. */
     BootedSystem(final SystemRoot root, final String unit, final Host host, final String name) {
         try {
             Files.writeString(root.file("/etc/hostname"), name + '\n');
@@ -54,12 +54,12 @@ final class BootedSystem implements AutoCloseable {
         }
     }
 
-    /** The machine's id of the first process in it. */
+    /** Returns the system's init process, as seen from outside its PID namespace. */
     private Optional<ProcessHandle> first() {
         return process.children().flatMap(ProcessHandle::children).findFirst();
     }
 
-    /** Runs a command in it. */
+    /** Runs a command inside the system. */
     Commands.Result run(final String... command) {
         final List<String> all =
             new ArrayList<>(List.of("nsenter", "-t", first().map(ProcessHandle::pid).orElse(0L).toString(), "-a",
@@ -69,12 +69,12 @@ final class BootedSystem implements AutoCloseable {
         return Commands.run(all, "");
     }
 
-    /** A property of a unit, as {@code systemctl show} has it. */
+    /** Returns a unit's property from {@code systemctl show}. */
     String property(final String unit, final String name) {
         return run("systemctl", "show", "--property=" + name, "--value", unit).output().strip();
     }
 
-    /** Waits until a unit is what systemd calls active: started, and ready where it tells that. */
+    /** Waits until a unit is active, which includes readiness if the unit notifies systemd of it. */
     void awaitActive(final String unit) {
         Await.until(unit + " is active", BOOT, () -> {
             final String state = run("systemctl", "is-active", unit).output().strip();

@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The package takes the place of corosync's, runs, and gives it back. Nobody is asked anything, no configuration is
- * lost, and a purge removes only what the package created.
+ * Checks that the Debian package replaces corosync, runs, and can be replaced by corosync again. There must be no
+ * prompts and no loss of configuration, and a purge must remove only what the package created.
  */
 @Tag("interop")
 @Timeout(value = 4, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -44,20 +44,23 @@ class PackageTest {
     private static final String UNIT = "corosync.service";
     private static final String CONFIGURATION = "/etc/corosync/corosync.conf";
     private static final String ENABLED = "/etc/systemd/system/multi-user.target.wants/" + UNIT;
-    /** Files that no package brings. */
+    /** Files that belong to no package. */
     private static final List<String> OWN = List.of("/etc/corosync/authkey", "/etc/corosync/uidgid.d/operators",
         "/var/lib/corosync/ringid_1", "/var/lib/corosync/ev_tracking");
     /**
-     * Configuration that corosync's packages have, too: files that an administrator has changed here, and files that
-     * nobody has.
+     * Configuration files that corosync's packages also ship. The tests edit this group and leave the next one
+     * unchanged.
      */
     private static final List<String> CHANGED = List.of(CONFIGURATION, "/etc/default/corosync-notifyd");
     private static final List<String> UNCHANGED = List.of("/etc/default/corosync", "/etc/logrotate.d/corosync");
 
-    /** What corosync's packages have and this one has not, or under other names, see {@code docs/DEVIATIONS.md}. */
+    /** Files of corosync's packages that this package omits or renames. See {@code docs/DEVIATIONS.md}. */
     private static final Pattern MISSING =
         Pattern.compile("/etc/init\\.d/.*|/usr/share/(augeas|corosync|doc|lintian)/.*");
-    /** As much of the modules that a MIB builds on as snmptranslate needs. */
+    /**
+     * Script that lists the names in the MIB with snmptranslate, using minimal stubs of the modules that the MIB
+     * imports.
+     */
     private static final String TRANSLATE = """
         mkdir -p "$1/mibs" && cd "$1/mibs" &&
           echo 'SNMPv2-CONF DEFINITIONS ::= BEGIN END' >SNMPv2-CONF.txt &&
@@ -92,8 +95,8 @@ class PackageTest {
     }
 
     /**
-     * Runs dpkg, which fails when it has to ask anything. What needs corosync is not looked at: apt takes one package
-     * away before it installs the other.
+     * Runs dpkg, which fails if it has to prompt. Dependencies on corosync are ignored, because apt also removes one
+     * package before it installs the other.
      */
     private static void dpkg(final SystemRoot root, final String action, final List<String> packages) {
         final List<String> command = new ArrayList<>(List.of("dpkg", "--force-depends", action));
@@ -132,7 +135,7 @@ class PackageTest {
             final List<String> names = Stream.of(CHANGED, UNCHANGED, OWN).flatMap(List::stream).toList();
             final Map<String, String> before = read(root, names);
             final String dependencies = root.run("apt-get", "check").output();
-            // Without --force-depends: it provides what others need.
+            // No --force-depends: the package must satisfy the dependencies of other packages.
             root.run("dpkg", "--install", gatun).orThrow();
             assertEquals(dependencies, root.run("apt-get", "check").output());
             assertEquals(before, read(root, names));
@@ -141,7 +144,7 @@ class PackageTest {
             installCorosync(root);
             assertEquals(before, read(root, names), "corosync is back");
             dpkg(root, "--install", List.of(gatun));
-            // Also what is written when corosync has gone.
+            // State written after corosync was removed must survive too.
             final Path state = root.file("/var/lib/corosync/ev_tracking");
             Files.delete(state);
             Files.writeString(state, "new");
@@ -242,12 +245,12 @@ class PackageTest {
         }
     }
 
-    /** Configuration management that wants corosync's packages present finds them so, and leaves this one. */
+    /** Configuration management that requires corosync's packages must find them installed and leave Gatun in place. */
     @Test
     void shouldBeThereForWhoWantsCorosync() throws IOException {
         try (SystemRoot root = new SystemRoot("package-wanted")) {
             change(root);
-            // Who has removed a file under corosync wants none of this package's, either.
+            // A file that the administrator deleted under corosync must not be reinstalled by this package.
             Files.delete(root.file("/etc/default/corosync"));
             final Map<String, String> before = read(root, CHANGED);
             root.run("dpkg", "--install", gatun).orThrow();
@@ -263,7 +266,7 @@ class PackageTest {
         }
     }
 
-    /** Also if the installation is interrupted, and goes on later. */
+    /** Also covers an installation that is interrupted and resumed. */
     @Test
     void shouldLeaveADisabledServiceDisabled() throws IOException {
         try (SystemRoot root = new SystemRoot("package-disabled")) {
@@ -283,7 +286,7 @@ class PackageTest {
             .filter(line -> !line.matches("(l|d..xr.xr.x|[-h]..-r.-r.-|[-h]..xr.xr.x).*")).toList());
     }
 
-    /** Traps have the same names by the MIB of either package. */
+    /** The MIBs of both packages must give the traps the same names. */
     @Test
     void shouldNameTrapsAsCorosyncDoes() {
         Requirement.require(Requirement.SNMP_AND_DBUS, Requirement.C_NOTIFYD);
@@ -294,7 +297,7 @@ class PackageTest {
             .toString(), work).orThrow().output());
     }
 
-    /** How the engine of the installed package does as a service. */
+    /** Boots the installed engine as a service and returns a summary of its startup time, memory use and disk use. */
     private static String bootedFigures(final SystemRoot root, final String name) {
         try (Network network = new BridgedNetwork(1);
              BootedSystem system = new BootedSystem(root, UNIT, network.host(1), "node1")) {
@@ -318,7 +321,7 @@ class PackageTest {
             System.out.println("as a service: corosync " + corosync + "; gatun " + bootedFigures(root, "gatun"));
             final Path extra = root.file("/etc/systemd/system/corosync.service.d/extra.conf");
             Files.createDirectories(extra.getParent());
-            // Commands of administrators may do what corosync's unit lets them do.
+            // Commands added by an administrator must have the same permissions as in corosync's unit.
             Files.writeString(extra,
                 "[Service]\nWatchdogSec=2\nExecStartPre=touch /etc/corosync/written /root/written\n");
             try (Network network = new BridgedNetwork(1);

@@ -7,11 +7,11 @@ import java.util.stream.Stream;
 import org.gatun.test.hosts.Commands;
 import org.gatun.test.hosts.Layout;
 
-/** Debian packages to install into a {@link SystemRoot}. */
+/** Builds Debian packages for installation into a {@link SystemRoot}. */
 final class Packages {
     /**
-     * Makes packages, as they are installed, in the directory that is the first argument, since there may be no network
-     * to get them from.
+     * Script that repacks installed packages into the directory given as its first argument, since there may be no
+     * network to download them from.
      */
     private static final String REPACK = """
         directory=$1; shift
@@ -28,7 +28,10 @@ final class Packages {
         done
         """;
 
-    /** The packages' sources and what comes of them may be for their owner only, which must not show in a package. */
+    /**
+     * Script that builds the package under umask 077, to check that owner-only permissions of the sources do not leak
+     * into it.
+     */
     private static final String BUILD = """
         umask 077; rm -rf "$2/sources" && mkdir -p "$2" && cp -R "$0/packaging/debian" "$2/sources" &&
           GATUN_PACKAGE_COMPRESSION=-Znone "$2/sources/package.sh" "$1" "$2"
@@ -37,15 +40,15 @@ final class Packages {
     private Packages() {
     }
 
-    /** Makes that of this checkout; its file. */
+    /** Builds the Gatun package from this checkout and returns its path. */
     static String ofGatun(final Path directory) {
-        // The smallest package takes a minute.
+        // Compression is off, because the best compression takes a minute.
         return Commands.run("sh", "-c", BUILD, Layout.root().toString(),
             Layout.gatund().getParent().getParent().toString(), directory.toString()).orThrow().output()
             .lines().toList().getLast();
     }
 
-    /** Makes those that are installed here by these names; their files. */
+    /** Repacks the named packages that are installed on this machine and returns their paths. */
     static List<String> ofThisMachine(final Path directory, final String... names) {
         final List<String> command = new ArrayList<>(List.of("sh", "-c", REPACK, "repack", directory.toString()));
         command.addAll(List.of(names));

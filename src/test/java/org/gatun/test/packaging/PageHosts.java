@@ -21,18 +21,20 @@ import org.gatun.test.hosts.Layout;
 import org.gatun.test.hosts.Network;
 
 /**
- * The hosts that the pages for administrators tell of, with the names and addresses that they have there, on which what
- * a page says is done. Each has a checkout in {@code ~/gatun}, corosync's packages where apt finds them, and an
- * {@code scp}. One thread.
+ * The example hosts of the administrator documentation, with the same names and addresses, on which its steps are
+ * executed. Each host has a checkout in {@code ~/gatun}, an apt source with corosync's packages, and a fake
+ * {@code scp}. Not thread-safe.
  */
 final class PageHosts implements AutoCloseable {
-    /** Those that get the package; {@code gamma} does without. */
+    /** The hosts that get the Gatun package. {@code gamma} does not. */
     static final List<String> WITH_PACKAGE = List.of("alpha", "beta");
 
     private static final List<String> NAMES = List.of("alpha", "beta", "gamma");
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Pattern SECTION = Pattern.compile("^(\\w+) \\{$.*?^}\\n", Pattern.MULTILINE | Pattern.DOTALL);
-    /** Makes a system one of the hosts. Each has the files of the others in {@code /mnt/HOST}. */
+    /**
+     * Script that sets up a system as one of the hosts. The other hosts' files are available under {@code /mnt/HOST}.
+     */
     private static final String PREPARE = """
         rm /usr/sbin/policy-rc.d
         printf '192.0.2.1 alpha\\n192.0.2.2 beta\\n192.0.2.3 gamma\\n' >>/etc/hosts
@@ -62,7 +64,11 @@ final class PageHosts implements AutoCloseable {
     private final Map<String, SystemRoot> roots = new LinkedHashMap<>();
     private final Map<String, BootedSystem> systems = new LinkedHashMap<>();
 
-    /** @param prepare commands for each host before it is booted; {@code $0} is its name */
+    /**
+     * Creates and boots the hosts.
+     *
+     * @param prepare commands to run on each host before it boots; {@code $0} is the host name
+     */
     PageHosts(final String name, final String prepare) {
         final Path packages = Layout.work(name + "/packages");
         Packages.ofThisMachine(packages, "corosync", "corosync-notifyd", "pacemaker", "pacemaker-cli-utils");
@@ -81,7 +87,7 @@ final class PageHosts implements AutoCloseable {
         WITH_PACKAGE.forEach(host -> run(host, "apt-get update"));
     }
 
-    /** Does what all steps of a page say, in their order. */
+    /** Executes all steps of a documentation page in order. */
     void follow(final String page) {
         PageStep.of(page).forEach(this::follow);
     }
@@ -99,7 +105,7 @@ final class PageHosts implements AutoCloseable {
         }
     }
 
-    /** Runs commands of the shell on a host, in root's directory; what they print. */
+    /** Runs shell commands in root's home directory on a host, asserts that they succeed, and returns their output. */
     String run(final String host, final String commands) {
         final Commands.Result result = tryTo(host, commands);
         assertTrue(result.isSuccess(), () -> host + ": " + commands + "status " + result.status()
@@ -107,7 +113,7 @@ final class PageHosts implements AutoCloseable {
         return result.output();
     }
 
-    /** Runs commands on a host until they succeed. */
+    /** Retries commands on a host until they succeed. */
     void await(final String host, final String commands) {
         Await.until(host + ": " + commands.strip(), SOON, () -> {
             final Commands.Result result = tryTo(host, commands);
@@ -124,7 +130,7 @@ final class PageHosts implements AutoCloseable {
             "GATUN_JAVA_HOME=" + System.getProperty("java.home"), "bash", "-ec", "cd\n" + commands);
     }
 
-    /** Writes a file, or the sections of it that the text has. */
+    /** Writes a file. In an existing {@code corosync.conf}, replaces only the sections that the text contains. */
     private static void write(final Path file, final String text) {
         try {
             String after = text;

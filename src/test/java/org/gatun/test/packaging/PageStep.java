@@ -12,27 +12,26 @@ import java.util.regex.Pattern;
 import org.gatun.test.hosts.Layout;
 
 /**
- * A block of a page that tells an administrator what to do: commands, or a file to write. Words after the block's
- * language, which no reader sees, say how it is meant:
- *
+ * An executable code block of the administrator documentation: commands to run or a file to write. Tags after the
+ * block's language, which are not rendered, control its execution:
  * <ul>
- * <li>{@code sh}: commands for {@code alpha}; {@code sh beta}: for that node; {@code sh each}: for each node that has
- * the package, one after the other.
- * <li>{@code sh soon}: the commands succeed after a moment, and may be repeated until they do.
- * <li>{@code sh checkout}: they run in a checkout of Gatun.
- * <li>{@code text /FILE}, or another language: the file's new contents; of {@code corosync.conf}, the sections that
- * change.
+ * <li>{@code sh}: run on {@code alpha}; {@code sh beta}: on that node; {@code sh each}: on each node that has the
+ * package, in turn.
+ * <li>{@code sh soon}: retry the commands until they succeed.
+ * <li>{@code sh checkout}: run in a checkout of Gatun.
+ * <li>{@code text /FILE}, or another language: the file's new content; for {@code corosync.conf}, only the changed
+ * sections.
  * </ul>
  *
- * @param page  its name
- * @param line  where it begins there
- * @param words those words
+ * @param page the file name of the page
+ * @param line the line at which the block starts
+ * @param words the block's language and tags
  */
 record PageStep(String page, int line, List<String> words, String text) {
     private static final Pattern BLOCK =
         Pattern.compile("^( *)```(\\w+)((?: \\S+)*)\\n(.*?)\\n\\1```$", Pattern.MULTILINE | Pattern.DOTALL);
 
-    /** What a page has the reader do, in its order. */
+    /** Returns the steps of a page in order. */
     static List<PageStep> of(final String page) {
         final String text;
         try {

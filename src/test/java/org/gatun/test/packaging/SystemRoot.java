@@ -11,14 +11,14 @@ import org.gatun.test.hosts.Layout;
 import org.gatun.test.hosts.SmallDisk;
 
 /**
- * A system to install packages into: it has all files of this machine and its packages, but what changes lies in
- * memory, and is gone after {@link #close}. No service is started in it. One thread.
+ * A disposable copy-on-write overlay of this machine's root file system, for installing packages. Changes are kept in
+ * memory and discarded by {@link #close}. No services are started in it. Not thread-safe.
  */
 final class SystemRoot implements AutoCloseable {
     private static final int SIZE_KIB = 1 << 20;
     /**
-     * Becomes a command in the root that is the first argument. What is mounted is so for this process and its children
-     * only.
+     * Script that executes a command chrooted into its first argument. Its mounts are visible only to that process and
+     * its children.
      */
     private static final String ENTER = """
         root=$1; shift
@@ -27,8 +27,8 @@ final class SystemRoot implements AutoCloseable {
         """.formatted(Layout.work(""));
 
     /**
-     * No service is started, no index of all manuals is made at each step, and dpkg has no answers beforehand, as it
-     * does in containers.
+     * Script that disables service starts and man-db updates, and removes the preset conffile answers that dpkg has in
+     * containers.
      */
     private static final String PREPARE = """
         printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin/policy-rc.d && rm -f /var/lib/man-db/auto-update &&
@@ -51,7 +51,7 @@ final class SystemRoot implements AutoCloseable {
         run("sh", "-c", PREPARE).orThrow();
     }
 
-    /** Shows a directory of this machine in it. */
+    /** Bind-mounts a directory of this machine into the root. */
     void mount(final Path directory, final String name) {
         try {
             Commands.run("mount", "--bind", directory.toString(), Files.createDirectories(file(name)).toString())
@@ -61,7 +61,7 @@ final class SystemRoot implements AutoCloseable {
         }
     }
 
-    /** Gives it a copy of a directory of this machine, which is one on write, too. */
+    /** Mounts a copy-on-write copy of a directory of this machine into the root. */
     void mountCopy(final Path directory, final String name) {
         try {
             mountCopy(directory, Files.createDirectories(file(name)), "copy");
@@ -70,7 +70,10 @@ final class SystemRoot implements AutoCloseable {
         }
     }
 
-    /** Answers where the changes are. The source's name is for whoever looks at the mounts. */
+    /**
+     * Mounts an overlay and returns its upper directory, which holds the changes. The device name serves only to
+     * identify the mount in listings.
+     */
     private Path mountCopy(final Path directory, final Path at, final String name) throws IOException {
         final Path upper = Files.createDirectory(disk.directory().resolve(name));
         final Path work = Files.createDirectory(disk.directory().resolve(name + "-work"));
@@ -79,35 +82,35 @@ final class SystemRoot implements AutoCloseable {
         return upper;
     }
 
-    /** Where its files are, for the processes of this machine. */
+    /** Returns the root directory, as seen from outside. */
     Path directory() {
         return root;
     }
 
-    /** One of its files, for this process. */
+    /** Resolves an absolute path inside the root to a path that this process can use. */
     Path file(final String name) {
         return root.resolve(name.substring(1));
     }
 
-    /** Its files that are not the machine's. */
+    /** Returns the directory of the files that were added or modified. */
     Path changes() {
         return changes;
     }
 
-    /** Runs a command in it, which sees no process of the machine: packages' scripts end services by their names. */
+    /** Runs a command inside the root. It gets its own PID namespace, because package scripts kill services by name. */
     Commands.Result run(final String... command) {
         return Commands.run(entering(List.of("unshare", "-m", "--pid", "--fork", "--mount-proc"),
             command).toArray(String[]::new));
     }
 
-    /** The words of a command of this machine that runs one in it, among the machine's processes, with the same id. */
+    /** Wraps a command so that it runs inside the root, in the machine's PID namespace and without forking. */
     String[] command(final String... command) {
         return entering(List.of("unshare", "-m"), command).toArray(String[]::new);
     }
 
     /**
-     * The command for {@link org.gatun.test.engines.Engine#setWrapper} that runs this program of the root in place of
-     * the machine's.
+     * Returns a wrapper for {@link org.gatun.test.engines.Engine#setWrapper} that runs the given program of the root
+     * instead of the machine's.
      */
     String[] inPlace(final String program) {
         return new String[] {"sh", "-c", "shift; set -- " + root + " " + program + " \"$@\"; " + ENTER, "enter"};

@@ -1,2 +1,2 @@
-/** The Debian package: installed into a root of its own, which is this machine's system, copied on write. */
+/** Tests of the Debian package, installed into a copy-on-write overlay of this machine's root file system. */
 package org.gatun.test.packaging;

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The test load, started on node 1 by a key: every engine of either kind sends, reports, and ends with status 99. */
+/**
+ * Starts the pload load generator by a cmap key on node 1. Every Gatun and C engine must send, log its result and exit
+ * with status 99.
+ */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PloadTest {
@@ -49,7 +52,7 @@ class PloadTest {
     }
 
     private static void set(final Engine engine, final String key, final String type, final String value) {
-        // The engine may be gone before it has answered.
+        // The engine may exit before it replies.
         final int status = engine.run("corosync-cmapctl", "-s", key, type, value).status();
         assertTrue(status == 0 || value.equals(CONSENT), key);
     }

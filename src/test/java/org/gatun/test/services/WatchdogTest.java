@@ -28,8 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The resource monitor and the watchdog of both engines, side by side: what they log, their keys, and what they do to
- * the kernel.
+ * Compares the resource monitor and watchdog services of Gatun and C corosync: log lines, cmap keys and system calls.
  */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -44,7 +43,7 @@ class WatchdogTest {
         return "system {\n" + name + " {\n" + keys + "\n}\n}\n";
     }
 
-    /** The lines of these services, and of their loading, without the time. */
+    /** Returns the log lines of the two services and of service loading, without timestamps. */
     private static List<String> lines(final Engine engine) {
         return engine.log().stream()
             .filter(line -> line.matches(".*\\[(MON|WD) +\\].*|.*\\[SERV  \\] Service engine loaded(?!: gatun).*"))
@@ -118,7 +117,8 @@ class WatchdogTest {
     }
 
     /**
-     * No watchdog is at hand, so strace answers for one that has its own time-out of 128 s and says that it can be set.
+     * No watchdog device is available, so strace fakes one that has a fixed timeout of 128 s but claims that it can be
+     * set.
      */
     @Test
     void shouldTellTheDeviceTheSame(@TempDir final Path directory) throws IOException {
@@ -155,8 +155,8 @@ class WatchdogTest {
     }
 
     /**
-     * The calls in their order; how often the device was tickled is a matter of time. With "???(" strace tells of a
-     * thread that was gone before it could be asked for its call, as the other threads are when an engine ends.
+     * Returns the distinct system calls in order, since the number of keepalives depends on timing. Skips "???(" lines,
+     * which strace prints for threads that exit before it can read their call, as happens at engine exit.
      */
     private static String calls(final Path trace) {
         return text(trace).lines().map(line -> line.replaceFirst("^[0-9]+ +", "").replaceFirst(" += .*", "")
@@ -175,8 +175,8 @@ class WatchdogTest {
     }
 
     /**
-     * In a process namespace of its own, where the kernel ends that instead of the machine: by SIGHUP for a restart, by
-     * SIGINT for the power. The engine is not even started if it would not be the first process of its namespace.
+     * Runs in a PID namespace, where the kernel kills the namespace instead of the machine: with SIGHUP for a reboot
+     * and SIGINT for power-off. As a safeguard, the engine starts only if it is PID 1.
      */
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest

@@ -1,2 +1,2 @@
-/** Services of the engine that have no clients, on rings of both engines. */
+/** Tests of the engine services that have no IPC clients, on Gatun and C corosync. */
 package org.gatun.test.services;

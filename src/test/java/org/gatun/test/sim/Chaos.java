@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Chooses what happens to the cluster next. */
+/** Injects random faults into a simulated cluster. */
 final class Chaos {
     private final Simulation cluster;
     private final Random random;
@@ -72,7 +72,7 @@ final class Chaos {
         }
     }
 
-    /** A node that is up crashes and is started again at once. */
+    /** Restarts a random node immediately, crashing it first if it is running. */
     void restartOne() {
         final SimNode node = anyNode();
         crash(node);
@@ -112,7 +112,7 @@ final class Chaos {
         }
     }
 
-    /** Into two or three groups mostly, else into any number of them. */
+    /** Partitions the cluster at random, usually into two or three groups. */
     private void partition() {
         final int groups = random.nextInt(4) == 0 ? 2 + random.nextInt(nodes) : 2 + random.nextInt(2);
         final int[] group = new int[nodes + 1];
@@ -141,7 +141,7 @@ final class Chaos {
         return sides;
     }
 
-    /** Two sides that do not see each other; the cluster has more than one node. */
+    /** Splits the cluster into two non-empty partitions and returns them. Requires at least two nodes. */
     List<List<SimNode>> split() {
         final int[] group = new int[nodes + 1];
         for (int id = 1; id <= nodes; id++) {
@@ -152,7 +152,7 @@ final class Chaos {
         return partition(group, 2);
     }
 
-    /** One link, or all that a node hears by, or all that it is heard by. */
+    /** Cuts one outgoing link of a node, all its incoming links, or all its outgoing links. */
     private void cutOneWay(final SimNode node) {
         final int way = random.nextInt(3);
         final SimNode other = anyNode();
@@ -182,7 +182,7 @@ final class Chaos {
         cluster.network().heal();
     }
 
-    /** Heals everything and starts what is down. */
+    /** Clears all faults and restarts the nodes that are down. */
     void end() {
         heal();
         resumeAll();

@@ -27,7 +27,7 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
     private final ConfigFile file;
     private SettingsInForce inForce;
 
-    /** Shows the ring's outgoing frames to its recorder. */
+    /** A transport decorator that passes the ring's outgoing frames to its recorder. */
     private record RecordingTransport(TotemTransport target, SafetyHost host) implements TotemTransport {
         @Override
         public void multicast(final MemorySegment segment, final long offset, final int length) {
@@ -80,7 +80,7 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
         transport.start(this, localNs);
     }
 
-    /** One duty cycle of the ring's and the services' timers. */
+    /** Runs one duty cycle of the transport, ring and service timers. */
     void doWork(final long localNs) {
         recorder.arrives(MemorySegment.NULL);
         transport.doWork(localNs);
@@ -129,7 +129,7 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
         return new Reload(CsError.OK, crypto == Sealing.Load.LOADED);
     }
 
-    /** Only clusters with knet reload. */
+    /** Returns the knet protocol. Only clusters that use knet are reloaded. */
     private KnetProtocol knet() {
         return ((SimKnet)transport).protocol;
     }

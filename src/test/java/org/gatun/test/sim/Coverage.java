@@ -9,14 +9,14 @@ import org.gatun.engine.totem.srp.RingTrace;
 import org.gatun.ipc.message.RingId;
 import org.gatun.test.evs.ProcessTrace;
 
-/** How often each cell of the {@link StateTable} was reached. One thread. */
+/** Counts how often simulations reach each cell of the {@link StateTable}. Not thread-safe. */
 public final class Coverage {
     private final long[] cells = new long[StateTable.size()];
     private final Set<String> outside = new TreeSet<>();
 
     /**
-     * A log to be given to one life of a node; the node's trace gets the ends of its operational state, the listener
-     * each state.
+     * Returns a ring trace that records coverage for one incarnation of a node. It also reports each exit from the
+     * operational state to the process trace, and each new state to the listener.
      */
     RingTrace log(final ProcessTrace trace, final Consumer<RingState> listener) {
         return new Log(trace, listener);
@@ -41,7 +41,7 @@ public final class Coverage {
         outside.addAll(other.outside);
     }
 
-    /** Cells that were reached, of {@link #size}. */
+    /** Returns how many of the {@link #size} cells were reached. */
     public int reached() {
         int reached = 0;
         for (final long count : cells) {
@@ -54,12 +54,15 @@ public final class Coverage {
         return cells.length;
     }
 
-    /** What happened where the table says that it cannot. */
+    /** Returns the observed events and transitions that the table declares impossible. */
     public Set<String> outside() {
         return outside;
     }
 
-    /** How many cells were reached, which were not, and what is not in the table. */
+    /**
+     * Returns a report with the number of cells reached, the cells missed, and anything observed that is not in the
+     * table.
+     */
     @Override
     public String toString() {
         final StringBuilder text = new StringBuilder();

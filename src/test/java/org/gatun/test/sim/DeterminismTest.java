@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same seed gives the same run: event by event, trace by trace, and in another Java VM. */
+/** Checks that the same seed reproduces the same events and traces, even in another JVM. */
 @Tag("slow")
 @ExtendWith(SilentEngines.class)
 final class DeterminismTest {
     private static final int SEEDS = 120;
 
-    /** Writes down a run's events, or compares them with those of another run as they come. */
+    /** Records the events of a run, and optionally compares each with the events of an earlier run. */
     private static final class Script implements SimObserver {
         private final List<String> events = new ArrayList<>();
         private final List<String> expected;
@@ -79,7 +79,7 @@ final class DeterminismTest {
         }
     }
 
-    /** An error, so that no run takes it for one of its own. */
+    /** Thrown when two runs diverge. It is an Error so that the simulation does not report it as its own failure. */
     private static final class Difference extends Error {
         private static final long serialVersionUID = 1;
 
@@ -116,7 +116,7 @@ final class DeterminismTest {
         }
     }
 
-    /** Sets made by {@code Set.of} have another order there, and so have identity hashes. */
+    /** Another JVM has a different {@code Set.of} iteration order and different identity hash codes. */
     @Test
     void shouldRunTheSameInAnotherVirtualMachine() throws IOException, InterruptedException {
         final Process process =
@@ -136,7 +136,7 @@ final class DeterminismTest {
         process.waitFor();
     }
 
-    /** Prints the digests of the seeds. */
+    /** Prints the digest of the run for each seed. */
     public static void main(final String[] arguments) {
         SimLog.off();
         for (long seed = 1; seed <= SEEDS; seed++) {

@@ -1,6 +1,6 @@
 package org.gatun.test.sim;
 
-/** Exceptions in few lines. */
+/** Formats exceptions with a shortened stack trace. */
 final class Failures {
     private static final int FRAMES = 8;
 

@@ -2,19 +2,19 @@ package org.gatun.test.sim;
 
 import java.util.Locale;
 
-/** What a simulated cluster is made to suffer. */
+/** The kinds of fault that are injected into a simulated cluster. */
 public enum Fault {
     FRAME_LOST, FRAME_CUT, FRAME_DOUBLED, FRAME_DELAYED, FRAME_OVERTAKEN, FRAME_CORRUPTED,
     PARTITION, ONE_WAY_CUT, MULTICAST_CUT, LINKS_DISTURBED, INTERFACE_CHANGE, HEALING,
     CRASH, LEAVE, RESTART, RESTART_WITHOUT_RING_ID, PAUSE, RESUME, SLOW_NODE, CLOCK_JUMP, DISK_FULL,
     CLIENT_DEATH;
 
-    /** Befalls one frame on a link that was cut or disturbed before. */
+    /** Returns true if this fault affects a single frame on a link that was cut or degraded earlier. */
     boolean isOfFrames() {
         return ordinal() <= FRAME_CORRUPTED.ordinal();
     }
 
-    /** Follows from others. */
+    /** Returns true if this fault is a side effect of another one rather than injected directly. */
     boolean isConsequence() {
         return this == FRAME_CUT || this == FRAME_OVERTAKEN;
     }

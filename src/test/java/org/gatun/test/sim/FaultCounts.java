@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** How often each fault happened. One thread. */
+/** Counts simulated faults by kind. Not thread-safe. */
 public final class FaultCounts {
     private final long[] counts = new long[Fault.values().length];
 
@@ -18,12 +18,15 @@ public final class FaultCounts {
         }
     }
 
-    /** All that were injected, but for what follows from others. */
+    /** Returns the number of injected faults, excluding side effects of other faults. */
     public long total() {
         return injected(true) + injected(false);
     }
 
-    /** Those of single frames, or all others. */
+    /**
+     * Returns the number of injected single-frame faults if {@code ofFrames} is true, or else of injected node and link
+     * faults.
+     */
     public long injected(final boolean ofFrames) {
         long sum = 0;
         for (final Fault fault : Fault.values()) {
@@ -36,7 +39,7 @@ public final class FaultCounts {
         return counts[fault.ordinal()];
     }
 
-    /** A line for the faults of nodes and links, one for those of frames, one for what followed. */
+    /** Returns one line each for node and link faults, frame faults, and side effects. */
     @Override
     public String toString() {
         return String.format("faults of nodes and links: %d (%s)%nfaults of frames: %d (%s)%nand so: %s%n",

@@ -30,13 +30,13 @@ enum FaultKind {
     SMALL_MTU,
     /** Datagrams above a size are dropped silently. */
     MTU_BLACK_HOLE,
-    /** The engine is not scheduled. Its sockets keep what fits. */
+    /** The engine is not scheduled. Its sockets queue datagrams until their buffers are full. */
     PAUSE,
     /** The engine is killed, its host sends the exit notice, and it is restarted when the fault ends. */
     KILL,
-    /** As {@link #KILL}, but the exit notice reaches only some nodes, or none. */
+    /** Like {@link #KILL}, but the exit notice reaches only some nodes, or none. */
     KILL_NOTICE_LOST,
-    /** The engine leaves the ring in order, and is restarted when the fault ends. */
+    /** The engine leaves the ring gracefully, and is restarted when the fault ends. */
     SHUTDOWN,
     /** A host without the key sends datagrams with the source address of a node. */
     FORGERY,
@@ -45,12 +45,12 @@ enum FaultKind {
     /** All nodes reload a configuration with another key, cipher and hash. */
     KEY_CHANGE;
 
-    /** Whether the fault impairs paths of the network. */
+    /** Returns true if the fault impairs network paths. */
     boolean isNetworkFault() {
         return ordinal() <= MTU_BLACK_HOLE.ordinal();
     }
 
-    /** Whether nothing passes on the affected paths while the fault lasts. */
+    /** Returns true if the fault blocks all traffic on the affected paths. */
     boolean isTotal() {
         return this == CUT || this == REJECT_INPUT || this == REJECT_OUTPUT || this == PAUSE || stopsEngine();
     }

@@ -6,14 +6,20 @@ import java.util.Random;
 import java.util.function.BiPredicate;
 import org.gatun.test.sim.InjectedFault.Path;
 
-/** Draws the faults of one episode. They depend on the seed and the configuration, not on what the engines do. */
+/**
+ * Generates the random faults of one episode. They depend only on the seed and the configuration, not on the engines'
+ * behavior.
+ */
 final class FaultSchedule {
     private static final List<FaultKind> OUTAGES = List.of(FaultKind.CUT, FaultKind.CUT, FaultKind.CUT, FaultKind.CUT,
         FaultKind.REJECT_INPUT, FaultKind.REJECT_OUTPUT, FaultKind.LOSS, FaultKind.LOSS, FaultKind.BURSTS,
         FaultKind.DELAY, FaultKind.JITTER, FaultKind.REORDERING, FaultKind.DUPLICATION, FaultKind.LINE_RATE,
         FaultKind.MTU_BLACK_HOLE, FaultKind.PAUSE, FaultKind.PAUSE, FaultKind.KILL, FaultKind.KILL,
         FaultKind.KILL_NOTICE_LOST, FaultKind.SHUTDOWN);
-    /** They affect all that a node sends. The plain transport does not model what {@code udpu} does about them. */
+    /**
+     * Faults that affect everything a node sends. Used only with knet, because the plain simulated transport does not
+     * model how {@code udpu} handles them.
+     */
     private static final List<FaultKind> INTERFACE_FAULTS = List.of(FaultKind.SLOW_INTERFACE, FaultKind.SMALL_MTU);
 
     private final SafetyPlan plan;
@@ -26,7 +32,7 @@ final class FaultSchedule {
         this.random = random;
     }
 
-    /** One fault, or up to three that overlap. The first begins at {@code startMs}. */
+    /** Returns one random fault, or up to three that overlap. The first begins at {@code startMs}. */
     List<InjectedFault> draw(final long startMs) {
         final int special = random.nextInt(24);
         if (special < 2 && plan.encrypted()) {
@@ -57,7 +63,7 @@ final class FaultSchedule {
         return faults;
     }
 
-    /** Often such that the fault ends while the ring re-forms. */
+    /** Returns a random fault duration, biased towards faults that end while the ring is re-forming. */
     private int durationMs() {
         final int exclusionMs = cluster.exclusionMs();
         return switch (random.nextInt(8)) {
@@ -81,7 +87,7 @@ final class FaultSchedule {
     private InjectedFault networkFault(final FaultKind kind, final long startMs, final long endMs) {
         final int node = 1 + random.nextInt(plan.nodes());
         final int peer = 1 + (node + random.nextInt(plan.nodes() - 1)) % plan.nodes();
-        // Bits by node id: a set that has the peer and lacks the node.
+        // A bit set of node ids that includes the peer and excludes the node.
         final int some = (random.nextInt() | 1 << peer) & ~(1 << node);
         final int shape = INTERFACE_FAULTS.contains(kind) ? 3 : random.nextInt(9);
         final List<Path> paths = paths((from, to) -> switch (shape) {

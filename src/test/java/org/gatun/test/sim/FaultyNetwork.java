@@ -11,20 +11,20 @@ import org.gatun.sim.SimWorld;
  * several may apply at once. Not thread-safe.
  */
 final class FaultyNetwork {
-    /** Bytes that may wait for a slow line. */
+    /** Capacity of the queue in front of a rate-limited link, in bytes. */
     static final int QUEUE_BYTES = 32_000;
     private static final long MS = 1_000_000L;
     private static final int WIRE_NS = 50_000;
-    /** Without any jitter, two rings can interrupt each other in lockstep for ever. */
+    /** Baseline jitter in nanoseconds. Without it, two rings can interrupt each other in lockstep forever. */
     private static final int JITTER_NS = 20_000;
     private static final int HOLD_BACK_NS = 50_000_000;
     private static final int PERCENT = 100;
 
-    /** A UDP payload that has arrived, with the node whose source address it bears. */
+    /** A UDP payload with its link, its claimed source node and its destination node. */
     record Datagram(int link, int from, int to, byte[] bytes) {
     }
 
-    /** Takes the datagrams that arrive. */
+    /** Callback for arriving datagrams. */
     interface Receiver {
         void onDatagram(Datagram datagram);
     }
@@ -60,7 +60,7 @@ final class FaultyNetwork {
         pathsOf(fault).forEach(path -> path.faults.add(fault));
     }
 
-    /** Ends a fault. Datagrams that it has delayed are still under way, and later ones overtake them. */
+    /** Ends a fault. Datagrams that it has delayed remain in flight, and later ones overtake them. */
     void repair(final InjectedFault fault) {
         for (final Path path : pathsOf(fault)) {
             path.faults.remove(fault);
@@ -81,7 +81,7 @@ final class FaultyNetwork {
     }
 
     /**
-     * Sends a datagram, whose bytes nobody may change afterwards.
+     * Sends a datagram. Its bytes must not be modified afterwards.
      *
      * @return 0, or the negated errno with which the kernel would fail the send
      */
@@ -146,7 +146,7 @@ final class FaultyNetwork {
         world.at(world.nowNs() + WIRE_NS, () -> receiver.onDatagram(forged));
     }
 
-    /** The number of datagrams that faults of a kind have dropped, delayed, duplicated or forged. */
+    /** Returns the number of datagrams that faults of a kind have dropped, delayed, duplicated or forged. */
     long affected(final FaultKind kind) {
         return affected[kind.ordinal()];
     }

@@ -13,7 +13,7 @@ import org.gatun.sim.SimWorld;
 import org.gatun.test.sim.FaultyNetwork.Datagram;
 import org.junit.jupiter.api.Test;
 
-/** The simulated faults do what their names say. Datagrams are identified by their length. */
+/** Tests the effect of each simulated network fault. Datagrams are identified by their length. */
 final class FaultyNetworkTest {
     private static final long MS = 1_000_000L;
     private static final List<Integer> HUNDRED = IntStream.range(0, 100).boxed().toList();

@@ -8,8 +8,8 @@ import org.gatun.engine.totem.ExitNotice;
 import org.gatun.test.sim.FaultyNetwork.Datagram;
 
 /**
- * An off-path attacker, who knows the nodelist and can use any source address, but has no key. It writes frames by
- * offsets of its own, not with the engine's codecs. Not thread-safe.
+ * A simulated off-path attacker that knows the nodelist and can spoof any source address, but has no key. It builds
+ * frames independently of the engine's codecs. Not thread-safe.
  */
 final class Forger {
     private static final int LEAVE_LENGTH = 37;
@@ -23,7 +23,10 @@ final class Forger {
         this.random = random;
     }
 
-    /** Garbage, a Totem leave or an exit notice in the name of one node to another, bare or in a clear knet frame. */
+    /**
+     * Returns a spoofed datagram between two random nodes: garbage, a Totem leave or an exit notice, either bare or in
+     * a plaintext knet frame.
+     */
     Datagram next() {
         final int from = 1 + random.nextInt(plan.nodes());
         final int to = 1 + (from + random.nextInt(plan.nodes() - 1)) % plan.nodes();
@@ -42,14 +45,20 @@ final class Forger {
         return bytes;
     }
 
-    /** A join with node id 0 in the header, no processors, one failed node and a ring sequence above all others. */
+    /**
+     * Returns a Totem leave: a join with node id 0 in the header, no processors, one failed node and a very high ring
+     * sequence number.
+     */
     private static byte[] leave(final int node) {
         return ByteBuffer.allocate(LEAVE_LENGTH).order(ByteOrder.LITTLE_ENDIAN)
             .putShort((short)0xC070).put((byte)3).put((byte)Frames.JOIN).put((byte)0).putInt(0).putInt(0)
             .putInt(node).putInt(0).putInt(1).putLong(Integer.MAX_VALUE).putInt(node).array();
     }
 
-    /** An uncompressed message of one fragment on the ring's channel, with a guessed sequence number. */
+    /**
+     * Wraps a payload in an uncompressed, unfragmented knet packet on the ring's channel, with a guessed sequence
+     * number.
+     */
     private byte[] knetData(final int node, final byte[] payload) {
         return ByteBuffer.allocate(KNET_HEADER + payload.length)
             .put((byte)1).put((byte)0).putShort((short)node).putShort((short)0)

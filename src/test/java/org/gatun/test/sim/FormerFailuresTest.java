@@ -8,13 +8,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Simulated clusters that failed once. A change of what is drawn from a seed makes others of them. */
+/**
+ * Regression tests that replay simulations which once failed. Any change to how a seed is expanded turns them into
+ * different scenarios.
+ */
 @ExtendWith(SilentEngines.class)
 @Tag("slow")
 final class FormerFailuresTest {
     /**
-     * Two rings interrupted each other while some of their nodes had installed them, and failed each other's nodes
-     * again and again.
+     * Regression: two partially installed rings interrupted each other and kept marking each other's nodes as failed.
      */
     @Test
     void shouldMergeTwoRingsThatInterruptEachOther() {
@@ -24,30 +26,29 @@ final class FormerFailuresTest {
 
     @ParameterizedTest
     @ValueSource(longs = {
-        // The ring that was to last had lost its token before the faults ended.
+        // The ring that was expected to be stable had lost its token before the faults ended.
         1795716518352L, 1795724067888L,
-        // A changed frame raised the ring sequence by 2^40, which some believed.
+        // A corrupted frame raised the ring sequence number by 2^40, and some nodes accepted it.
         1795716153296771L,
-        // Changed frames filled the lists of 31 nodes, who told each other of that for ever.
+        // Corrupted frames filled the membership lists of 31 nodes, which then exchanged them forever.
         1795724075527L,
-        // A commit token was changed: a node did not come along with itself.
+        // A corrupted commit token left a node out of its own transitional configuration.
         1795724917769L, 1795724918042L,
-        // A token was changed: a recovery waited for nobody.
+        // A corrupted token made a recovery finish without waiting for any node.
         1795727018643L, 1795727024706L, 1795727675791L,
         // A flag that was cleared in each rotation ended a recovery early.
         1795727665125L,
-        // Nodes without their ring ids were in two rings of one id.
+        // Nodes that had lost their stored ring ids joined two rings with the same id.
         1795727667209L, 1795727678124L,
-        // A node dropped packets of another that it came to, with messages in them, and with the news of processes that
-        // left and joined.
+        // A merging node dropped another node's packets, which held messages and process joins and leaves.
         1795724069059L, 1795727018511L, 1795727027115L})
     void shouldKeepAllPromises(final long seed) {
         assertNull(Simulation.run(SimPlan.of(seed).unwatched().agreed().inTime()).failure());
     }
 
     /**
-     * Two nodes had a whole window to recover, of which each lacked something: the last messages got no numbers. Full
-     * send queues take seconds.
+     * Regression: two nodes had a full window to recover and each lacked part of it, so the last messages got no
+     * sequence numbers. With full send queues this takes seconds.
      */
     @Test
     void shouldRecoverAWholeWindow() {
@@ -55,22 +56,27 @@ final class FormerFailuresTest {
     }
 
     /**
-     * A node dropped packets of another that it came to, with the news of a process that joined, and told its clients
-     * of the departure.
+     * Regression: a merging node dropped another node's packets, which held a process join, and then reported that
+     * process's leave to its clients.
      */
     @Test
     void shouldTellClientsOfANodeThatComesOfAllProcesses() {
         assertNull(Simulation.run(SimPlan.of(760_020_140L).unwatched().agreed()).failure());
     }
 
-    /** A changed frame took votes, messages of clients, and messages that a synchronisation waited for. */
+    /**
+     * Regression: a corrupted frame caused the loss of votes, client messages, and messages that service
+     * synchronization was waiting for.
+     */
     @ParameterizedTest
     @ValueSource(longs = {1795752958226L, 1795752962171L, 1795756512422L})
     void shouldSurviveChangedFrames(final long seed) {
         assertNull(Simulation.run(SimPlan.of(seed).unwatched().agreed()).failure());
     }
 
-    /** A changed frame filled the lists of two nodes, who withdrew from the ring of the others again and again. */
+    /**
+     * Regression: a corrupted frame filled the membership lists of two nodes, which then kept leaving the others' ring.
+     */
     @Test
     void shouldSurviveFullListsOfTwoNodes() {
         assertNull(Simulation.run(SimPlan.of(800_057_626L).unwatched().agreed()).failure());

@@ -8,8 +8,8 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.message.RingId;
 
 /**
- * What a recorder reads in frames that a node of this byte order has written, by offsets of its own: a fault in the
- * engine's codecs is to be seen, not shared.
+ * Reads the fields of Totem frames in native byte order for the simulator. It deliberately does not use the engine's
+ * codecs, so that it can detect their bugs.
  * <pre>
  *  frame  offset  field
  *  all         3  u8  type: 0 token, 1 mcast, 2 merge detect, 3 join or leave, 4 commit token, 5 hold cancel
@@ -35,7 +35,7 @@ import org.gatun.ipc.message.RingId;
  */
 final class Frames {
     static final int PAYLOAD = 45;
-    /** No kind of frame has fewer bytes. */
+    /** Length of the shortest frame type, in bytes. */
     static final int SHORTEST = 25;
     static final int TOKEN = 0;
     static final int MCAST = 1;
@@ -63,7 +63,7 @@ final class Frames {
         return s.get(JAVA_BYTE, o + 3) == TOKEN;
     }
 
-    /** The frame that a token relay carries; any other frame as it is. */
+    /** Returns the frame inside a token relay, or the argument itself if it is not a relay. */
     static MemorySegment unwrapRelay(final MemorySegment s) {
         return s.byteSize() > RELAYED && type(s, 0) == HOLD_CANCEL && s.get(JAVA_BYTE, ENVELOPE_TYPE) == RELAY
             ? s.asSlice(RELAYED) : s;
@@ -73,7 +73,7 @@ final class Frames {
         return s.get(JAVA_BYTE, o + 3) == MCAST;
     }
 
-    /** An mcast of this ring itself, not one that carries another of an older ring. */
+    /** Returns true for an mcast frame that does not encapsulate a message of an older ring. */
     static boolean isOrdinaryMcast(final MemorySegment s, final long o) {
         return s.get(JAVA_BYTE, o + 3) == MCAST && s.get(JAVA_BYTE, o + 4) != ENCAPSULATED;
     }
@@ -82,7 +82,7 @@ final class Frames {
         return s.get(JAVA_INT_UNALIGNED, o + 13);
     }
 
-    /** Counts the originator's messages. */
+    /** Returns the originator's own message counter. */
     static int counter(final MemorySegment s, final long o) {
         return s.get(JAVA_INT_UNALIGNED, o + 21);
     }
@@ -132,10 +132,10 @@ final class Frames {
     }
 
     /**
-     * What an unchanged frame is to a node; a token is {@link RingEvent#TOKEN_AGAIN} as long as the node has not said
-     * that it takes it.
+     * Classifies an uncorrupted frame from the receiver's point of view. A token of the current ring counts as
+     * {@link RingEvent#TOKEN_AGAIN} until the node reports that it accepted it.
      *
-     * @param ring the one that the node is in or is forming
+     * @param ring the ring that the node belongs to or is forming
      */
     static RingEvent event(final MemorySegment s, final int nodeId, final RingId ring, final boolean gathers) {
         return switch (type(s, 0)) {
@@ -152,7 +152,7 @@ final class Frames {
         };
     }
 
-    /** A few letters for a picture; messages are numbered from {@code firstSeq}. */
+    /** Returns a short label for a diagram. Messages are numbered relative to {@code firstSeq}. */
     static String label(final MemorySegment s, final int firstSeq) {
         final boolean whole = s.byteSize() >= PAYLOAD;
         return switch (type(s, 0)) {

@@ -24,17 +24,17 @@ record InjectedFault(FaultKind kind, long startMs, long endMs, List<Integer> cul
         }
     }
 
-    /** Whether nothing at all passes on its paths, on any link. */
+    /** Returns true if the fault blocks all traffic on its paths, on every link. */
     boolean isTotal() {
         return kind.isTotal() && link == ALL_LINKS;
     }
 
-    /** Whether either direction between two nodes is impaired. */
+    /** Returns true if either direction between two nodes is impaired. */
     boolean separates(final int a, final int b) {
         return paths.contains(new Path(a, b)) || paths.contains(new Path(b, a));
     }
 
-    /** Whether each impaired direction is impaired in reverse, too. */
+    /** Returns true if every impaired path is also impaired in the reverse direction. */
     boolean isSymmetric() {
         return paths.stream().allMatch(path -> paths.contains(new Path(path.to(), path.from())));
     }

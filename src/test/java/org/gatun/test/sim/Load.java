@@ -2,17 +2,17 @@ package org.gatun.test.sim;
 
 import org.gatun.ipc.message.CpgMessages;
 
-/** What the clients of a node send. */
+/** The workload that the clients of a simulated node send. */
 public enum Load {
-    /** Few and small messages. */
+    /** A few small messages. */
     SMALL(30, 6, 60),
-    /** Few messages, some of them in two packets. */
+    /** A few messages, some of which span two packets. */
     BIG(30, 6, 2000),
-    /** Many messages, some of them in four packets. */
+    /** Many messages, some of which span four packets. */
     MANY(200, 100, 4000),
-    /** As much as the send queue takes. */
+    /** Enough messages to keep the send queue full. */
     FULL(2000, Integer.MAX_VALUE, 4000),
-    /** Messages as long as they may be. */
+    /** Messages of up to the maximum size. */
     HUGE(6, 1, (1 << 20) - CpgMessages.DELIVER_DATA);
 
     private final int messages;
@@ -25,17 +25,17 @@ public enum Load {
         this.length = length;
     }
 
-    /** A node sends fewer from one fault to the next. */
+    /** Returns the exclusive upper bound on the number of messages that a node sends between two faults. */
     int messages() {
         return messages;
     }
 
-    /** So many messages of one client may be under way. */
+    /** Returns the maximum number of in-flight messages per client. */
     int window() {
         return window;
     }
 
-    /** All messages are shorter. */
+    /** Returns the exclusive upper bound on the message length, in bytes. */
     int length() {
         return length;
     }

@@ -17,15 +17,15 @@ import org.gatun.test.evs.Member;
 import org.gatun.test.evs.Property;
 
 /**
- * A space-time picture of a run as SVG: a column for each node, time downwards, frames as arrows, the ring's states as
- * colours. It shows what led to the failure; of a run without one, how its last ring was formed. Times without events
- * are shortened.
+ * Renders a simulation run as an SVG space-time diagram: one column per node, time running downwards, frames as arrows
+ * and ring states as colors. It shows the events leading to the failure or, for a successful run, the formation of the
+ * last ring. Idle periods are compressed.
  */
 final class Picture {
     private static final int LEFT = 96;
     private static final int TOP = 196;
     private static final int LINE = 14;
-    /** Pixels for what leads to the moment in question, and for what follows it. */
+    /** Height in pixels of the part before the anchor time. The next constant is for the part after it. */
     private static final int BEFORE = 1900;
     private static final int AFTER = 260;
     private static final double PIXELS_A_US = 0.3;
@@ -35,7 +35,7 @@ final class Picture {
         Map.of(RingState.OPERATIONAL, "#4caf50", RingState.GATHER, "#ff9800", RingState.COMMIT, "#fdd835",
         RingState.RECOVERY, "#42a5f5");
 
-    /** How frames are drawn; by their type. */
+    /** The arrow style of each frame type. */
     private enum Arrow {
         TOKEN("token", "#6a1b9a", 2, ""), MCAST("message", "#78909c", 0.9, ""),
             MERGE_DETECT("merge detect", "#00897b", 1.2, "6 3"),
@@ -59,7 +59,7 @@ final class Picture {
         }
     }
 
-    /** An event of the witness, numbered as in the title. */
+    /** An event of a counterexample, numbered as in the title. */
     private record Mark(int number, int node, long ns, String line) {
     }
 
@@ -68,9 +68,9 @@ final class Picture {
     private final List<Mark> marks = new ArrayList<>();
     private final Svg svg = new Svg();
     private final int columnWidth;
-    /** Where on the page a moment is. */
+    /** Maps each event time in nanoseconds to its y coordinate. */
     private final TreeMap<Long, Double> places = new TreeMap<>();
-    /** How many of the marks are of the first property that is broken. */
+    /** Number of marks that belong to the first violated property. */
     private int ofFirst;
     private long startNs;
     private long endNs;
@@ -81,7 +81,11 @@ final class Picture {
         columnWidth = Math.max(70, Math.min(300, 1200 / plan.nodes()));
     }
 
-    /** Runs a plan and writes its picture; the file. Directories are made. */
+    /**
+     * Runs a plan and writes its diagram, creating parent directories as needed.
+     *
+     * @return the absolute path of the file
+     */
     static Path write(final SimPlan plan, final Path file) throws IOException {
         final Path whole = file.toAbsolutePath().normalize();
         Files.createDirectories(whole.getParent());
@@ -140,8 +144,8 @@ final class Picture {
     }
 
     /**
-     * What the picture is about: the last event of the first witness, or the end of a run that stands still, or the
-     * last ring's formation.
+     * Returns the time that the diagram focuses on: the last event of the first counterexample, the end of a stalled
+     * run, or else the formation of the last ring.
      */
     private long anchorNs(final boolean stuck) {
         if (stuck && marks.isEmpty()) {
@@ -155,7 +159,7 @@ final class Picture {
             .orElse(history.lastNs());
     }
 
-    // ---- where moments are
+    // ---- layout
 
     private void choosePlaces(final long anchorNs) {
         final TreeMap<Long, Integer> moments = moments();
@@ -173,7 +177,7 @@ final class Picture {
         }
     }
 
-    /** Each moment at which something happens, and how many lines of text one node has then at most. */
+    /** Returns all event times, each mapped to the largest number of text lines that one node needs at that time. */
     private TreeMap<Long, Integer> moments() {
         final TreeMap<Long, Integer> moments = new TreeMap<>();
         final Map<List<Long>, Integer> lines = new LinkedHashMap<>();
@@ -211,7 +215,7 @@ final class Picture {
         return ns >= startNs && ns <= endNs;
     }
 
-    /** Of any moment: that of the last before it at which something happened, or the picture's edge. */
+    /** Returns the y coordinate of the latest event at or before a time, or the top edge if there is none. */
     private double y(final long ns) {
         final Map.Entry<Long, Double> place = places.floorEntry(ns);
         return place == null ? places.firstEntry().getValue() : place.getValue();
@@ -221,7 +225,7 @@ final class Picture {
         return LEFT + (node - 0.5) * columnWidth;
     }
 
-    // ---- what is drawn
+    // ---- drawing
 
     private void columns(final double bottom) {
         for (int node = 1; node <= plan.nodes(); node++) {
@@ -289,7 +293,7 @@ final class Picture {
             final double fromY = y(flight.sentNs());
             final double toX = x(flight.to());
             final boolean lost = flight.arrivesNs() == RunHistory.NEVER;
-            // One that arrives after the picture's end leads out of it.
+            // A frame that arrives after the displayed range points past the bottom edge.
             final double toY = lost ? fromY + 14 : flight.arrivesNs() > endNs ? places.lastEntry().getValue()
                 + 20 : y(flight.arrivesNs());
             final double edge = toX > fromX ? -5 : 5;

@@ -12,9 +12,9 @@ import org.gatun.ipc.message.QuorumMessages;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.RingId;
 
-/** A client of the quorum service, of model 1. */
+/** A simulated client of the quorum service that uses model 1. */
 final class QuorumClient implements ClientSession {
-    /** One notification. */
+    /** A quorum notification. */
     record Notice(boolean quorate, RingId ring, int[] members) {
     }
 
@@ -29,7 +29,11 @@ final class QuorumClient implements ClientSession {
         this.listener = listener;
     }
 
-    /** Connects and asks to be told of changes; {@code false} if the engine does not want it yet. */
+    /**
+     * Connects and subscribes to quorum changes.
+     *
+     * @return false if the engine does not accept connections yet
+     */
     boolean track() {
         if (gateway.accept(QuorumService.ID, 0, 0) != LibraryGateway.ACCEPTED) {
             return false;
@@ -89,11 +93,11 @@ final class QuorumClient implements ClientSession {
 
     @Override
     public void respond(final MemorySegment message, final long offset, final int length) {
-        // Accepted: it is told the rest by events.
+        // Responses are ignored; this client only needs events.
     }
 
     @Override
     public void close() {
-        // The engine ends connections only when it ends itself.
+        // The engine closes connections only when it stops.
     }
 }

@@ -11,26 +11,27 @@ import java.util.Set;
 import org.gatun.engine.totem.srp.RingState;
 
 /**
- * What meets a node of the ring, and in which states it can. From commit on, the own ring is the one that is being
- * formed.
+ * The inputs of the Totem state machine, each with the states in which it can occur. From the commit state on, "own
+ * ring" means the ring being formed.
  */
 enum RingEvent {
     TOKEN_ACCEPTED(OPERATIONAL, RECOVERY),
     /**
-     * Its number is not above the last one's; in commit, a doubled commit token made the representative begin early.
+     * A duplicate token, whose sequence number is not above the previous one. In commit, it occurs when a duplicated
+     * commit token made the representative start early.
      */
     TOKEN_AGAIN(OPERATIONAL, COMMIT, RECOVERY),
-    /** It is dropped: this node has left that ring. */
+    /** A token of the ring that this node has left. It is dropped. */
     TOKEN_OF_RING_LEFT(GATHER),
     TOKEN_FOREIGN,
     MCAST_OWN_RING(OPERATIONAL, GATHER),
-    /** It carries a message of an older ring. */
+    /** An mcast frame that encapsulates a message of an older ring. */
     MCAST_RECOVERED,
     MCAST_FOREIGN,
     MERGE_DETECT_OWN_RING(OPERATIONAL, GATHER, RECOVERY),
     MERGE_DETECT_FOREIGN,
     JOIN_THAT_FAILS_THIS_NODE,
-    /** Of a ring sequence below the own. */
+    /** A join whose ring sequence number is below this node's. */
     JOIN_STALE,
     JOIN,
     LEAVE,
@@ -38,13 +39,16 @@ enum RingEvent {
     COMMIT_TOKEN_FOREIGN,
     HOLD_CANCEL_OWN_RING,
     HOLD_CANCEL_FOREIGN,
-    /** In gather it runs when all agree and the representative's commit token does not come. */
+    /**
+     * The token timeout. In gather, it fires when consensus is reached but the representative's commit token does not
+     * arrive.
+     */
     TOKEN_TIMEOUT,
     TOKEN_WARNING,
-    /** By the timer of retransmission or of holding, or for a hold cancel. */
+    /** The token is sent on a retransmit timeout, a hold timeout or a hold cancel. */
     TOKEN_SENT_AGAIN(OPERATIONAL, COMMIT, RECOVERY),
     MERGE_TIMER(OPERATIONAL),
-    /** A join finds that the process stood still. */
+    /** A process pause is detected while handling a join. */
     PAUSE_FOUND,
     MESSAGE_SUBMITTED,
     SHUTDOWN;

@@ -9,8 +9,8 @@ import org.gatun.test.evs.ConfigurationId;
 import org.gatun.test.evs.ProcessTrace;
 
 /**
- * Writes the trace of one life of a node: stands between its ring and its group layer, and sees its frames go out. One
- * thread.
+ * Records the trace of one incarnation of a node. It intercepts the callbacks from the ring to the group layer and
+ * observes outgoing frames. Not thread-safe.
  */
 final class RingRecorder implements RingListener {
     private static final int[] NONE = {};
@@ -30,11 +30,12 @@ final class RingRecorder implements RingListener {
     private int deliveredUpTo;
     private boolean deliveredAny;
     /**
-     * What had been delivered when the token came: it may be held, and what arrives meanwhile was rightly asked for.
+     * The ring of the last delivery before the token arrived. The token may be held, and requesting messages that
+     * arrive meanwhile is legitimate.
      */
     private RingId visitIn;
     private int visitUpTo;
-    /** The ring of the last token, that token's seq, and the highest aru of the ring's tokens so far. */
+    /** The ring of the last token. The next fields are that token's seq and the highest aru seen in that ring. */
     private RingId tokenIn;
     private int tokenSeq;
     private int highestAru;
@@ -49,7 +50,7 @@ final class RingRecorder implements RingListener {
         this.installed = installed;
     }
 
-    /** The configuration that the node is in, {@code null} before the first. */
+    /** Returns the node's current configuration, or {@code null} before the first one. */
     ConfigurationId current() {
         return current;
     }
@@ -58,19 +59,19 @@ final class RingRecorder implements RingListener {
         return members;
     }
 
-    /** The quorum service speaks of a ring. */
+    /** Records a quorum notification for a ring. */
     void quorum(final RingId ring, final boolean quorate) {
         trace.quorum(ring.representative(), ring.sequence(), quorate, false);
     }
 
-    /** A frame is about to be handed to the ring. */
+    /** Called before an incoming frame is passed to the ring. */
     void arrives(final MemorySegment frame) {
         tookToken = false;
         final MemorySegment content = Frames.unwrapRelay(frame);
         incoming = content.byteSize() >= 57 && Frames.isToken(content, 0) ? content : null;
     }
 
-    /** The ring multicasts a frame. */
+    /** Called when the ring multicasts a frame. */
     void leaves(final MemorySegment s, final long o, final int length) {
         if (length < Frames.PAYLOAD || !Frames.isOrdinaryMcast(s, o)) {
             return;
@@ -90,22 +91,22 @@ final class RingRecorder implements RingListener {
         }
     }
 
-    /** The seq of the last token. */
+    /** Returns the seq field of the last accepted token. */
     int tokenSeq() {
         return tokenSeq;
     }
 
-    /** Whether a token of the ring has said to this node that all have received the messages up to one. */
+    /** Returns true if this node has seen a token of the ring whose aru is at least {@code seq}. */
     boolean knowsReceived(final RingId ring, final int seq) {
         return ring.equals(tokenIn) && highestAru - seq >= 0;
     }
 
-    /** Whether the frame that arrived last was a token that the ring has taken. */
+    /** Returns true if the last incoming frame was a token that the ring accepted. */
     boolean tookToken() {
         return tookToken;
     }
 
-    /** The ring passes the token. */
+    /** Called when the ring forwards the token. */
     void passesToken(final MemorySegment s, final long o) {
         if (!Frames.isToken(s, o)) {
             return;

@@ -12,17 +12,20 @@ import org.gatun.test.evs.EventRef;
 import org.gatun.test.evs.ProcessTrace;
 import org.gatun.test.evs.Trace;
 
-/** All that happened in a run, with the moments on the cluster's clock in nanoseconds. One thread. */
+/**
+ * Records all events of a simulation run for drawing a diagram. Times are nanoseconds on the cluster's clock. Not
+ * thread-safe.
+ */
 final class RunHistory implements SimObserver {
-    /** One frame to one node; {@code arrivesNs} is {@link #NEVER} for one that was lost. */
+    /** The transmission of one frame to one node. {@code arrivesNs} is {@link #NEVER} if the frame was lost. */
     record Flight(long sentNs, long arrivesNs, int from, int to, byte type, String label) {
     }
 
-    /** A node is in another state from now on; {@code null} when it is down. */
+    /** A state change of a node. The state is {@code null} when the node goes down. */
     record Entry(long ns, int node, RingState state) {
     }
 
-    /** What a node or, with node 0, the network meets; text of one line. */
+    /** A one-line annotation for a fault or configuration change. Node 0 denotes the network. */
     record Note(long ns, int node, Kind kind, String text) {
         enum Kind { FAULT, TRANSITIONAL, REGULAR }
     }
@@ -36,7 +39,7 @@ final class RunHistory implements SimObserver {
     private final int firstSeq;
     private long lastNs;
 
-    /** How many events a trace had from when on. */
+    /** The size of a process trace over time, used to find the timestamp of a trace event. */
     private static final class Growth {
         private int[] sizes = new int[16];
         private long[] moments = new long[16];
@@ -61,12 +64,16 @@ final class RunHistory implements SimObserver {
         }
     }
 
-    /** @param firstSeq from where messages are numbered in labels */
+    /**
+     * Creates an empty history.
+     *
+     * @param firstSeq the sequence number that labels show as message 0
+     */
     RunHistory(final int firstSeq) {
         this.firstSeq = firstSeq;
     }
 
-    /** When an event of the run's trace happened. */
+    /** Returns the time of a trace event. */
     long momentOf(final EventRef event) {
         return growths.get(event.process().id()).momentOf(event.event());
     }
@@ -100,7 +107,7 @@ final class RunHistory implements SimObserver {
             ring + " {" + ranges(members) + "}"));
     }
 
-    /** Ascending numbers as in {@code 1-4,7}. */
+    /** Formats ascending numbers as ranges, such as {@code 1-4,7}. */
     static String ranges(final int[] numbers) {
         final StringBuilder text = new StringBuilder();
         for (int i = 0; i < numbers.length; i++) {

@@ -22,7 +22,7 @@ final class SafetyArbiter {
         this.hosts = hosts;
     }
 
-    /** A client has connected, disconnected, reported a ring or given up the vote. */
+    /** Called when a client connects, disconnects, reports a ring or gives up the vote. */
     void onChange() {
         run.later(ROUND_TRIP_NS, this::decide);
     }

@@ -19,11 +19,14 @@ import org.gatun.test.sim.SafetyHistory.View;
  */
 final class SafetyChecker {
     static final int FAILOVER_MS = 100;
-    /** For some join timeouts, the rotations that form and synchronise a ring, and clock drift. */
+    /**
+     * Allowance in milliseconds for a few join timeouts, the rotations that form and synchronize a ring, and clock
+     * drift.
+     */
     static final int SLACK_MS = 250;
-    /** Views that one node may install while one intermittent fault lasts. */
+    /** Maximum number of views that one node may install during one intermittent fault. */
     static final int VIEWS_MAX = 8;
-    /** A delay is long if so many rotations with it take more than a token timeout. */
+    /** A delay counts as long if this many delayed rotations exceed the token timeout. */
     private static final int SLOW_ROTATIONS = 20;
     private static final int SLOW_KBIT_PER_S = 256;
 
@@ -39,7 +42,7 @@ final class SafetyChecker {
     record Cluster(List<Integer> votes, boolean twoNode, boolean device, boolean allGatun, boolean fastFailover,
         int tokenMs, int retransmitMs, int holdMs, int consensusMs, int linkUpMs) {
 
-        /** The time after which C corosync excludes a silent node. */
+        /** Returns the time after which C corosync excludes a silent node. */
         int exclusionMs() {
             return tokenMs + consensusMs;
         }
@@ -75,7 +78,7 @@ final class SafetyChecker {
         }
     }
 
-    /** The invariants whose premise held in the episode. */
+    /** Returns the invariants whose precondition held in the episode. */
     Set<Invariant> exercised() {
         return exercised;
     }
@@ -85,7 +88,7 @@ final class SafetyChecker {
         return longestStallByLossMs;
     }
 
-    /** The first violation of each violated invariant. */
+    /** Returns the first violation of each violated invariant. */
     Map<Invariant, String> violations() {
         return violations;
     }
@@ -145,7 +148,7 @@ final class SafetyChecker {
             .allMatch(third -> fault.separates(path.from(), third) || fault.separates(third, path.to())));
     }
 
-    /** Forged datagrams cause no view at all. */
+    /** Checks that forged datagrams cause no view change. */
     private void checkForgery() {
         if (faults.stream().allMatch(fault -> fault.kind() == FaultKind.FORGERY)) {
             exercised.add(Invariant.NO_FORGERY);
@@ -156,11 +159,11 @@ final class SafetyChecker {
     }
 
     /**
-     * Nobody is evicted if all outages end within the token timeout, less one retransmission period, of the first
-     * fault. The same holds for any time if knet has another link for the one that is cut, and for reloads.
+     * Checks that no node is evicted if all outages end within the token timeout, less one retransmission period, of
+     * the first fault. The same holds for reloads, and for a cut of any duration if knet has another link.
      *
-     * <p>A killed node does not void the promise for the others. A shutdown or an early restart does, because C
-     * corosync then begins its consensus timeout without waiting for the token timeout.
+     * <p>A killed node does not void this guarantee for the others. A shutdown or an early restart does, because C
+     * corosync then starts its consensus timeout without waiting for the token timeout.
      */
     private void checkShortOutage() {
         for (final InjectedFault fault : faults) {
@@ -204,7 +207,10 @@ final class SafetyChecker {
         }
     }
 
-    /** A node that is stopped counts again from its restart. */
+    /**
+     * Returns true if no fault separates two nodes. If the other node is stopped, only faults that outlast its restart
+     * count.
+     */
     private boolean reachesWhileUp(final int node, final int other) {
         final long restartMs = faults.stream().filter(fault -> fault.stops(other)).mapToLong(InjectedFault::endMs)
             .max().orElse(Long.MIN_VALUE);
@@ -230,7 +236,10 @@ final class SafetyChecker {
         }
     }
 
-    /** One faulty node or link delays the others' messages by a bounded time, and their views settle. */
+    /**
+     * Checks that one faulty node or link delays the other nodes' messages by a bounded time, and that their views
+     * stabilize.
+     */
     private void checkProgress(final InjectedFault fault) {
         final List<Integer> others = nodes.stream().filter(node -> !fault.culprits().contains(node)).toList();
         if (fault.culprits().isEmpty() || others.isEmpty()) {
@@ -320,12 +329,12 @@ final class SafetyChecker {
         }
     }
 
-    /** The time after which a total fault causes no more views. */
+    /** Returns the time after which a total fault must cause no more view changes. */
     private int settlingMs() {
         return 2 * cluster.exclusionMs();
     }
 
-    /** Of the sets of live nodes that all reach each other, those with the most votes. */
+    /** Returns the fully connected sets of live nodes that have the most votes. */
     private List<List<Integer>> bestCliques(final BiPredicate<Integer, Integer> reach) {
         final List<List<Integer>> best = new ArrayList<>();
         for (int subset = 1; subset < 1 << alive.size(); subset++) {

@@ -27,7 +27,7 @@ final class SafetyCheckerTest {
         List.of(new Path(1, 3), new Path(2, 3), new Path(3, 1), new Path(3, 2));
     private static final List<Path> LINK_2_3 = List.of(new Path(2, 3), new Path(3, 2));
 
-    /** A history of three nodes that begins at time 0. */
+    /** Builder for the history of a three-node cluster, starting at time 0. */
     private static final class Episode {
         private final SafetyHistory history = new SafetyHistory(new ArrayList<>());
         private List<Integer> votes = List.of(1, 1, 1);
@@ -88,7 +88,7 @@ final class SafetyCheckerTest {
             return this;
         }
 
-        /** Nodes 1 and 2 go on without node 3, which notices some time later. */
+        /** Nodes 1 and 2 exclude node 3, which notices {@code skewMs} later. */
         Episode evict3(final int timeMs, final int skewMs) {
             return ring(timeMs, true, 1, 2).ring(timeMs + skewMs, false, 3);
         }

@@ -15,9 +15,8 @@ import org.gatun.ipc.message.RingId;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
 /**
- * The votequorum client that {@code corosync-qdevice} is on a real node. It reports each ring to the {@link
- * SafetyArbiter}, and polls the engine with the decision once there is one. It lives as long as one incarnation of the
- * engine. Not thread-safe.
+ * A simulated {@code corosync-qdevice}. This votequorum client reports each ring to the {@link SafetyArbiter} and then
+ * polls the engine with the arbiter's decision. It lasts for one incarnation of the engine. Not thread-safe.
  */
 final class SafetyDevice implements ClientSession {
     private static final int PID = 97;
@@ -52,7 +51,7 @@ final class SafetyDevice implements ClientSession {
         return host.id;
     }
 
-    /** Whether the arbiter counts this client. If so, it has a ring and members. */
+    /** Returns true if the arbiter considers this client connected, in which case it has a ring and members. */
     boolean isConnected() {
         return ring != null && !host.missesHeartbeat();
     }
@@ -65,7 +64,7 @@ final class SafetyDevice implements ClientSession {
         return members;
     }
 
-    /** Whether the engine was last told that it has the vote, for whatever ring. */
+    /** Returns true if the last poll cast the vote, for any ring. */
     boolean castsVote() {
         return votedFor != null;
     }
@@ -74,7 +73,7 @@ final class SafetyDevice implements ClientSession {
         return ringId.equals(votedFor);
     }
 
-    /** Takes the arbiter's decision about the current ring. */
+    /** Called with the arbiter's decision about the current ring. */
     void onDecision(final boolean vote) {
         if (vote != granted || nextPollNs == NEVER) {
             granted = vote;
@@ -83,7 +82,7 @@ final class SafetyDevice implements ClientSession {
         }
     }
 
-    /** When {@link #doWork} is due, on the cluster's clock. */
+    /** Returns when {@link #doWork} is next due, on the cluster's clock. */
     long nextPollNs() {
         return nextPollNs;
     }

@@ -17,7 +17,7 @@ final class SafetyHistory {
     record Quorum(long timeMs, int node, long ringSeq, List<Integer> members, boolean quorate) {
     }
 
-    /** A client waited from one moment to another for the delivery of its own message. */
+    /** The interval during which a client waited for the delivery of its own message. */
     record Stall(long startMs, long endMs, int node) {
     }
 
@@ -43,7 +43,7 @@ final class SafetyHistory {
         return faults.stream().mapToLong(InjectedFault::endMs).max().orElse(0);
     }
 
-    /** The latest notification of a node up to a moment. */
+    /** Returns a node's latest quorum notification at or before a time. */
     Quorum quorumAt(final int node, final long timeMs) {
         Quorum latest = initial.get(node - 1);
         for (final Quorum quorum : quorums) {
@@ -54,7 +54,7 @@ final class SafetyHistory {
         return latest;
     }
 
-    /** The timeline, in milliseconds after the first fault. */
+    /** Returns the timeline, in milliseconds after the first fault. */
     @Override
     public String toString() {
         final List<Line> lines = new ArrayList<>();

@@ -34,13 +34,13 @@ import org.gatun.test.sim.FaultyNetwork.Datagram;
  */
 final class SafetyHost implements SimWorld.Host {
     private static final long MS = 1_000_000L;
-    /** How late a timer may fire. */
+    /** Maximum lateness of a timer, in nanoseconds. */
     private static final int TIMER_SLACK_NS = 1_000_000;
-    /** How long reading the configuration may take. */
+    /** Maximum time to read the configuration, in nanoseconds. */
     private static final int BACKGROUND_NS = 20_000_000;
-    /** How long after a kill the companion process may send the exit notice. */
+    /** Maximum delay between a kill and the companion process's exit notice, in nanoseconds. */
     private static final int EXIT_NS = 20_000_000;
-    /** When it sends the copies of the notice. */
+    /** The offsets at which the companion process sends the copies of the exit notice. */
     private static final List<Integer> NOTICE_TIMES_MS = List.of(0, 10, 40);
     private static final int SHORT_MESSAGE = 200;
     private static final int LONG_MESSAGE = 5000;
@@ -85,12 +85,15 @@ final class SafetyHost implements SimWorld.Host {
         return quorum;
     }
 
-    /** {@code null} without a quorum device, and until the engine accepts clients. */
+    /**
+     * Returns the quorum device client, or {@code null} if there is no device or the engine does not accept clients
+     * yet.
+     */
     SafetyDevice device() {
         return device;
     }
 
-    /** Whether the host has been paused for a token timeout, after which the arbiter drops its connection. */
+    /** Returns true if the host has been paused for a token timeout, after which the arbiter drops its connection. */
     boolean missesHeartbeat() {
         return paused && run.nowNs() >= heartbeatDeadlineNs;
     }
@@ -131,7 +134,7 @@ final class SafetyHost implements SimWorld.Host {
         return new RingOptions(arena, random::nextInt, 0, transport.network(), capabilities, exitNotice, () -> { });
     }
 
-    /** Ends the engine by a fault. */
+    /** Kills or shuts down the engine, depending on the fault. */
     void stop(final FaultKind kind) {
         run.trace().process(id).fail();
         if (client != null) {
@@ -154,7 +157,7 @@ final class SafetyHost implements SimWorld.Host {
         }
     }
 
-    /** Does what the companion process does. */
+    /** Sends the exit notice on every link, as the companion process does. */
     private void sendExitNotice(final byte[] notice, final int to, final int exitNs) {
         for (int link = 0; link < Math.max(1, run.plan().links()); link++) {
             final Datagram datagram = new Datagram(link, id, to, notice);
@@ -206,7 +209,7 @@ final class SafetyHost implements SimWorld.Host {
         });
     }
 
-    /** Does what {@code corosync-cfgtool -R} does. */
+    /** Requests a cluster-wide reload, like {@code corosync-cfgtool -R}. */
     void requestReload() {
         ReloadClient.request(engine.services.gateway());
         wake();
@@ -291,7 +294,7 @@ final class SafetyHost implements SimWorld.Host {
         wake();
     }
 
-    /** Whether the client waits for a message that it wanted to send before a moment. */
+    /** Returns true if the client is still waiting for a message that was due at or before the given time. */
     boolean waitsSince(final long timeNs) {
         return submitNs <= timeNs;
     }
@@ -302,7 +305,7 @@ final class SafetyHost implements SimWorld.Host {
         submitNow();
     }
 
-    /** Marks the traces as complete: no fault lasts, and no message is under way. */
+    /** Marks the traces as complete. Call when no fault is active and no message is in flight. */
     void settled() {
         if (engine.transport instanceof final SimKnet knet) {
             knet.checkStatistics(id, run.plan().encrypted());
@@ -311,7 +314,9 @@ final class SafetyHost implements SimWorld.Host {
         client.trace().settled();
     }
 
-    /** Whether the node is operational, synchronised and quorate in a ring of so many nodes, with all links up. */
+    /**
+     * Returns true if the node is operational, synchronized and quorate in a ring of the given size, with all links up.
+     */
     boolean isInRingOf(final int nodes) {
         return runs() && engine.ring.state() == RingState.OPERATIONAL && engine.isSynchronised() && quorum != null
             && quorum.quorate() && quorum.members().size() == nodes

@@ -27,7 +27,7 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
     private static final List<String> COMPRESSIONS = List.of("zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd");
     private static final int KEY_CHARACTERS = 128;
 
-    /** What runs on a node. */
+    /** The kind of engine that runs on a node. */
     enum Engine {
         /** Gatun with its defaults. */
         GATUN,
@@ -59,7 +59,7 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
             links, linkMode, encrypted, tokenMs, busy);
     }
 
-    /** The same cluster with one kind of engine on all nodes. It suffers the same faults. */
+    /** Returns the same plan with one kind of engine on all nodes. The faults are the same. */
     SafetyPlan with(final Engine engine) {
         return new SafetyPlan(seed, Collections.nCopies(nodes(), engine), votes, twoNode, autoTieBreaker, device, links,
             linkMode, encrypted, tokenMs, busy);
@@ -77,18 +77,18 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
         return InetAddress.ofLiteral("10.77." + link + '.' + node);
     }
 
-    /** The node that has an {@link #address}. */
+    /** Returns the node id for an {@link #address}. */
     static int node(final InetAddress address) {
         return address.getAddress()[3];
     }
 
-    /** The links that a configuration may have: each odd revision adds a spare link, and the next removes it. */
+    /** Returns the maximum number of links. Each odd revision adds a spare link, and the next removes it. */
     int linksMax() {
         return links + 1;
     }
 
     /**
-     * A node's {@code corosync.conf}.
+     * Returns a node's {@code corosync.conf}.
      *
      * @param revision selects link priorities, compression and the spare link
      * @param keyRevision selects key, cipher and hash
@@ -149,7 +149,10 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
         }
     }
 
-    /** A generator for one purpose, so that what one part of a run draws does not change the others. */
+    /**
+     * Returns an independent random generator for one purpose, so that the parts of a run do not affect each other's
+     * random numbers.
+     */
     Random random(final int purpose, final int index) {
         return new Random(((seed * 31 + purpose) * 1009 + index) * 0x9E3779B97F4A7C15L >>> 8);
     }

@@ -18,27 +18,27 @@ import org.gatun.test.evs.Report;
 import org.gatun.test.evs.Trace;
 
 /**
- * One safety run: engines with the configuration of a {@link SafetyPlan} form a ring and go through episodes. Each
- * episode injects a few faults of known kind and duration, waits for a ring of all nodes, and is judged by a {@link
- * SafetyChecker}. The whole run is checked for extended virtual synchrony. Not thread-safe; the same seed gives the
- * same run.
+ * A simulation that checks the safety invariants. Engines configured by a {@link SafetyPlan} form a ring and go through
+ * episodes. Each episode injects a few faults of known kind and duration, waits for a ring of all nodes, and is checked
+ * by a {@link SafetyChecker}. The whole run is checked for extended virtual synchrony. Deterministic for a given seed.
+ * Not thread-safe.
  */
 final class SafetyRun {
     static final int EPISODES = 6;
     private static final long MS = 1_000_000L;
     private static final int POLL_MS = 50;
     private static final int FORGED_DATAGRAMS = 500;
-    /** A ring of all nodes must be back within so many times token + consensus after the last fault. */
+    /** Time limit for re-forming a ring of all nodes after the last fault, in multiples of token + consensus. */
     private static final int RECOVERY_LIMIT = 10;
-    /** Many times what an episode needs: with more, the nodes keep each other busy for ever. */
+    /** Limit of datagrams per episode, far above the normal number. Exceeding it indicates a livelock. */
     private static final int DATAGRAMS_MAX = 5_000_000;
 
     /**
      * The outcome of a run.
      *
-     * @param episodes the verdict on each episode that ended
-     * @param failure the violations with their timelines; {@code null} if there are none
-     * @param affected the number of datagrams that faults affected, by the ordinal of their kind
+     * @param episodes the check results of the completed episodes
+     * @param failure the violations with their timelines, or {@code null} if there are none
+     * @param affected the number of datagrams that faults affected, indexed by the ordinal of the fault kind
      */
     record Result(SafetyPlan plan, List<InjectedFault> faults, List<SafetyChecker> episodes, Report report,
         String failure, long[] affected, long virtualNs) {
@@ -70,7 +70,7 @@ final class SafetyRun {
         }
     }
 
-    /** Runs the episodes that the seed draws. Throws nothing: failures are in the result. */
+    /** Runs the episodes generated from the plan's seed. Failures are reported in the result, not thrown. */
     static Result run(final SafetyPlan plan) {
         final SafetyRun run = new SafetyRun(plan);
         return run.play(EPISODES, episode -> new FaultSchedule(plan, run.cluster, plan.random(7, episode))::draw);
@@ -81,7 +81,7 @@ final class SafetyRun {
         return new SafetyRun(plan).play(1, episode -> faults);
     }
 
-    /** The votes and the timeouts that the engines derive from the plan's configuration. */
+    /** Returns the votes and timeouts that the engines derive from the plan's configuration. */
     static SafetyChecker.Cluster describe(final SafetyPlan plan) {
         final TotemSettings totem;
         try {
@@ -185,8 +185,8 @@ final class SafetyRun {
     }
 
     /**
-     * Waits for a ring of all nodes that delivers a message of each and lasts longer than a token timeout, so that no
-     * lost token and no link that is down carries over into the next episode.
+     * Waits for a ring of all nodes that delivers a message from each and lasts longer than a token timeout. This keeps
+     * lost tokens and dead links from carrying over into the next episode.
      */
     private void awaitStableRing() {
         final long deadlineMs = nowMs() + (long)RECOVERY_LIMIT * cluster.exclusionMs();
@@ -229,7 +229,7 @@ final class SafetyRun {
         return plan;
     }
 
-    /** The text of a node's {@code corosync.conf} at present. */
+    /** Returns the current text of a node's {@code corosync.conf}. */
     String configuration(final int node) {
         return plan.configuration(node, revision, keyRevision);
     }

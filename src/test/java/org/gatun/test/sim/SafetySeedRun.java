@@ -2,7 +2,10 @@ package org.gatun.test.sim;
 
 import java.util.function.LongFunction;
 
-/** Maps a seed to what its safety run on Gatun nodes violates, or to {@code null}. For the mutation tests. */
+/**
+ * Performs the safety run of a seed on Gatun nodes and returns its first violation, or {@code null}. Used by the
+ * mutation tests.
+ */
 public final class SafetySeedRun implements LongFunction<String> {
     /** Called by reflection, in the class loader of a mutated engine. */
     public SafetySeedRun() {

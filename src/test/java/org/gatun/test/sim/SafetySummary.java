@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import org.gatun.test.evs.Report;
 
-/** Performs safety runs, prints each failure with the command that reproduces it, and adds them up. Thread-safe. */
+/**
+ * Executes safety runs and aggregates their results. Prints each failure with the command that reproduces it.
+ * Thread-safe.
+ */
 final class SafetySummary {
     private final SafetyPlan.Engine engine;
     private final PrintStream out;
@@ -22,7 +25,11 @@ final class SafetySummary {
     private long runs;
     private long virtualNs;
 
-    /** @param engine runs on all nodes; {@code null}: as each seed says */
+    /**
+     * Creates an empty summary.
+     *
+     * @param engine the engine for all nodes, or {@code null} to let each seed choose
+     */
     SafetySummary(final SafetyPlan.Engine engine, final PrintStream out) {
         this.engine = engine;
         this.out = out;
@@ -53,12 +60,12 @@ final class SafetySummary {
         }
     }
 
-    /** The seeds whose runs failed. */
+    /** Returns the seeds whose runs failed. */
     synchronized List<Long> failed() {
         return List.copyOf(failed);
     }
 
-    /** The number of episodes in which the premise of an invariant held. */
+    /** Returns the number of episodes in which an invariant's precondition held. */
     synchronized long exercised(final Invariant invariant) {
         return exercised[invariant.ordinal()];
     }

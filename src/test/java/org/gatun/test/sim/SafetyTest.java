@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Clusters with default settings keep the invariants for fixed seeds; {@code bin/gatun sim --safety} takes others. */
+/**
+ * Checks the safety invariants on clusters with default settings, for fixed seeds. Use {@code bin/gatun sim --safety}
+ * for other seeds.
+ */
 @Tag("slow")
 @ExtendWith(SilentEngines.class)
 @Isolated("takes all processors")
@@ -41,7 +44,7 @@ final class SafetyTest {
         }
     }
 
-    /** Shows that it is the key, not a malformed forgery, that keeps the attacker out. */
+    /** Shows that the forgeries are well-formed and are rejected only because the attacker has no key. */
     @Test
     void shouldLetForgerChangeMembershipOnlyWithoutEncryption() {
         assertNull(forge(true).failure());

@@ -7,27 +7,25 @@ import java.util.Locale;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a ring takes by the number of its nodes, on the cluster's clock: only the network takes time there, and what
- * waits for timers. All nodes start at once, with the timeouts of a cluster without settings; clients of all nodes
- * send; then one node after the other is killed.
+ * The simulated performance of a ring of a given size. Only network delays and timers consume virtual time. All nodes
+ * start at once with the default timeouts, clients on all nodes send, and then two nodes are killed in turn.
  *
- * @param formingMs until all are one ring
- * @param joins that a node has sent until then
- * @param messages that all clients together get delivered in a second
- * @param toldMs until the others are one ring without a node whose host says that nobody listens there
- * @param untoldMs the same where nothing is known of the node: the timeouts of the token and of the consensus; -1 = not
- *     tried
+ * @param formingMs the time until all nodes are in one ring
+ * @param joins the average number of joins that a node has sent by then
+ * @param messages the total throughput of all clients, in messages per second
+ * @param toldMs the failover time after a kill with an exit notice
+ * @param untoldMs the failover time by token and consensus timeouts alone, or -1 if not measured
  */
 record ScaleRun(int nodes, long formingMs, double joins, long messages, long toldMs, long untoldMs) {
-    /** Above the lines of {@link #toString}. */
+    /** The table header for the rows of {@link #toString}. */
     static final String HEAD =
         "nodes  one ring after  joins a node  messages a second  without a killed node  by timeouts alone";
 
-    /** From the kill until the exit notice is sent. */
+    /** Delay between the kill and the exit notice, in milliseconds. */
     private static final long SEEN_MS = 50;
     /**
-     * In the timeouts, which grow with the nodes, each node sends all others a join every 50 ms: that many more nodes
-     * are only a matter of patience.
+     * Largest cluster for which failover by timeout is measured. Timeouts grow with the cluster, and each node sends a
+     * join to all others every 50 ms, so larger ones take too long to simulate.
      */
     private static final int UNTOLD_NODES_MAX = 32;
     private static final int MESSAGES = 500;
@@ -72,7 +70,7 @@ record ScaleRun(int nodes, long formingMs, double joins, long messages, long tol
         return ms(cluster, () -> Simulation.isOneRing(nodes));
     }
 
-    /** How long a condition has to be waited for. */
+    /** Runs the simulation until a condition holds, and returns the elapsed virtual milliseconds. */
     private static long ms(final Simulation cluster, final BooleanSupplier condition) {
         final long startNs = cluster.nowNs();
         while (!condition.getAsBoolean()) {

@@ -7,14 +7,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What a ring takes grows no faster than the number of its nodes: a token that goes round passes each of them. */
+/** Checks that a ring's costs grow at most linearly with the number of nodes, like the token rotation time. */
 @Tag("slow")
 @ExtendWith(SilentEngines.class)
 final class ScaleTest {
     private static final int FEW = 8;
     private static final int MORE = 8;
     /**
-     * To be in step, services need a message of each node, and a rotation takes no more of them than the window has.
+     * Rotations needed for service synchronization, which takes one message per node, with at most one window per
+     * rotation.
      */
     private static final int ROTATIONS = Math.ceilDiv(FEW * MORE, SimEngine.WINDOW_SIZE);
 

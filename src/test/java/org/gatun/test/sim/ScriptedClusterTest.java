@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Simulated clusters whose faults are written here, not drawn. At the end all nodes must be one ring and have delivered
- * the same; the checker judges what they saw.
+ * Simulations with hand-written instead of random faults. At the end all nodes must be in one ring and have delivered
+ * the same messages, and their traces must pass the checker.
  */
 @Tag("slow")
 @ExtendWith(SilentEngines.class)
@@ -49,7 +49,7 @@ final class ScriptedClusterTest {
         }
     }
 
-    /** The numbers of messages wrap on the way. */
+    /** Covers wraparound of the message sequence numbers. */
     @ParameterizedTest
     @ValueSource(ints = {0, -300, -2, 0x7fffff00, 0x7fff8000})
     void shouldDeliverInOneOrderFromFullQueues(final int firstSeq) {
@@ -92,7 +92,7 @@ final class ScriptedClusterTest {
         });
     }
 
-    /** The survivors deliver the same messages of the dead node, all of them before the change. */
+    /** The survivors must deliver the same messages from the crashed node, all before the configuration change. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void shouldAgreeOnTheMessagesOfANodeThatDiesInTheMiddle(final long seed) {

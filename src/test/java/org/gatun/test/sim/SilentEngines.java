@@ -4,8 +4,8 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Keeps the engines' log lines away from the tests of a class, and from those that come later: others may run at the
- * same time.
+ * A JUnit extension that turns logging off. It stays off after the test class, because other simulations may be running
+ * concurrently.
  */
 public final class SilentEngines implements BeforeAllCallback {
     @Override

@@ -19,7 +19,8 @@ import org.gatun.test.evs.ProcessTrace;
 import org.gatun.test.evs.Trace;
 
 /**
- * A process that is a member of one group: it sends numbered messages, a few at a time, and writes down what it sees.
+ * A simulated CPG client that joins one group, sends numbered messages with a bounded number in flight, and records its
+ * events in a trace.
  */
 final class SimClient implements ClientSession {
     private static final int HEAD = 12;
@@ -48,7 +49,11 @@ final class SimClient implements ClientSession {
             plan.safe() && SAFE_GROUP.equals(group), plan.load().length());
     }
 
-    /** @param length bytes of the longest message */
+    /**
+     * Creates a client that is not connected yet.
+     *
+     * @param length the maximum message length, in bytes
+     */
     SimClient(final Trace cluster, final int nodeId, final int pid, final String group, final LibraryGateway gateway,
         final Supplier<ConfigurationId> configuration, final boolean changedFrames, final boolean safe,
         final int length) {
@@ -68,7 +73,11 @@ final class SimClient implements ClientSession {
         return trace;
     }
 
-    /** Connects and asks to join; {@code false} if the engine does not want it yet. */
+    /**
+     * Connects and requests to join the group.
+     *
+     * @return false if the engine does not accept the connection or the join yet
+     */
     boolean join() {
         if (gateway.accept(CpgService.ID, 0, 0) != LibraryGateway.ACCEPTED) {
             return false;
@@ -86,7 +95,7 @@ final class SimClient implements ClientSession {
         return member;
     }
 
-    /** Messages on their way back to it. */
+    /** Returns the number of this client's messages that have not been delivered back to it yet. */
     int underWay() {
         return sent - returned;
     }
@@ -109,7 +118,7 @@ final class SimClient implements ClientSession {
         trace.refused(groupNumber, synchronising);
     }
 
-    /** Leaves the group by a call, or is killed. */
+    /** Disconnects, either after leaving the group or abruptly as in a crash. */
     void end(final boolean byCall) {
         ended = true;
         if (byCall) {
@@ -177,7 +186,7 @@ final class SimClient implements ClientSession {
         final int joined = Marshal.getInt(s, o + CpgMessages.CONFIGURATION_JOINED);
         final int left = Marshal.getInt(s, o + CpgMessages.CONFIGURATION_LEFT);
         final long records = o + CpgMessages.CONFIGURATION_RECORDS;
-        // The wire has those that left before those that joined.
+        // In the event, the left list precedes the joined list.
         final long[] gone = changes(s, records + (long)members * CpgMessages.RECORD_LENGTH, left);
         final long[] come = changes(s, records + (long)(members + left) * CpgMessages.RECORD_LENGTH, joined);
         member |= Arrays.stream(come).anyMatch(change -> Member.withoutReason(change) == trace.id());
@@ -210,7 +219,7 @@ final class SimClient implements ClientSession {
         final int namedPid = body.get(ValueLayout.JAVA_INT_UNALIGNED, bodyOffset + 4);
         final int fromNode = Marshal.getInt(head, headOffset + CpgMessages.DELIVER_NODE_ID);
         final int fromPid = Marshal.getInt(head, headOffset + CpgMessages.DELIVER_PID);
-        // Frames may have been changed on their way, if the plan says so.
+        // The sender is checked only if the plan does not corrupt frames.
         if (!changedFrames && (fromNode != namedNode || fromPid != namedPid)) {
             throw new AssertionError("message of " + namedNode + ":" + namedPid + " is said to come from "
                 + fromNode + ":" + fromPid);
@@ -234,6 +243,6 @@ final class SimClient implements ClientSession {
 
     @Override
     public void close() {
-        // The engine ends connections only when it ends itself.
+        // The engine closes connections only when it stops.
     }
 }

@@ -1,8 +1,8 @@
 package org.gatun.test.sim;
 
 /**
- * A node's monotonic clock against the cluster's: it starts anywhere, runs a little too fast or slow, and can jump
- * ahead.
+ * A simulated node's monotonic clock. Relative to the cluster's clock, it has an arbitrary offset, drifts, and can jump
+ * forward.
  */
 final class SimClock {
     private static final double MILLION = 1e6;
@@ -10,7 +10,11 @@ final class SimClock {
     private long offsetNs;
     private final int ppm;
 
-    /** @param ppm deviation in parts per million */
+    /**
+     * Creates a clock.
+     *
+     * @param ppm the drift in parts per million
+     */
     SimClock(final long offsetNs, final int ppm) {
         this.offsetNs = offsetNs;
         this.ppm = ppm;
@@ -20,7 +24,7 @@ final class SimClock {
         return offsetNs + clusterNs + (long)(clusterNs * (ppm / MILLION));
     }
 
-    /** The first moment of the cluster's clock at which the node's shows this, or a little later. */
+    /** Converts a local time to cluster time, rounding up. */
     long cluster(final long localNs) {
         return (long)Math.ceil((localNs - offsetNs) / (1 + ppm / MILLION)) + 1;
     }

@@ -11,13 +11,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code bin/gatun sim}. */
+/** The {@code bin/gatun sim} command, which runs seeded cluster simulations. */
 @Command(name = "gatun sim", sortOptions = false,
     description =
         "Runs simulated clusters under faults, each from a seed, and checks what their nodes and clients observed. The same seed gives the same run."
         + " Exit status 1: a run failed.")
 public final class SimCommand implements Callable<Integer> {
-    /** Larger clusters send more frames than a run may have. */
+    /** Maximum cluster size. Larger clusters exceed the frame limit of a run. */
     private static final int NODES_MAX = 128;
 
     @Option(names = "--seed", paramLabel = "N", description = "The first seed. Default: ${DEFAULT-VALUE}.",

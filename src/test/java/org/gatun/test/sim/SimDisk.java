@@ -2,7 +2,10 @@ package org.gatun.test.sim;
 
 import org.gatun.engine.totem.RingIdStore;
 
-/** The state directory of one node: it outlives crashes, can lose its file, and can be full. */
+/**
+ * A simulated node's storage for the ring sequence number. It survives crashes, but can lose its file or run out of
+ * space.
+ */
 final class SimDisk implements RingIdStore {
     private long stored;
     private long highest;
@@ -17,7 +20,10 @@ final class SimDisk implements RingIdStore {
         stored = 0;
     }
 
-    /** Whether a life of the node began below a number that the disk had not taken in the life before. */
+    /**
+     * Returns true if an incarnation started below a sequence number that an earlier one had reserved but that was not
+     * on disk.
+     */
     boolean hasBegunLower() {
         return begunLower;
     }

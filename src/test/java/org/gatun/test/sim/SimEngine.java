@@ -41,13 +41,13 @@ import org.gatun.test.evs.ConfigurationId;
 import org.gatun.test.evs.ProcessTrace;
 
 /**
- * One life of an engine, wired as the daemon wires it, but for the network, the disk, the clients and the clock. One
- * thread.
+ * One incarnation of an engine, wired as in the daemon but with simulated network, disk, clients and clock. Not
+ * thread-safe.
  */
 class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineControl {
     static final int WINDOW_SIZE = 50;
     static final int MAX_MESSAGES = 17;
-    /** Between two visits of the token to a ring that is idle. */
+    /** Interval between token visits on an idle ring, in milliseconds. */
     static final int HOLD_MS = 180;
 
     final SingleRing ring;
@@ -117,12 +117,12 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
         ring.onInterfaceChange(true, localNs);
     }
 
-    /** Whether the services are in step with those of the other members. */
+    /** Returns true if service synchronization has completed in the current ring. */
     boolean isSynchronised() {
         return synchronised;
     }
 
-    /** Whether clients of a service may send requests, as the local protocol tells them. */
+    /** Returns true if IPC flow control lets the clients of a service send requests. */
     boolean takesRequests(final int serviceId) {
         return rates[serviceId] != Rate.OFF && rates[serviceId] != Rate.OFF_2;
     }
@@ -227,12 +227,12 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
 
     @Override
     public void dumpFlightData() {
-        // there is no log
+        // There is no log.
     }
 
     @Override
     public void dumpState() {
-        // there is no log
+        // There is no log.
     }
 
     @Override

@@ -48,7 +48,7 @@ final class SimKnet implements SimTransport, DatagramNetwork {
 
     private final class Port implements DatagramPort {
         private final int link;
-        /** The sends of a back-pressured batch that are done. */
+        /** Number of datagrams of a back-pressured batch that have already been sent. */
         private int position;
 
         Port(final int link) {

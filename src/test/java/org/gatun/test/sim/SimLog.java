@@ -4,13 +4,13 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the engines' log lines away while clusters are simulated by the thousand. */
+/** Turns off logging, which would flood the output of thousands of simulations. */
 final class SimLog {
     private SimLog() {
     }
 
     static void off() {
-        // While one thread looks for Logback, with this lock, others are given loggers that stand in for its own.
+        // SLF4J holds this lock while it initializes Logback, and hands substitute loggers to other threads meanwhile.
         synchronized (LoggerFactory.class) {
             ((Logger)LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)).setLevel(Level.OFF);
         }

@@ -4,15 +4,15 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.Random;
 
-/** The links between all nodes, each with its own faults in each direction. */
+/** A simulated full-mesh network with independent faults on each directed link. */
 final class SimNetwork {
     /**
-     * What no network is without, in nanoseconds: with none, two rings can follow each other in step for ever and never
-     * meet.
+     * Baseline jitter in nanoseconds. Without it, two rings can interrupt each other in lockstep forever and never
+     * merge.
      */
     private static final int JITTER_NS = 20_000;
     private static final int WIRE_NS = 50_000;
-    /** How long a single frame can be held back, so that others overtake it. */
+    /** Maximum extra delay of a reordered frame, in nanoseconds. */
     private static final int HOLDING_NS = 8_000_000;
 
     /** One direction of a link. */
@@ -28,11 +28,11 @@ final class SimNetwork {
         private long lastArrivalNs;
     }
 
-    /** Takes what arrives, and is told of what does not. */
+    /** Callback for frames that will arrive and frames that are lost. */
     interface Receiver {
         void schedule(int from, int to, long atNs, byte[] frame);
 
-        /** Whether another frame gets on its way to a node. */
+        /** Returns true if another frame may be queued for a node. */
         boolean hasRoom(int to);
 
         void lost(int from, int to, byte type);
@@ -117,14 +117,14 @@ final class SimNetwork {
         return links[from][to].cut;
     }
 
-    /** What is multicast does not reach a node any more, tokens do: as when a switch forgets who listens. */
+    /** Drops all mcast frames to a node while tokens still arrive, as when a switch loses its IGMP snooping state. */
     void cutMulticast(final int to) {
         for (final Link[] from : links) {
             from[to].multicastCut = true;
         }
     }
 
-    /** Nodes of different groups lose each other; {@code group[id]} is a node's. */
+    /** Cuts the links between groups and restores those within a group. {@code group[id]} is the group of a node. */
     void partition(final int[] group) {
         for (int a = 1; a < group.length; a++) {
             for (int b = 1; b < group.length; b++) {
@@ -133,7 +133,7 @@ final class SimNetwork {
         }
     }
 
-    /** Draws new faults for one direction of a link. */
+    /** Assigns new random faults to one direction of a link. */
     void disturb(final int from, final int to, final boolean corrupting) {
         final Link link = links[from][to];
         link.loss = random.nextInt(3) == 0 ? 0 : random.nextDouble() * 0.25;

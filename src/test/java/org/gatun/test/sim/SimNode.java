@@ -14,9 +14,9 @@ import org.gatun.engine.totem.srp.RingState;
 import org.gatun.sim.SimWorld;
 import org.gatun.test.evs.ProcessTrace;
 
-/** A host of the simulated cluster: its disk and clock outlive the engines that run on it one after the other. */
+/** A host of the simulated cluster. Its disk and clock survive engine restarts. */
 final class SimNode implements TotemTransport, SimWorld.Host {
-    /** What a socket keeps for a node that stands still. */
+    /** Number of frames that the socket buffers for a paused node. */
     private static final int INBOX_MAX = 2000;
     private static final String[] GROUPS = {"a", "b"};
 
@@ -27,13 +27,13 @@ final class SimNode implements TotemTransport, SimWorld.Host {
     boolean paused;
     int slowNs;
     long busyUntilNs;
-    /** Frames on their way to it. */
+    /** Number of frames in flight to this node. */
     int comingIn;
     private int toSend;
     int life;
-    /** The deadline that it waits for, on its own clock. */
+    /** The deadline that the node is waiting for, on its own clock. */
     private long awaitedNs;
-    /** Something happened to it at this moment. */
+    /** True if the node has had an event at the current time and must run a duty cycle. */
     boolean touched;
     int[] quorumMembers = {};
     boolean quorate;
@@ -84,13 +84,13 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         engine.start(localNs());
     }
 
-    /** The engine is killed. */
+    /** Kills the engine. */
     void crash() {
         failed();
         end();
     }
 
-    /** The engine tells its clients and the others, and ends. */
+    /** Shuts the engine down gracefully, announcing its leave to the other nodes. */
     void leave() {
         cluster.coverage().event(RingEvent.SHUTDOWN, engine.ring.state());
         failed();
@@ -103,7 +103,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         clients.forEach(client -> client.trace().fail());
     }
 
-    /** Ends the engine; its traces say nothing of it. */
+    /** Releases the engine without recording anything in the traces. */
     void end() {
         clients.clear();
         quorum = null;
@@ -113,7 +113,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         arena.close();
     }
 
-    /** The run has come to rest: its traces say so. */
+    /** Marks the traces as complete, because the run has become quiescent. */
     void settled() {
         cluster.trace().process(id).settled();
         clients.forEach(client -> client.trace().settled());
@@ -140,7 +140,10 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         return next == awaitedNs ? Math.max(cluster.nowNs(), clock.cluster(next) + lateness(next)) : cluster.nowNs();
     }
 
-    /** As random as may be without drawing: the same whenever asked. */
+    /**
+     * Returns the pseudo-random lateness of a timer. It is a hash of the deadline, so repeated calls return the same
+     * value.
+     */
     private long lateness(final long deadlineNs) {
         return Math.floorMod((deadlineNs + id) * 0x9E3779B97F4A7C15L >>> 20, cluster.plan().wakingNs() + 1);
     }
@@ -165,7 +168,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         cluster.coverage().event(engine.recorder.tookToken() ? RingEvent.TOKEN_ACCEPTED : event, before);
     }
 
-    /** As the daemon does, for whose clients the ring keeps its token now and then. */
+    /** Passes a frame to the ring. Like the daemon, sometimes lets the token linger while clients are served. */
     private void handIn(final MemorySegment frame, final int length) {
         final int keeping = (int)(localNs() * 0x9E3779B97F4A7C15L >>> 62);
         engine.ring.keepToken(keeping > 0);
@@ -185,7 +188,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         }
     }
 
-    /** Timers, services and clients. */
+    /** Runs the timers, services and clients, if they are due. */
     @Override
     public void work() {
         if (nextNs() > cluster.nowNs()) {
@@ -239,19 +242,19 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         return true;
     }
 
-    /** Its clients want to send so many messages. */
+    /** Sets the number of messages that this node's clients will send. */
     void wantToSend(final int messages) {
         toSend = messages;
         touched = true;
     }
 
-    /** The interface is reported up once more. */
+    /** Reports the network interface as up again. */
     void interfaceChanged() {
         touched = true;
         engine.ring.onInterfaceChange(true, localNs());
     }
 
-    /** One of its clients leaves its group, or dies; another takes its place. */
+    /** Makes one client leave its group or crash. A new client replaces it. */
     void endClient(final boolean byCall) {
         if (!clients.isEmpty() && engine.takesRequests(CpgService.ID)) {
             touched = true;
@@ -259,7 +262,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         }
     }
 
-    /** All of its clients die, with what they wait for; others take their places. */
+    /** Crashes all clients, abandoning their in-flight messages. New clients replace them. */
     void replaceClients() {
         touched = true;
         while (!clients.isEmpty()) {

@@ -5,22 +5,22 @@ import org.gatun.test.evs.ConfigurationId;
 import org.gatun.test.evs.Trace;
 
 /**
- * Sees a run as it goes, on the cluster's clock in nanoseconds. It changes nothing; what it is given is valid during
- * the call. One thread.
+ * A passive listener for the events of a simulation. Times are nanoseconds on the cluster's clock, and arguments are
+ * valid only during the call. Called on the simulation's thread.
  */
 interface SimObserver {
     SimObserver NONE = new SimObserver() {
     };
 
-    /** A frame is on its way from one node to another; a multicast is one for each. */
+    /** Called when a frame is sent to a node. A multicast causes one call per receiver. */
     default void sent(final long nowNs, final int from, final int to, final byte[] frame, final long arrivesNs) {
     }
 
-    /** A frame of a type does not get through. */
+    /** Called when a frame of the given type is dropped. */
     default void lost(final long nowNs, final int from, final int to, final byte type) {
     }
 
-    /** A frame is handed to a node. */
+    /** Called when a frame is passed to a node. */
     default void arrived(final long nowNs, final int to, final byte[] frame) {
     }
 
@@ -30,11 +30,15 @@ interface SimObserver {
     default void installed(final long nowNs, final int node, final ConfigurationId configuration, final int[] members) {
     }
 
-    /** @param node 0 where it befalls links of several */
+    /**
+     * Called when a fault is injected.
+     *
+     * @param node the affected node, or 0 if the fault affects the links of several nodes
+     */
     default void fault(final long nowNs, final int node, final Fault fault, final String detail) {
     }
 
-    /** All that happens at this moment has happened. */
+    /** Called after all events at the current time have been processed. */
     default void advanced(final long nowNs, final Trace trace) {
     }
 }

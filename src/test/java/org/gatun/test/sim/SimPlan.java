@@ -3,32 +3,33 @@ package org.gatun.test.sim;
 import java.util.Random;
 
 /**
- * What a run is made of. All of it, and all that happens in the run, comes from the seed.
+ * The parameters of a simulation run. The plan and all events of the run are derived from the seed.
  *
- * @param nodes 1 to 32 where a seed says it
- * @param steps faults injected one after the other, besides those of the frames
+ * @param nodes the cluster size; 1 to 32 in generated plans
+ * @param steps the number of faults injected in sequence, not counting single-frame faults
  * @param firstSeq the sequence number before the first message of each ring
- * @param corrupting frames arrive changed: the ring has no checksums without encryption, so only survival is demanded:
- *     after the next change of the membership, a ring of all nodes that carries the messages of new clients
- * @param forgetful nodes restart without the ring sequence that they had stored; ring ids are used twice then, so that
- *     only survival and what clients see is judged, and only survival when a node itself was in two such rings
- * @param failRecv token visits after which a node that receives no messages gives up: the usual number, or one that is
- *     soon reached
- * @param autoTieBreaker each side of a tie decides by what it remembers of the last quorate ring, so that two may win,
- *     as with corosync: the primary components that a tie made are not judged
- * @param split before the end, the healed cluster falls into two sides once more, of which each must find its own ring
- *     and quorum
- * @param wakingNs what a node that waits for a timer wakes up too late at most
- * @param watching nodes have all capabilities; otherwise they form rings by C corosync's rules
- * @param safe the clients of one of the two groups ask for safe delivery
- * @param usualTimeouts those of a cluster without settings, which grow with its nodes; else a token is lost after a
- *     second
- * @param load {@link Load#SMALL} or {@link Load#BIG}; who runs the plan may choose another
+ * @param corrupting whether frames are corrupted. An unencrypted ring has no checksums, so only survival is checked:
+ *     after the next membership change, a ring of all nodes must deliver the messages of new clients
+ * @param forgetful whether nodes may lose their stored ring sequence number on restart. Ring ids are then reused, so
+ *     only survival and the clients' traces are checked, and only survival if one node was in two rings with the same
+ *     id
+ * @param failRecv the number of token visits after which a node that receives no messages gives up: the default, or a
+ *     low value
+ * @param autoTieBreaker whether auto_tie_breaker is on. As with corosync, each side of a tie decides from its last
+ *     quorate ring, so both may win. Primary components that result from a tie are not checked
+ * @param split whether the healed cluster is finally partitioned once more, and each side must form a ring with the
+ *     right quorum state
+ * @param wakingNs the maximum lateness of a timer
+ * @param watching whether nodes have all capabilities; otherwise they form rings by C corosync's rules
+ * @param safe whether the clients of one of the two groups request safe delivery
+ * @param usualTimeouts whether to use the default timeouts, which grow with the cluster size; otherwise the token
+ *     timeout is one second
+ * @param load the workload; generated plans use {@link Load#SMALL} or {@link Load#BIG}
  */
 public record SimPlan(long seed, int nodes, int steps, int firstSeq, boolean corrupting, boolean forgetful,
     Load load, boolean waitForAll, boolean autoTieBreaker, int failRecv, boolean split, int wakingNs, boolean watching,
     boolean safe, boolean usualTimeouts) {
-    /** With none, rings that interrupt each other do so in step for ever. */
+    /** Maximum timer lateness in nanoseconds. Without it, rings can interrupt each other in lockstep forever. */
     private static final int WAKING_NS = 1_000_000;
     private static final int[] FIRST_SEQS = {0, 0, 0, 0x7ffff000, 0xfffff000, -40};
 
@@ -43,7 +44,7 @@ public record SimPlan(long seed, int nodes, int steps, int firstSeq, boolean cor
             random.nextInt(4) > 0, random.nextBoolean());
     }
 
-    /** The timeouts are short, and the same for any number of nodes. */
+    /** Creates a plan with short timeouts that do not depend on the cluster size. */
     public SimPlan(final long seed, final int nodes, final int steps, final int firstSeq, final boolean corrupting,
         final boolean forgetful, final Load load, final boolean waitForAll, final boolean autoTieBreaker,
         final int failRecv, final boolean split, final int wakingNs, final boolean watching, final boolean safe) {
@@ -51,31 +52,31 @@ public record SimPlan(long seed, int nodes, int steps, int firstSeq, boolean cor
             wakingNs, watching, safe, false);
     }
 
-    /** The same run with other sequence numbers. */
+    /** Returns the same plan with a different initial sequence number. */
     SimPlan startingAt(final int otherSeq) {
         return new SimPlan(seed, nodes, steps, otherSeq, corrupting, forgetful, load, waitForAll, autoTieBreaker,
             failRecv, split, wakingNs, watching, safe);
     }
 
-    /** The same plan with clients that send something else, which makes another run of it. */
+    /** Returns the same plan with a different workload, which results in a different run. */
     SimPlan sending(final Load other) {
         return new SimPlan(seed, nodes, steps, firstSeq, corrupting, forgetful, other, waitForAll, autoTieBreaker,
             failRecv, split, wakingNs, watching, safe);
     }
 
-    /** The same run with nodes that wake up in time. */
+    /** Returns the same plan with timers that are never late. */
     SimPlan inTime() {
         return new SimPlan(seed, nodes, steps, firstSeq, corrupting, forgetful, load, waitForAll, autoTieBreaker,
             failRecv, split, 0, watching, safe);
     }
 
-    /** The same run with transports that tell nothing. */
+    /** Returns the same plan with nodes that form rings by C corosync's rules. */
     SimPlan unwatched() {
         return new SimPlan(seed, nodes, steps, firstSeq, corrupting, forgetful, load, waitForAll, autoTieBreaker,
             failRecv, split, wakingNs, false, safe);
     }
 
-    /** The same plan with clients that all ask for agreed delivery, which makes another run of it. */
+    /** Returns the same plan with agreed delivery for all clients, which results in a different run. */
     SimPlan agreed() {
         return new SimPlan(seed, nodes, steps, firstSeq, corrupting, forgetful, load, waitForAll, autoTieBreaker,
             failRecv, split, wakingNs, watching, false);

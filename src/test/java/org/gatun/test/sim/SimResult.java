@@ -4,18 +4,18 @@ import org.gatun.test.evs.Report;
 import org.gatun.test.evs.Trace;
 
 /**
- * How a run ended.
+ * The outcome of a simulation run.
  *
- * @param failure {@code null} if all was well
- * @param meetingNs from the end of all faults until the last node had installed the ring that lasts; 0: it was there,
- *     or never came
- * @param virtualNs how long it took on the cluster's clock
- * @param digest stands for every frame that arrived, when and where
+ * @param failure a description of the failure, or {@code null} if the run passed
+ * @param meetingNs the time from the end of all faults until the last node installed the final ring; 0 if that ring
+ *     already existed or never formed
+ * @param virtualNs the duration of the run on the cluster's clock
+ * @param digest a hash of the content, time and receiver of every frame that arrived
  */
 public record SimResult(SimPlan plan, String failure, Report report, FaultCounts faults, Coverage coverage, Trace trace,
     long meetingNs, long virtualNs, long digest) {
 
-    /** The same, failed if its report says so. */
+    /** Returns a copy whose failure includes the violations in the report. */
     SimResult judged() {
         final StringBuilder text = new StringBuilder(failure == null ? "" : failure + '\n');
         if (!report.violated().isEmpty()) {

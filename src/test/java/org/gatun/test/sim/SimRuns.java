@@ -15,11 +15,11 @@ import java.util.function.LongConsumer;
 import org.gatun.test.evs.TraceFiles;
 
 /**
- * Runs seed after seed on some threads, each run on one of them, and adds them up. A run that fails is told at once,
- * with the command that replays it; once a minute, how far they are.
+ * Runs simulations for consecutive seeds on a thread pool and aggregates the results. Prints each failure immediately,
+ * with the command that replays it, and prints progress once a minute.
  */
 public final class SimRuns {
-    /** Of so many seeds one is run with other sequence numbers, too. */
+    /** One in this many seeds is also run with a different initial sequence number, and the results are compared. */
     private static final int COMPARED = 8;
     private static final long TOLD_EVERY_NS = 60_000_000_000L;
 
@@ -31,10 +31,11 @@ public final class SimRuns {
     private long toldNs = System.nanoTime();
 
     /**
-     * @param load what clients send; {@code null}: what each seed says
-     * @param traces where what nodes and clients saw in a run that fails is written, a directory for each seed; {@code
-     *     null}: nowhere
-     * @param pictures where a picture of a run that fails is written; {@code null}: nowhere
+     * Creates a runner.
+     *
+     * @param load the workload, or {@code null} to let each seed choose
+     * @param traces where to write the traces of failed runs, one directory per seed, or {@code null} for none
+     * @param pictures where to write the diagrams of failed runs, or {@code null} for none
      */
     public SimRuns(final SimSummary summary, final Load load, final PrintStream out, final Path traces,
         final Path pictures) {
@@ -45,12 +46,12 @@ public final class SimRuns {
         this.pictures = pictures;
     }
 
-    /** Runs so many seeds at least, and goes on until a moment of {@link System#nanoTime}. */
+    /** Runs at least {@code seeds} seeds, and continues until {@link System#nanoTime} reaches {@code endNs}. */
     public void run(final long firstSeed, final long seeds, final long endNs, final int threads) {
         forEachSeed(firstSeed, seeds, endNs, threads, seed -> add(run(seed)));
     }
 
-    /** As {@link #run(long, long, long, int)}, for any kind of run. */
+    /** Like {@link #run(long, long, long, int)}, but for any kind of run. */
     static void forEachSeed(final long firstSeed, final long seeds, final long endNs, final int threads,
         final LongConsumer run) {
         final AtomicLong next = new AtomicLong();
@@ -79,7 +80,7 @@ public final class SimRuns {
         }
     }
 
-    /** One seed, with all that is judged of it. */
+    /** Runs one seed with all checks. */
     private SimResult run(final long seed) {
         final SimPlan drawn = SimPlan.of(seed);
         final SimPlan plan = load == null ? drawn : drawn.sending(load);

@@ -5,7 +5,7 @@ import org.gatun.test.sim.FaultyNetwork.Datagram;
 
 /** The UDP sockets of one incarnation of an engine. Not thread-safe. */
 final class SimSockets {
-    /** Datagrams that the sockets keep for an engine that does not read. */
+    /** Maximum number of unread datagrams that the sockets buffer. */
     private static final int CAPACITY = 2000;
 
     private final int nodeId;
@@ -23,12 +23,16 @@ final class SimSockets {
         }
     }
 
-    /** The next datagram of any link, or {@code null}. */
+    /** Removes and returns the next datagram of any link, or returns {@code null}. */
     Datagram take() {
         return received.poll();
     }
 
-    /** @return whether anything waited */
+    /**
+     * Discards all unread datagrams.
+     *
+     * @return true if there were any
+     */
     boolean discard() {
         final boolean any = !received.isEmpty();
         received.clear();

@@ -5,13 +5,13 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.gatun.test.evs.Report;
 
-/** The sum of many runs. One thread. */
+/** The aggregated results of many simulation runs. Not thread-safe. */
 public final class SimSummary {
     private final Report report = new Report();
     private final FaultCounts faults = new FaultCounts();
     private final Coverage coverage = new Coverage();
     private final List<Long> failed = new ArrayList<>();
-    /** Milliseconds. */
+    /** Times from the end of all faults until the final ring, in milliseconds. */
     private final Histogram meetings = new Histogram(3);
     private final long startNs = System.nanoTime();
     private long runs;
@@ -29,7 +29,7 @@ public final class SimSummary {
         }
     }
 
-    /** The seeds whose runs failed. */
+    /** Returns the seeds whose runs failed. */
     public List<Long> failed() {
         return failed;
     }
@@ -50,12 +50,14 @@ public final class SimSummary {
         return faults;
     }
 
-    /** Within how many milliseconds after the end of all faults a share of the clusters, in percent, was one ring. */
+    /**
+     * Returns a percentile of the time from the end of all faults until all nodes were in one ring, in milliseconds.
+     */
     public long meetingMs(final double percentile) {
         return meetings.getValueAtPercentile(percentile);
     }
 
-    /** A line for those who wait. */
+    /** Returns a one-line progress report. */
     String progress() {
         return String.format("after %.0f s: %d runs, %d failed, %d faults injected", seconds(), runs,
             failed.size(), faults.total());

@@ -7,7 +7,7 @@ import org.gatun.test.sim.FaultyNetwork.Datagram;
 
 /** A transport on a simulated host. Times are nanoseconds of the host's clock. Not thread-safe. */
 interface SimTransport {
-    /** Takes the ring's frames. */
+    /** Returns the transport that the ring sends its frames to. */
     TotemTransport output();
 
     TotemNetwork network();
@@ -18,9 +18,9 @@ interface SimTransport {
 
     void doWork(long nowNs);
 
-    /** When {@link #doWork} is due next; {@link Long#MAX_VALUE} for never. */
+    /** Returns when {@link #doWork} is next due, or {@link Long#MAX_VALUE} for never. */
     long nextDeadlineNs();
 
-    /** Whether every configured link to every peer is up. */
+    /** Returns true if every configured link to every peer is up. */
     boolean isFullyConnected();
 }

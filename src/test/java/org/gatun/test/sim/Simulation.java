@@ -22,23 +22,23 @@ import org.gatun.test.evs.Report;
 import org.gatun.test.evs.Trace;
 
 /**
- * One run: nodes on a virtual clock and network, faults drawn from the seed, healing at the end, and the verdict on
- * everything that was seen. One thread; the same seed gives the same run, event by event.
+ * A deterministic simulation of a cluster on a virtual clock and network. It injects random faults, heals the cluster,
+ * and checks the recorded traces. The same seed gives the same sequence of events. Not thread-safe.
  */
 public final class Simulation implements SimNetwork.Receiver {
     private static final long MS = 1_000_000L;
     private static final long LIVENESS_MS = 60_000;
     /**
-     * So often a changed token may have named messages that nobody has sent: a ring asks for them until a node fails to
-     * receive.
+     * Number of times that a corrupted token may refer to messages that were never sent. Each time, the ring requests
+     * them until a node reports "failed to receive".
      */
     private static final int GAPS_MAX = 2;
     private static final long CALM_MS = 1_000;
-    /** A token's timeout: a token that was lost before the faults ended is missed by then. */
+    /** Time to run after the faults end: one token timeout, so that a token lost earlier is detected. */
     private static final long AFTERMATH_MS = 1_000;
-    /** Frames that the wires to a node and its sockets hold; more are lost. */
+    /** Maximum number of frames in flight to one node. Further frames are lost. */
     private static final int COMING_IN_MAX = 4_000;
-    /** Many times what the largest cluster needs: with more, nodes keep each other busy for ever. */
+    /** Limit of frames per run, far above what the largest cluster needs. Exceeding it indicates a livelock. */
     private static final int FRAMES_MAX = 3_000_000;
 
     private final SimPlan plan;
@@ -49,17 +49,20 @@ public final class Simulation implements SimNetwork.Receiver {
     private final FaultCounts faults = new FaultCounts();
     private final Coverage coverage = new Coverage();
     private final Set<ConfigurationId> installed = new HashSet<>();
-    /** Members of each ring by node and ring. */
+    /** The member count of each installed ring, keyed by node and ring. */
     private final Map<String, Integer> sizes = new HashMap<>();
     private final SimNetwork network;
     private final SimObserver observer;
     private final Chaos chaos;
     private long digest = 17;
     private int frames;
-    /** When a node installed a ring last. */
+    /** The last time at which any node installed a configuration. */
     private long installedNs;
     private long meetingNs;
-    /** A node was in two rings with one id, not each time alone: messages of the one are taken for the other's. */
+    /**
+     * True if a node was in two rings with the same id, and not alone in both. Their messages then cannot be told
+     * apart.
+     */
     private boolean ringsMixed;
 
     private Simulation(final SimPlan plan, final SimObserver observer) {
@@ -73,7 +76,7 @@ public final class Simulation implements SimNetwork.Receiver {
         chaos = new Chaos(this, random);
     }
 
-    /** Runs what the seed says; throws nothing: what went wrong is in the result. */
+    /** Runs a plan. Failures are reported in the result, not thrown. */
     public static SimResult run(final SimPlan plan) {
         return run(plan, SimObserver.NONE);
     }
@@ -82,10 +85,7 @@ public final class Simulation implements SimNetwork.Receiver {
         return run(plan, observer, Simulation::play);
     }
 
-    /**
-     * Runs a course that a test has written in place of the faults that the seed would draw. What it throws is the
-     * run's failure.
-     */
+    /** Runs a scripted scenario instead of random faults. An exception from the scenario becomes the run's failure. */
     static SimResult run(final SimPlan plan, final SimObserver observer, final Consumer<Simulation> course) {
         final Simulation simulation = new Simulation(plan, observer);
         String broken = null;
@@ -113,8 +113,8 @@ public final class Simulation implements SimNetwork.Receiver {
         long healedNs = nowNs();
         run(AFTERMATH_MS);
         if (plan.corrupting()) {
-            // A frame that was changed may have cost a node what it waits for in this ring: a synchronisation then
-            // lasts until the next.
+            // A corrupted frame may have lost a message that synchronization waits for. It then stalls until the next
+            // ring, so force one.
             healedNs = nowNs();
             chaos.restartOne();
             await("one ring", () -> isOneRing(nodes));
@@ -133,8 +133,8 @@ public final class Simulation implements SimNetwork.Receiver {
     }
 
     /**
-     * Waits for a ring on each side, for quorum where the votes say so, and for all messages of these nodes; all of
-     * that has to last then. Quorum is not asked for when frames were changed, as votes may have been.
+     * Waits until each partition has formed a ring, has the right quorum state and has delivered all messages, then
+     * checks that this is stable. Quorum is not checked with corrupted frames, which may have changed the votes.
      */
     void awaitRings(final List<List<SimNode>> sides) {
         final BooleanSupplier rings = () -> sides.stream().allMatch(Simulation::isOneRing);
@@ -148,8 +148,8 @@ public final class Simulation implements SimNetwork.Receiver {
     }
 
     /**
-     * All nodes have been together before, so nobody waits for all any more; the tie goes to the side of the lowest
-     * node.
+     * Returns true if a partition's quorum state matches its votes. wait_for_all no longer applies, because all nodes
+     * have been in one ring. A tie goes to the side with the lowest node id.
      */
     private boolean isQuorumRight(final List<SimNode> side) {
         final int votes = 2 * side.size();
@@ -263,7 +263,7 @@ public final class Simulation implements SimNetwork.Receiver {
         observer.lost(nowNs(), from, to, type);
     }
 
-    // ---- what nodes and chaos need
+    // ---- callbacks for nodes and fault injection
 
     void later(final long ns, final Runnable action) {
         world.at(world.nowNs() + ns, action);
@@ -298,7 +298,8 @@ public final class Simulation implements SimNetwork.Receiver {
     }
 
     /**
-     * Recovery takes two rotations: whoever installs a ring, all of its members know that all have what was recovered.
+     * Records an installed configuration, and checks the two-rotation recovery invariant: when any node installs a
+     * ring, every member knows that all have the recovered messages.
      */
     void installed(final SimNode node, final ConfigurationId configuration, final int[] members) {
         observer.installed(nowNs(), node.id, configuration, members);
@@ -323,7 +324,7 @@ public final class Simulation implements SimNetwork.Receiver {
         }
     }
 
-    /** Counts a fault of one node, or of links where that is {@code null}. */
+    /** Records a fault of a node, or of the network if the node is {@code null}. */
     void fault(final SimNode node, final Fault fault, final String detail) {
         faults.count(fault);
         observer.fault(nowNs(), node == null ? 0 : node.id, fault, detail);

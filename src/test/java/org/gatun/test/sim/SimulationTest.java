@@ -13,20 +13,20 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Simulated clusters keep every promise under faults, for fixed seeds; {@code bin/gatun sim} takes others. */
+/** Checks all protocol properties under random faults, for fixed seeds. Use {@code bin/gatun sim} for other seeds. */
 @Tag("slow")
 @ExtendWith(SilentEngines.class)
 @Isolated("takes all processors")
 final class SimulationTest {
     private static final long FIXED_SEEDS = 2000;
     /**
-     * What the fixed seeds reach of the state table at least: all but six. Exit notices are sent in safety runs only, and
-     * the other two cells occur in one of several thousand runs.
+     * Minimum number of state table cells that the fixed seeds must reach: all but six. Exit notices are sent only in
+     * safety runs, and the other two cells occur once in several thousand runs.
      */
     private static final int CELLS_AT_LEAST = 116;
     /**
-     * One token timeout and two consensus timeouts. A quarter of the runs follow C corosync's rules, by which rings can
-     * fail each other once more before they merge.
+     * Limit for the 99th percentile of the merge time: one token timeout and two consensus timeouts. A quarter of the
+     * runs follow C corosync's rules, under which rings can fail each other once more before they merge.
      */
     private static final int MEETING_MS = 1000 + 2 * 1200;
 
@@ -53,7 +53,7 @@ final class SimulationTest {
         assertTrue(summary.meetingMs(99) <= MEETING_MS, summary::toString);
     }
 
-    /** Messages wait in the send queues, and in pieces, when rings break. */
+    /** Covers rings that break while messages are queued or partly sent. */
     @ParameterizedTest
     @CsvSource({"MANY, 100", "FULL, 8"})
     void shouldKeepAllPromisesUnderLoad(final Load load, final long seeds) {

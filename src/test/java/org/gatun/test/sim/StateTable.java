@@ -16,8 +16,8 @@ import org.gatun.engine.totem.srp.GatherReason;
 import org.gatun.engine.totem.srp.RingState;
 
 /**
- * The cells of the ring's tables that can occur: an event in a state, and a transition from one state to another for a
- * cause. Numbered from 0; unmodifiable.
+ * Enumerates the possible cells of the Totem state machine for coverage measurement. A cell is an event in a state, or
+ * a transition with its cause. Cells are numbered from 0. Immutable.
  */
 final class StateTable {
     private static final List<String> NAMES = new ArrayList<>();
@@ -45,14 +45,15 @@ final class StateTable {
         transitions(GATHER, GATHER, EnumSet.of(GatherReason.CONSENSUS_TIMEOUT, GatherReason.CONSENSUS_EXPIRED,
             GatherReason.FOREIGN_MESSAGE_IN_GATHER, GatherReason.MERGE_IN_GATHER, GatherReason.MERGE_DURING_JOIN,
             GatherReason.INTERFACE_CHANGE,
-            // A join with news makes gather in commit or recovery, and then they gather once more for being disturbed.
+            // In commit or recovery, a join that changes the lists enters gather, which is then entered again because
+            // of the interruption.
             GatherReason.JOIN_IN_COMMIT, GatherReason.JOIN_IN_RECOVERY));
         transitions(COMMIT, GATHER, EnumSet.of(GatherReason.TOKEN_LOST_IN_COMMIT, GatherReason.JOIN_IN_COMMIT,
             GatherReason.MERGE_DURING_JOIN, GatherReason.INTERFACE_CHANGE));
         transitions(RECOVERY, GATHER, EnumSet.of(GatherReason.TOKEN_LOST_IN_RECOVERY, GatherReason.JOIN_IN_RECOVERY,
             GatherReason.MERGE_DURING_JOIN, GatherReason.FAILED_TO_RECEIVE, GatherReason.INTERFACE_CHANGE));
-        // Practically never: a join that completes an agreement outside of gather makes its ring, and the disturbance
-        // is dealt with after it.
+        // Very rare: a join that completes consensus outside of gather commits the new ring first, and the interruption
+        // is handled afterwards.
         transition(OPERATIONAL, null, COMMIT);
         transition(COMMIT, null, COMMIT);
         transition(RECOVERY, null, COMMIT);
@@ -87,12 +88,15 @@ final class StateTable {
         return NAMES.get(cell);
     }
 
-    /** The cell of an event in a state; -1 if the table has none. */
+    /** Returns the cell of an event in a state, or -1 if there is none. */
     static int cell(final RingEvent event, final RingState state) {
         return EVENTS.get(event).getOrDefault(state, -1);
     }
 
-    /** The cell of a transition, {@code cause} is {@code null} but for gather; -1 if the table has none. */
+    /**
+     * Returns the cell of a transition, or -1 if there is none. The cause is {@code null} unless the new state is
+     * gather.
+     */
     static int cell(final RingState from, final GatherReason cause, final RingState to) {
         return TRANSITIONS[from.ordinal()][ordinal(cause)][to.ordinal()] - 1;
     }

@@ -2,7 +2,7 @@ package org.gatun.test.sim;
 
 import java.util.Locale;
 
-/** Puts shapes into a document, the later above the earlier. One thread. */
+/** A minimal SVG builder. Later shapes are drawn on top of earlier ones. Not thread-safe. */
 final class Svg {
     private static final double LETTER = 5.6;
     private static final String STYLE = """
@@ -21,7 +21,7 @@ final class Svg {
 
     private final StringBuilder body = new StringBuilder();
 
-    /** The whole, in XML. */
+    /** Returns the complete document as XML. */
     String document(final int width, final int height) {
         return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<svg xmlns=\"http://www.w3.org/2000/svg\" width=\""
             + width + "\" height=\"" + height
@@ -46,7 +46,7 @@ final class Svg {
         text(x, y, "label", text);
     }
 
-    /** A line of text in a box; {@code width} 0: as wide as the text. */
+    /** Draws one line of text in a box. A {@code width} of 0 fits the box to the text. */
     void box(final double x, final double y, final String text, final String style, final double width) {
         add("<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"12.5\" rx=\"3\" class=\"%s\"/>", x, y, width > 0
             ? width : text.length() * LETTER + 8, style);
@@ -57,7 +57,7 @@ final class Svg {
         add("<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" fill=\"%s\"/>", x, y, width, height, colour);
     }
 
-    /** Says that time is left out here. */
+    /** Draws a gray band that marks omitted time. */
     void band(final double x, final double y, final double width, final double height) {
         add("<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" fill=\"#eeeeee\"/>", x, y, width, height);
     }
@@ -76,7 +76,7 @@ final class Svg {
             y2 - 7 * Math.sin(angle - 0.35), x2 - 7 * Math.cos(angle + 0.35), y2 - 7 * Math.sin(angle + 0.35), colour);
     }
 
-    /** An arrow that does not get there. */
+    /** Draws a line that ends in a cross, for a lost frame. */
     void lost(final double x1, final double y1, final double x2, final double y2, final String colour,
         final double width, final String dashes) {
         line(x1, y1, x2, y2, colour, width, dashes);

@@ -1,5 +1,5 @@
 /**
- * Whole clusters in one thread: the engine's ring, group layer, synchronisation, process groups and votes on a virtual
- * clock, network and disk. Everything that happens is drawn from one seed.
+ * Deterministic simulation of whole clusters on one thread. The engine's ring, group layer, service synchronization,
+ * CPG and votequorum run on a virtual clock, network and disk. All randomness comes from one seed.
  */
 package org.gatun.test.sim;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@code gatun advise} proposes timers to engines of both kinds, which they take. */
+/** Checks that Gatun and C corosync both accept the timeouts that {@code gatun advise} proposes. */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class AdviseTest {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The black box of both engines, written and read by the tools of both. */
+/** Checks that the blackbox files of Gatun and C corosync can be written and read with the tools of either. */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BlackboxTest {
@@ -31,7 +31,7 @@ class BlackboxTest {
 
     private static List<String> records(final Engine engine, final String... command) {
         return engine.run(command).orThrow().output().lines().filter(line -> line.matches(RECORD))
-            // Behind a per cent sign libqb prints what was in its memory.
+            // libqb prints uninitialized memory after a percent sign.
             .filter(line -> !line.contains("%")).toList();
     }
 
@@ -44,7 +44,7 @@ class BlackboxTest {
         Requirement.require(Requirement.QB_BLACKBOX);
         try (Cluster cluster = new Cluster(new Mix("CG"), ClusterSettings.QUICK, 91).start()) {
             for (final Engine engine : cluster.engines()) {
-                // The log has no lines of such a low priority.
+                // Debug lines appear only in the blackbox, not in the log.
                 final List<String> shown = records(engine, gatunTool());
                 assertTrue(shown.stream().anyMatch(line -> line.matches("debug .* entering GATHER state from .*")),
                     shown::toString);
@@ -59,7 +59,7 @@ class BlackboxTest {
         }
     }
 
-    /** The C script looks in the directory that the distribution uses. */
+    /** The corosync-blackbox script reads the distribution's state directory. */
     @Test
     void shouldServeTheCScript() {
         Requirement.require(Requirement.QB_BLACKBOX);

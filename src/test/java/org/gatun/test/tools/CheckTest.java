@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@code gatun check} says of both engines what a reload then does. */
+/** Checks that {@code gatun check} predicts the effect of a reload on Gatun and C corosync. */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CheckTest {
     private static final Pattern IN_FORCE = Pattern.compile("effective values: (.*)");
 
-    /** What it says of the files of all nodes, on this node, whose own comes first. */
+    /** Runs {@code gatun check} on a node with the configuration files of both nodes, its own first. */
     private static Commands.Result check(final Cluster cluster, final Engine engine) {
         final Path other = cluster.engine(3 - engine.nodeId()).configuration();
         return engine.run(Layout.gatun().toString(), "check", engine.configuration().toString(), other.toString());
@@ -64,7 +64,7 @@ class CheckTest {
             writeKey(cluster, "b");
             for (final Engine engine : cluster.engines()) {
                 final Commands.Result result = check(cluster, engine);
-                // A C node does not tell its key.
+                // A C node does not expose its key, so no mismatch can be detected.
                 assertEquals(engine.kind() == EngineKind.GATUN ? 1 : 0, result.status(), result::output);
                 assertEquals(engine.kind() == EngineKind.GATUN, result.output().contains("warning  totem.key: sha256 "),
                     result::output);
@@ -72,7 +72,7 @@ class CheckTest {
         }
     }
 
-    /** Each timer that was to change has done so, on both nodes; a C node leaves the timers of links as they were. */
+    /** Asserts that each predicted timer change took effect on both nodes. A C node keeps its old link timers. */
     private static void assertInForce(final Cluster cluster, final String expected) {
         final Matcher matcher = IN_FORCE.matcher(expected);
         assertTrue(matcher.find(), expected);

@@ -20,11 +20,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@code gatun explain} knows the lines of both engines, and a log in JSON has what it would say. */
+/**
+ * Checks that {@code gatun explain} recognizes the log lines of both engines, and that the JSON log includes the same
+ * explanations.
+ */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ExplainTest {
-    /** The disk gives room by pages; so much of the last one is left for a line. */
+    /**
+     * The file system allocates space in pages of this size. The next constant is the number of bytes left free in the
+     * last page.
+     */
     private static final int PAGE = 4096;
     private static final int TORN = 100;
     private static final String WHOLE_BEHIND_TORN =

@@ -30,27 +30,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Both engines of a ring have the same keys, of the same types, in both maps, and the same values where they mean the
- * same.
+ * Checks that Gatun and C corosync have the same cmap and stats keys with the same types, and the same values unless
+ * these are node-specific.
  */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class KeySetTest {
     private static final Duration STEP = Duration.ofSeconds(20);
-    /** A row: key, when, corosync, Gatun, why. */
+    /** Matches a row of the table in docs/DEVIATIONS.md: key, when, corosync, Gatun, reason. */
     private static final Pattern ROW =
         Pattern.compile("\\| `([^`]+)` \\| after a reload \\| (absent|present) \\| (absent|present) \\| .*");
     private static final long PAUSE_NS = 1_500_000_000L;
-    /** Keys whose values are a node's own, or count what it did. */
+    /** Matches counters and keys with node-specific values. */
     private static final String OWN =
         "(stats\\..*|runtime\\.services\\..*[rt]x|runtime\\.members\\..*\\.join_count|nodelist\\.local_node_pos"
         + "|runtime\\.votequorum\\.this_node_id|system\\.state_dir|totem\\.interface\\.\\d\\.bindnetaddr) \\(.*";
-    /** Those of Gatun's own work. */
+    /** Matches the keys that only Gatun has. */
     private static final Pattern GATUN =
         Pattern.compile(
         "(stats\\.engine\\.|runtime\\.safe_delivery ).*");
 
-    /** Each key with its type, and its value where that must be the same; without those of Gatun's own work. */
+    /** Returns one line per key with its type and, unless it is node-specific, its value. Omits Gatun-only keys. */
     private static String keys(final Engine engine, final int peer) {
         final TreeMap<String, String> keys = new TreeMap<>();
         for (final String[] command : new String[][] {{"corosync-cmapctl"}, {"corosync-cmapctl", "-m", "stats"}}) {
@@ -69,7 +69,10 @@ class KeySetTest {
         return String.join("\n", lines);
     }
 
-    /** Lines that only one has; of an own value the key without its type, with N for a number. */
+    /**
+     * Returns the lines that only one engine has. Node-specific keys are listed without their type and with N for
+     * numbers.
+     */
     private static Set<String> differences(final String c, final String gatun) {
         final Set<String> differences = new TreeSet<>();
         c.lines().filter(line -> gatun.lines().noneMatch(line::equals))
@@ -83,14 +86,17 @@ class KeySetTest {
         return line.matches(OWN) ? line.replaceFirst(" \\(.*", "").replaceAll("\\.\\d+\\.", ".N.") : line;
     }
 
-    /** Without keys of pauses, which only an engine has that the machine let wait: {@link #shouldTellPauses}. */
+    /**
+     * Asserts that the keys differ as expected. Ignores schedmiss keys, which exist only after a scheduling pause; see
+     * {@link #shouldTellPauses}.
+     */
     private static void assertDifferences(final Set<String> expected, final String what, final Cluster cluster) {
         final Set<String> differences = differences(keys(cluster.engine(1), 2), keys(cluster.engine(2), 1));
         differences.removeIf(line -> line.contains(" stats.schedmiss."));
         assertEquals(expected, differences, what);
     }
 
-    /** The table of docs/DEVIATIONS.md, as {@link #differences} would tell it. */
+    /** Returns the table of docs/DEVIATIONS.md in the format of {@link #differences}. */
     private static Set<String> tableAfterReload() throws IOException {
         final Set<String> rows = new TreeSet<>();
         for (final String line : Files.readAllLines(Layout.root().resolve("docs/DEVIATIONS.md"))) {
@@ -118,7 +124,7 @@ class KeySetTest {
             cluster.record(2, "keys");
             assertDifferences(Set.of(), "with clients", cluster);
             cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
-            // The tool has its answer from one node.
+            // The tool returns as soon as the local node has replied.
             Await.until("a reload on node 2", STEP,
                 () -> keys(cluster.engine(2), 1).contains("config.reload_in_progress (u8) = 0")
                 ? Optional.empty() : Optional.of("not yet"), cluster::diagnosis);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keys that count or tell what happens move when it happens, on nodes of both kinds. */
+/** Checks that counters and status keys change when the corresponding event occurs, on Gatun and C nodes. */
 @Tag("interop")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LiveKeysTest {
@@ -39,7 +39,10 @@ class LiveKeysTest {
     private static final int OTHER = 3;
     private static final String LOAD = "300:100:1400 5:20000:100000";
 
-    /** Of lines of a prefix and names. What moves by chance only, as errors and extremes, is not here. */
+    /**
+     * The keys that must change, as lines of a prefix followed by names. Keys that change only by chance, such as
+     * errors and extremes, are omitted.
+     */
     private static final String LIVE = """
         resources.system.load_15min. last_updated
         resources.system.memory_used. last_updated
@@ -71,7 +74,10 @@ class LiveKeysTest {
     private final Map<Integer, Map<String, String>> last = new HashMap<>();
     private final Map<Integer, Set<String>> moved = new HashMap<>();
 
-    /** Compares with the last time, and notes the keys whose values are others; nodes and clients go by their parts. */
+    /**
+     * Reads all keys and records those that changed since the last sample. Node and client ids in the names are
+     * replaced by their roles.
+     */
     private void look(final Engine engine) {
         final Map<String, String> now = new HashMap<>();
         for (final String[] command : new String[][] {{"corosync-cmapctl"}, {"corosync-cmapctl", "-m", "stats"}}) {
@@ -151,7 +157,7 @@ class LiveKeysTest {
         group.awaitSent(List.of(1, 2), times, STEP);
     }
 
-    /** A client of each node reads nothing for a while, as much comes for it as no ring holds. */
+    /** On each node, pauses a client and sends it more data than its ring buffer holds. */
     private void backlog(final Cluster cluster, final RecorderGroup group) {
         for (final int id : List.of(1, 2)) {
             group.recorder(id).pause();
@@ -193,7 +199,7 @@ class LiveKeysTest {
             .replace("    token: 1000", "    config_version: 2\n    token: 1500")));
         cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
         look(cluster);
-        // A C engine reckons the links' timers with the token that was there before the reload.
+        // A C engine computes the link timers from the token timeout before the reload, so reload twice.
         cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
         Await.until("the same timers of links", STEP, () -> {
             look(cluster);
@@ -202,20 +208,18 @@ class LiveKeysTest {
         }, cluster::diagnosis);
     }
 
-    /** Looks when the ring has these nodes. */
+    /** Waits for a ring of the given nodes, then samples the keys. */
     private void lookAt(final Cluster cluster, final List<Integer> nodeIds) {
         cluster.awaitRing(nodeIds, STEP);
         look(cluster);
     }
 
-    /**
-     * For each thing that can be cleared the counters that it makes less; what goes up and down by itself is left out.
-     */
+    /** Clears each statistics group and returns the counters that decreased. Gauges are excluded. */
     private Map<String, Set<String>> cleared(final Cluster cluster, final int id) {
         final Map<String, Set<String>> all = new TreeMap<>();
         final Set<String> live = live();
         final Engine engine = cluster.engine(id);
-        // With those of knet C clears those of the ring, too.
+        // Clearing knet statistics in C corosync also clears those of the ring, so compare by prefix.
         final Map<String, String> prefixes = Map.of("totem", "stats.srp.", "knet", "stats.knet.", "ipc", "stats.ipcs.");
         for (final String what : List.of("totem", "knet", "ipc")) {
             look(engine);

@@ -10,7 +10,7 @@ import org.gatun.test.engines.Engine;
 import org.gatun.test.hosts.HostThread;
 import org.gatun.test.hosts.Layout;
 
-/** {@code gatun metrics} on an engine's host, and who asks it there. */
+/** Runs {@code gatun metrics} on an engine's host, with an HTTP client in the same network namespace. */
 final class MetricsPage implements AutoCloseable {
     static final String ADDRESS = "http://127.0.0.1:19405";
     private static final int TIMEOUT_MS = 20_000;
@@ -24,12 +24,12 @@ final class MetricsPage implements AutoCloseable {
         client = new HostThread(engine.host());
     }
 
-    /** What is served at a path. */
+    /** Returns the response body for a path of the metrics server. */
     String text(final String path) {
         return textAt(ADDRESS + path);
     }
 
-    /** What another server on the host serves. */
+    /** Returns the response body for any URL on the host. */
     String textAt(final String address) {
         return client.call(() -> read(address));
     }
@@ -42,7 +42,7 @@ final class MetricsPage implements AutoCloseable {
         }
     }
 
-    /** Ends the process that serves it. */
+    /** Stops the metrics server. */
     void end() {
         server.close();
     }

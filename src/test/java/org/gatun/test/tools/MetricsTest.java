@@ -23,12 +23,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@code gatun metrics} beside engines of both kinds. */
+/** Tests {@code gatun metrics} against Gatun and C corosync. */
 @Tag("interop")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MetricsTest {
     private static final Duration STEP = Duration.ofSeconds(20);
-    /** Of `gatun why`, which reads it. */
+    /** Matches the history keys, which are for {@code gatun why} and are not metrics. */
     private static final String OTHERS = "stats\\.engine\\.history\\..*";
     private static final Pattern ROW = Pattern.compile("\\| (?:`([^`]+)`)? \\| [^|]* \\| (?:`([^`]+)`)? \\| .*");
 
@@ -47,7 +47,7 @@ class MetricsTest {
         }, cluster::diagnosis);
     }
 
-    /** Each reading of the engine shows in its counters. */
+    /** Asserts that two responses are identical, which shows caching: each query to the engine changes its counters. */
     private static void shouldNotAskTheEngineForEachRequest(final MetricsPage page, final Cluster cluster) {
         Await.until("two answers from one reading", STEP, () -> {
             final String text = page.text("/metrics");

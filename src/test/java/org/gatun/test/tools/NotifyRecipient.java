@@ -13,8 +13,8 @@ import org.gatun.test.engines.Engine;
 import org.gatun.test.hosts.Layout;
 
 /**
- * A manager of SNMP, a system bus and a system log of their own on an engine's host, and one notifier of a kind that
- * sends to all. One thread.
+ * Runs one corosync-notifyd, C or Gatun, on an engine's host and captures its output with a private SNMP manager, D-Bus
+ * system bus and syslog. Not thread-safe.
  */
 final class NotifyRecipient implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -54,7 +54,7 @@ final class NotifyRecipient implements AutoCloseable {
             processes.add(new ProcessBuilder(engine.host()
                 .onHost(List.of("dbus-monitor", "--address", "unix:path=" + socket)))
                 .redirectErrorStream(true).redirectOutput(seen.toFile()).start());
-            // It shows first that it has its name, or lost it where it has become a monitor.
+            // The monitor's first output is NameAcquired, or NameLost once it has become a monitor.
             await("the monitor", () -> lines().stream().anyMatch(line -> line.contains("member=Name")));
             final List<String> notifier =
                 new ArrayList<>(List.of("env", "DBUS_SYSTEM_BUS_ADDRESS=unix:path=" + socket));
@@ -93,15 +93,15 @@ final class NotifyRecipient implements AutoCloseable {
         return receiver.traps();
     }
 
-    /** What was logged of nodes, quorum and links. */
+    /** Returns the syslog messages about nodes, quorum and links. */
     List<String> logged() {
         return log.messages().stream().filter(line -> line.matches(".*( joined| left|quorate|quorum| link .*)"))
             .toList();
     }
 
     /**
-     * Corosync's signals, each as one line: path, interface, name, and arguments; of connections only those of this
-     * client.
+     * Returns corosync's D-Bus signals, one line each with path, interface, name and arguments. Connection signals are
+     * included only for the given client.
      */
     List<String> signals(final String client) {
         final List<String> signals = new ArrayList<>();

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Both kinds of corosync-notifyd tell the same of the same events, side by side on a node of either kind. */
+/**
+ * Runs the C and Gatun versions of corosync-notifyd side by side, against either engine, and checks that they report
+ * the same events.
+ */
 @Tag("interop")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NotifyTest {
@@ -36,8 +39,8 @@ class NotifyTest {
         try (Cluster cluster = new Cluster(new Mix(mix), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS),
             61).start()) {
             final Engine engine = cluster.engine(1);
-            // The ring needs one of them only, and what comes later one notifier may tell, and one that is not yet
-            // there not.
+            // The ring forms with one link. A link that came up later might be reported by one notifier before the
+            // other has started.
             Await.until("both links", Cluster.FORMATION, () -> linkDown(engine), cluster::diagnosis);
             try (Twins.Running c = new Twins.Running(engine, Twins.Kind.C, "notifyd", "-f", "-o", "-n");
                 Twins.Running gatun = new Twins.Running(engine, Twins.Kind.GATUN, "notifyd", "-f", "-o", "-n")) {
@@ -78,7 +81,7 @@ class NotifyTest {
                 NotifyRecipient gatun = new NotifyRecipient(engine, Twins.Kind.GATUN)) {
                 awaitSame(c, gatun, cluster, 1, "=quorate");
                 assertEquals(0, engine.run("corosync-cpgtool").status());
-                // Connections give signals only.
+                // Connections cause only D-Bus signals, not traps.
                 awaitSame(c, gatun, cluster, 5, "=quorate");
                 cluster.engine(2).kill();
                 awaitSame(c, gatun, cluster, 9, "=left", "=not quorate", " 02=0 \\S+ 04=disconnected",
@@ -91,7 +94,10 @@ class NotifyTest {
         }
     }
 
-    /** Both have sent traps whose ends match these, so many signals, and nothing that the other has not. */
+    /**
+     * Waits until both notifiers have sent traps that end in the given patterns and the given number of signals, and
+     * their output is identical.
+     */
     private static void awaitSame(final NotifyRecipient c, final NotifyRecipient gatun,
         final Cluster cluster, final int signals, final String... ends) {
         Await.until("traps and signals " + List.of(ends), Cluster.FORMATION, () -> {
@@ -118,7 +124,7 @@ class NotifyTest {
             .findFirst();
     }
 
-    /** Events of one kind come in one order; which kind comes first is a matter of the moment. */
+    /** Compares the events of each kind in order. The order between kinds depends on timing. */
     private static void assertSame(final List<String> c, final List<String> gatun) {
         for (final String kind : KINDS) {
             final List<String> expected = c.stream().filter(line -> line.matches(kind)).toList();

@@ -23,16 +23,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Each option that a C program has is in the command lines that are compared, or in those of a test that the file
- * names. The options are those of the installed program: its string for getopt, and the long names that getopt tells
- * when it is asked for a part of them.
+ * Checks that every option of each C tool is covered by command-lines.txt, or by a test that this file names. Options
+ * are extracted from the installed binary: short ones from its getopt string, and long ones from getopt's error
+ * messages for a prefix.
  */
 @Tag("interop")
 class OptionCoverageTest {
     private static final Path LINES =
         Layout.root().resolve("src/test/resources/org/gatun/test/tools/command-lines.txt");
     private static final Path TESTS = Layout.root().resolve("src/test/java/org/gatun/test");
-    /** Letters with colons, one of which has a letter behind it: words of messages have none. */
+    /**
+     * Matches a getopt string: letters and colons, with a letter after at least one colon. That excludes ordinary
+     * message text.
+     */
     private static final Pattern GETOPT =
         Pattern.compile("(?<=\0)(?:[A-Za-z]:?)*[A-Za-z]:[A-Za-z](?:[A-Za-z]|:)*(?=\0)");
     private static final Pattern LONG_NAME = Pattern.compile("'--([a-z-]+)'");
@@ -48,7 +51,10 @@ class OptionCoverageTest {
             .max(Comparator.comparingInt(String::length)).orElseThrow();
     }
 
-    /** Long names; in a network without an engine, for a part that stands for one option is taken for it. */
+    /**
+     * Returns a tool's long options. Runs the tool in an empty network namespace, because getopt executes an
+     * unambiguous prefix.
+     */
     private static Set<String> longNames(final String tool) {
         final Set<String> names = new TreeSet<>();
         for (char letter = 'a'; letter <= 'z'; letter++) {
@@ -64,7 +70,7 @@ class OptionCoverageTest {
         return names;
     }
 
-    /** Adds the options of a command line's words, as getopt sees them. */
+    /** Adds the options of a command line to a set, parsed as by getopt. */
     private static void collect(final String[] words, final String getopt, final Set<String> longNames,
         final Set<String> into) {
         for (int i = 1; i < words.length; i++) {
@@ -79,7 +85,7 @@ class OptionCoverageTest {
                 }
                 if (k < word.length()) {
                     into.add("-" + word.charAt(k));
-                    // Its value is the rest of the word, or the next one.
+                    // The option's value is the rest of the word, or the next word.
                     i += k + 1 == word.length() ? 1 : 0;
                 }
             }
@@ -107,7 +113,7 @@ class OptionCoverageTest {
         return driven;
     }
 
-    /** These options, which the test must name. */
+    /** Asserts that the source of a test mentions the given options, and returns them. */
     private static List<String> drivenBy(final String tool, final String test, final String... options)
         throws IOException {
         final StringBuilder text = new StringBuilder();

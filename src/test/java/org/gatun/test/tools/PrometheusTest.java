@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A real Prometheus reads {@code gatun metrics} of a node, with the alert rules of the image, and answers all questions
- * of the Grafana dashboard.
+ * Has a real Prometheus scrape {@code gatun metrics}, and checks the shipped alert rules and all queries of the Grafana
+ * dashboard.
  */
 @Tag("interop")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -47,14 +47,14 @@ class PrometheusTest {
         final Path rules = SHARE.resolve("prometheus/corosync.rules.yml");
         Commands.run("promtool", "check", "rules", rules.toString()).orThrow();
         Files.createDirectories(directory);
-        // Nobody waits here for a minute until it is worth an alert.
+        // Makes alerts fire immediately instead of after their waiting period.
         Files.writeString(directory.resolve("rules.yml"), Files.readString(rules).replaceAll("for: \\w+", "for: 0s"));
         Files.writeString(directory.resolve("prometheus.yml"), CONFIGURATION);
         return List.of("prometheus", "--config.file=" + directory.resolve("prometheus.yml"),
             "--storage.tsdb.path=" + directory.resolve("data"), "--web.listen-address=127.0.0.1:9090");
     }
 
-    /** The questions of the dashboard, as Grafana would ask them. */
+    /** Returns the dashboard's queries with the Grafana variables substituted. */
     private static List<String> questions() throws IOException {
         return QUESTION.matcher(Files.readString(SHARE.resolve("grafana/corosync.json"))).results()
             .map(found -> found.group(1).replace("\\\"", "\"").replace("$instance", ".*")

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The page of {@code gatun metrics} in a real browser, beside engines of both kinds. */
+/** Renders the status page of {@code gatun metrics} in a real browser, against Gatun and C corosync. */
 @Tag("interop")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RingPageTest {
     private static final Duration STEP = Duration.ofSeconds(20);
     private static final String EVIL = "<img/src=x/onerror=alert(1)>";
 
-    /** Has the browser do something with the page on an engine's host. */
+    /** Opens the page in headless Chromium on an engine's host, and returns the browser's output. */
     private static String browse(final Engine engine, final String... options) {
         final Path profile = engine.configuration().resolveSibling("browser");
         final List<String> command = Stream.concat(Stream.of("chromium", "--headless", "--no-sandbox", "--disable-gpu",

@@ -14,11 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The system's log of one process: a socket in the place of /dev/log, and what is written to it. Threads of its own.
- */
+/** Captures the syslog messages of one process through a socket that replaces /dev/log. Reads on background threads. */
 final class SyslogReceiver implements AutoCloseable {
-    /** Gives the command a /dev with what programs need of it, and the socket. */
+    /** Script that runs a command with a minimal private /dev that contains the socket. */
     private static final String SET_UP = """
         mkdir -p "$0/dev" && mount -t tmpfs tmpfs "$0/dev" && mkdir "$0/dev/shm" && mount --bind /dev/shm "$0/dev/shm"
         for name in null zero random urandom; do
@@ -31,13 +29,13 @@ final class SyslogReceiver implements AutoCloseable {
     private final ServerSocketChannel server;
     private final List<String> lines = new ArrayList<>();
 
-    /** Makes the socket below this directory. */
+    /** Creates the socket in the given directory. */
     SyslogReceiver(final Path directory) {
         this.directory = directory;
         final Path socket = directory.resolve("devlog");
         try {
             Files.deleteIfExists(socket);
-            // Of bytes, not datagrams: the C library takes either.
+            // A stream socket, not a datagram socket: the C library supports both.
             server = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
@@ -45,7 +43,7 @@ final class SyslogReceiver implements AutoCloseable {
         Thread.ofPlatform().daemon().start(this::accept);
     }
 
-    /** The command with this log. */
+    /** Wraps a command so that it logs to this receiver. */
     List<String> with(final List<String> command) {
         final List<String> all = new ArrayList<>(List.of("unshare", "-m", "sh", "-c", SET_UP, directory.toString()));
         all.addAll(command);
@@ -63,7 +61,7 @@ final class SyslogReceiver implements AutoCloseable {
         }
     }
 
-    /** Messages end with a zero byte. */
+    /** Reads NUL-terminated messages until the connection closes. */
     private void read(final SocketChannel channel) {
         try (BufferedReader reader = new BufferedReader(Channels.newReader(channel, StandardCharsets.UTF_8))) {
             final StringBuilder line = new StringBuilder();
@@ -82,7 +80,7 @@ final class SyslogReceiver implements AutoCloseable {
         }
     }
 
-    /** The messages so far, without priority, time and process. */
+    /** Returns the messages received so far, without priority, timestamp and process name. */
     List<String> messages() {
         synchronized (lines) {
             return lines.stream().map(line -> line.replaceFirst("^<\\d+>.{15} \\S+\\[\\d+\\]: ", "").strip()).toList();

@@ -17,10 +17,9 @@ import org.gatun.tools.admin.Tool;
 import org.gatun.tools.admin.XmlTool;
 
 /**
- * A process that runs tools one after the other, so that not every command line of a test waits for a Java VM. In a
- * directory, its argument: the pipe {@code call} takes a tool's name and operands, each with a zero byte behind it, the
- * pipe {@code done} gives the exit status. What tools print goes to the process's own output. Ends when its standard
- * input does.
+ * A long-lived process that runs tools on request, to avoid a JVM start for every tested command line. Its argument is
+ * a directory with two named pipes. It reads a NUL-terminated tool name and arguments from {@code call}, and writes the
+ * exit status to {@code done}. Tools print to the process's own output. Exits when its standard input is closed.
  */
 final class ToolServer {
     private static final Map<String, Supplier<Tool>> TOOLS =
@@ -30,7 +29,7 @@ final class ToolServer {
     private ToolServer() {
     }
 
-    /** Serves until the process is ended. */
+    /** Serves requests until the process exits. */
     public static void main(final String... args) throws IOException {
         Thread.ofPlatform().daemon().start(ToolServer::endWithInput);
         final Path directory = Path.of(args[0]);
@@ -46,7 +45,7 @@ final class ToolServer {
         try {
             System.in.readAllBytes();
         } catch (final IOException e) {
-            // As good as the end.
+            // Treated as end of input.
         }
         Runtime.getRuntime().halt(0);
     }

@@ -34,7 +34,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each tool and its C namesake print the same and end the same, against one ring of a Gatun and a C node. */
+/**
+ * Checks that each tool has the same output and exit status as its C counterpart, against a ring of one Gatun and one C
+ * node.
+ */
 @Tag("interop")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -49,8 +52,8 @@ class ToolsTest {
     private Cluster cluster;
 
     /**
-     * A command line, what the C tool does before it, what is compared, and whether the tool has its own standard
-     * input.
+     * A test case: a command line, a setup command run with the C tools, whether only the exit status is compared, and
+     * whether the tool needs its own standard input.
      */
     record Line(String text, String preparation, boolean isStatusOnly, boolean hasInput) {
         @Override
@@ -62,7 +65,7 @@ class ToolsTest {
     @BeforeEach
     void start() {
         if (cluster == null) {
-            // Here and not once for the class, so that what the machine lacks is told for each test by name.
+            // Created here rather than once per class, so that a missing requirement is reported for each test.
             cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 31).start();
             cluster.record(1, "tools");
             cluster.record(2, "a, \\b");
@@ -137,7 +140,7 @@ class ToolsTest {
             + " cmapctl 'cmapctl -g a.b' cpgtool quorumtool 'quorumtool -l';"
             + " do unshare -n $PREFIX$tool; echo $?; done";
         final String c = twins.run(cluster.engine(1), Twins.Kind.C, line);
-        // With one line more for people, behind what programs may look for.
+        // Gatun adds one human-readable line after the output that scripts may parse.
         final Map<Boolean, List<String>> gatun = twins.run(cluster.engine(1), Twins.Kind.GATUN, line).lines()
             .collect(Collectors.partitioningBy(text -> text.startsWith("error: cannot connect to the engine on this host")));
         assertEquals(c.lines().toList(), gatun.get(false));
@@ -145,13 +148,13 @@ class ToolsTest {
         assertEquals(12, c.lines().filter("1"::equals).count(), c);
     }
 
-    /** Both tell the same of a wrong option, each its own usage and version. */
+    /** Both daemons must report an invalid option identically. Their usage and version texts differ. */
     @ParameterizedTest
     @ValueSource(strings = {"-h", "--help", "-x", "-c", "-f -c", "-t -c /nonexistent", "-f -t -c /nonexistent",
         "-tc/nonexistent", "-t -c ''", "-v", "-v -c", "-fvz", "words -v", "-z -v",
             "-- -t -v -c /nonexistent/corosync.conf -f"})
     void shouldTakeTheSameOptionsAsTheDaemon(final String options) {
-        // Where no option counts, the daemon would start: with -t it does not.
+        // Options after "--" are ignored, so the daemon would start. Adding -t prevents that.
         final String line = options.startsWith("-- ") ? "-t -c /nonexistent " + options : options;
         final String script = "unshare -n \"$0\" " + line
             + " >$1/daemon.out 2>$1/daemon.err </dev/null; echo $?; test -s $1/daemon.out; echo $?;"
@@ -185,7 +188,7 @@ class ToolsTest {
         }
     }
 
-    /** As units and monitoring systems set them. */
+    /** Uses memory limits like those set by systemd units and monitoring systems. */
     @ParameterizedTest
     @ValueSource(strings = {"-v 524288", "-d 262144"})
     void shouldRunWhereMemoryIsLimited(final String limit) {
@@ -221,7 +224,7 @@ class ToolsTest {
                     + " cmapctl -s watch.two bin /dev/stdin; cmapctl -D watch.; cmapctl -s watch.end u8 1; cmapctl -d watch.end");
                 for (final Twins.Running tool : List.of(c, gatun)) {
                     tool.await("delete> watch.end");
-                    // One line: the C tool never sees a second that comes with it.
+                    // Sends only one line, because the C tool misses a second line that arrives with the first.
                     tool.type("quit");
                 }
                 assertEquals(c.end(), gatun.end());

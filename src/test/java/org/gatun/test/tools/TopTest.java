@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@code gatun top} in a terminal, on nodes of both kinds. */
+/** Tests {@code gatun top} in a terminal, against Gatun and C corosync. */
 @Tag("interop")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TopTest {
@@ -29,14 +29,13 @@ class TopTest {
     private static final String FIRST_SCREEN = "\u001b[?1049l";
 
     /**
-     * Runs it in a terminal until the last row of the picture is there, then types this; answers all that the terminal
-     * got.
+     * Runs {@code gatun top} in a terminal until it has drawn the screen, types a key, and returns all terminal output.
      */
     private static String show(final Engine engine, final String key) {
         final String script = "trap : INT; stty rows " + HEIGHT + " cols " + WIDTH
             + "; echo before $(stty -g); " + Layout.gatun()
             + " top --seconds=1; echo status $?; echo after $(stty -g)";
-        // Ctrl-C is to work here, too, where this was started in the background.
+        // Restores SIGINT, so that Ctrl-C works even if the tests were started in the background.
         try (Twins.Running terminal = new Twins.Running(engine,
             List.of("env", "--default-signal=INT", "script", "-qec", script, "/dev/null"))) {
             terminal.awaitMatch(".*NODE:PROCESS.*");
@@ -46,7 +45,7 @@ class TopTest {
         }
     }
 
-    /** Nobody reads what the terminal shows, and a picture is more than it keeps for them. */
+    /** The terminal's output is never read, and one screen exceeds its buffer. */
     @Test
     void shouldEndWhenTheTerminalTakesNothingMore() {
         try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 106).start()) {

@@ -13,7 +13,7 @@ import java.util.List;
 import org.gatun.test.hosts.Host;
 import org.gatun.test.hosts.HostThread;
 
-/** Takes SNMP traps on a port of a host's loopback address, in a thread of its own. */
+/** Receives SNMP traps on a loopback port of a test host, on a background thread. */
 final class TrapReceiver implements AutoCloseable {
     private static final int DATAGRAM_MAX = 65_536;
     private static final int CONSTRUCTED = 0x20;
@@ -33,7 +33,7 @@ final class TrapReceiver implements AutoCloseable {
         Thread.ofPlatform().daemon().start(this::receive);
     }
 
-    /** The address for {@code -m}. */
+    /** Returns the manager address to pass to {@code corosync-notifyd -m}. */
     String manager() {
         return "127.0.0.1:" + socket.getLocalPort();
     }
@@ -55,7 +55,7 @@ final class TrapReceiver implements AutoCloseable {
         }
     }
 
-    /** The elements of the basic encoding rules, one behind the other, without the trap's own number and time. */
+    /** Appends BER-encoded elements as text, omitting the trap's request id and timestamp. */
     private static void append(final StringBuilder text, final ByteBuffer elements) {
         while (elements.hasRemaining()) {
             final int tag = elements.get() & 0xff;
@@ -92,7 +92,7 @@ final class TrapReceiver implements AutoCloseable {
         return length;
     }
 
-    /** Those that have come, each as one line: community, and names and values of its objects. */
+    /** Returns the traps received so far, one line each with the community and the object ids and values. */
     List<String> traps() {
         synchronized (traps) {
             return List.copyOf(traps);

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code gatun tune} measures with engines of both kinds what a setting brings; here it sets copies. */
+/**
+ * Checks that {@code gatun tune} measures the effect of a setting with Gatun and C corosync. It runs on a fake /proc
+ * tree.
+ */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TuneTest {
@@ -34,7 +37,7 @@ class TuneTest {
     void shouldMeasureWhatASettingBringsAndUndoIt() throws IOException {
         final Path setting = Files.createDirectories(root.resolve("proc/sys/kernel")).resolve("timer_migration");
         Files.writeString(setting, "1\n");
-        // It takes everything and keeps nothing, as a file that the kernel does not let change.
+        // Accepts writes but keeps nothing, like a setting that the kernel does not allow to change.
         final Path refused = Files.createDirectories(root.resolve("proc/sys/net/core")).resolve("busy_poll");
         Files.createSymbolicLink(refused, Path.of("/dev/null"));
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 100).start()) {

@@ -19,18 +19,24 @@ import org.gatun.test.engines.Engine;
 import org.gatun.test.hosts.Commands;
 import org.gatun.test.hosts.Layout;
 
-/** Runs command lines with the C tools and with those of the image. One thread. */
+/**
+ * Runs shell command lines with either the C tools or Gatun's tools, so that tests can compare the output. Not
+ * thread-safe.
+ */
 final class Twins implements AutoCloseable {
-    /** The two sets of tools. */
+    /** The two implementations of the tools. */
     enum Kind {
         C,
         GATUN
     }
 
-    /** Leaves what the two print different by nature out. */
+    /** A sed script that masks timestamps, which differ between runs. */
     private static final String MASK =
         "s/^Date: .*/Date:/; s/^\\(# Corosync configuration .*\\) at 2.*\\(Z\\|[+-][0-9:]*\\)$/\\1 \\2/";
-    /** Splits standard output and error, and ends with the status of the command line. */
+    /**
+     * Script that runs a command line and prints its standard output, its standard error and its exit status, in that
+     * order.
+     */
     private static final String SCRIPT = """
         run() { timeout -k 1 20 "$PREFIX$@"; }
         serve() { printf '%%s\\0' "$@" >"$W/call"; read -r status <"$W/done"; return "$status"; }
@@ -51,12 +57,12 @@ final class Twins implements AutoCloseable {
         return kind == Kind.C ? "corosync-" : Layout.root().resolve("target/image/bin/corosync-").toString();
     }
 
-    /** What a command line prints on a node, and its exit status in the last line. */
+    /** Runs a command line on a node and returns its output, with the exit status in the last line. */
     String run(final Engine engine, final Kind kind, final String line) {
         return run(engine, kind, "run", line);
     }
 
-    /** As {@link #run}, with Gatun's tools in one process of long life. */
+    /** Like {@link #run}, but runs Gatun's tools in a long-lived {@link ToolServer} process. */
     String runServed(final Engine engine, final String line) {
         servers.computeIfAbsent(engine, Twins::server);
         return run(engine, Kind.GATUN, "serve", line);
@@ -99,7 +105,7 @@ final class Twins implements AutoCloseable {
         servers.values().forEach(Process::destroyForcibly);
     }
 
-    /** A tool that runs until it is told to end: its lines come one by one. It is killed when it runs for too long. */
+    /** A long-running tool process whose output is read line by line. It is killed if it runs for too long. */
     static final class Running implements AutoCloseable {
         private static final long LONGEST_S = 120;
 
@@ -121,21 +127,21 @@ final class Twins implements AutoCloseable {
             lines = process.inputReader(StandardCharsets.UTF_8);
         }
 
-        /** A tool of one kind with its options. */
+        /** Returns the command line for a C or Gatun tool. */
         static List<String> command(final Kind kind, final String tool, final String... options) {
-            // A C tool would keep its lines until there are many.
+            // Without stdbuf, a C tool would block-buffer its output.
             final List<String> command = new ArrayList<>(kind == Kind.C ? List.of("stdbuf", "-oL") : List.of());
             command.add(prefix(kind) + tool);
             command.addAll(List.of(options));
             return command;
         }
 
-        /** Reads up to a line that begins so. */
+        /** Reads until a line starts with the given prefix. */
         void await(final String prefix) {
             awaitMatch(Pattern.quote(prefix) + ".*");
         }
 
-        /** Reads until each of these matches a line as a whole, in any order. */
+        /** Reads until each regular expression has matched a whole line, in any order. */
         void awaitMatch(final String... expressions) {
             final List<String> missing = new ArrayList<>(List.of(expressions));
             try {
@@ -154,7 +160,7 @@ final class Twins implements AutoCloseable {
             throw new AssertionError("ended before " + missing + ": " + read);
         }
 
-        /** Types a line. */
+        /** Writes a line to the tool's standard input. */
         void type(final String line) {
             try {
                 process.outputWriter().write(line + "\n");
@@ -164,7 +170,7 @@ final class Twins implements AutoCloseable {
             }
         }
 
-        /** Types nothing more. */
+        /** Closes the tool's standard input. */
         void endInput() {
             try {
                 process.outputWriter().close();
@@ -173,7 +179,7 @@ final class Twins implements AutoCloseable {
             }
         }
 
-        /** All lines, once it has ended by itself, with its exit status. */
+        /** Waits for the tool to exit, and returns all its output lines followed by its exit status. */
         List<String> end() {
             try {
                 lines.lines().forEach(read::add);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@code gatun why} tells what was done to a ring with a C node. */
+/** Checks that {@code gatun why} explains the faults injected into a ring that includes a C node. */
 @Tag("interop")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WhyTest {
@@ -36,7 +36,7 @@ class WhyTest {
             Stream.of(node)).toArray(String[]::new));
     }
 
-    /** Waits until these texts follow each other in what is told on node 1. */
+    /** Waits until the output on node 1 contains the given texts in order. */
     private void assertTold(final String... texts) {
         Await.until("lines with " + List.of(texts), STEP, () -> {
             final String output = why(cluster.engine(1)).orThrow().output();

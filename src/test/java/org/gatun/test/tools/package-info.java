@@ -1,2 +1,2 @@
-/** The tools beside their C namesakes, on the same ring. */
+/** Tests of Gatun's command-line tools, including comparisons with their C counterparts on the same ring. */
 package org.gatun.test.tools;

@@ -22,7 +22,8 @@ import org.gatun.test.engines.Await;
 import org.gatun.test.hosts.Host;
 
 /**
- * A transport on a thread of its own that lives in a host's network namespace. Frames are recorded. One user thread.
+ * Runs a transport on a dedicated thread in a test host's network namespace, and records the frames it receives. Not
+ * thread-safe.
  */
 final class HostTransport implements AutoCloseable, TotemInput {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -46,7 +47,7 @@ final class HostTransport implements AutoCloseable, TotemInput {
         });
     }
 
-    /** Runs on the host's thread. */
+    /** Runs an action on the host's thread and returns its result. */
     <T> T onHost(final Callable<T> action) {
         try {
             return thread.submit(action).get();
@@ -96,7 +97,7 @@ final class HostTransport implements AutoCloseable, TotemInput {
         });
     }
 
-    /** The token was lost: check the interface. */
+    /** Reports a token loss to the transport, which makes it check the network interface. */
     void check() {
         onHost(() -> {
             transport.ringLost(System.nanoTime());

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Frames between hosts over every kind of udp and udpu. */
+/** Sends frames between hosts with every variant of the udp and udpu transports. */
 @Tag("interop")
 class UdpTransportTest {
     private static final int PORT = 5405;
@@ -53,7 +53,7 @@ class UdpTransportTest {
                 assertArrayEquals(sent.get(i), nodes.get(1).frames().get(i));
                 assertArrayEquals(sent.get(i), nodes.get(2).frames().get(i));
             }
-            // All that was sent has arrived elsewhere, so what came back has, too.
+            // All frames have reached the other hosts, so any looped-back copy would have arrived too.
             nodes.get(0).await("a poll", () -> true);
             assertEquals(0, nodes.get(0).frames().size());
         } finally {
@@ -75,8 +75,7 @@ class UdpTransportTest {
             assertEquals(List.of(true, false), nodes.get(1).reports());
             network.host(2).setInterfaceUp(true);
             if (kind != Transport.UDPU_IPV4) {
-                // The kernel drops the routes of an interface that goes down, and udp needs those that the network gave
-                // it.
+                // The kernel removes the routes of an interface that goes down. Restore those that udp needs.
                 network.host(2).run("ip", "route", "replace", "224.0.0.0/4", "dev", "eth0").orThrow();
                 network.host(2).run("ip", "route", "replace", "255.255.255.255/32", "dev", "eth0").orThrow();
             }
@@ -93,8 +92,8 @@ class UdpTransportTest {
     }
 
     /**
-     * Node 1 is the C engine: its frames are heard, and it counts token hold cancels of ours, more than it ever sends
-     * itself.
+     * Node 1 runs C corosync. Its frames must be received, and it must count more of our token hold cancels than it
+     * would ever send itself.
      */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "UDP.*")
@@ -123,7 +122,7 @@ class UdpTransportTest {
         return frame.length >= 13 && bytes.getShort(0) == MAGIC && frame[2] == 3 && bytes.getInt(5) == nodeId;
     }
 
-    /** A token hold cancel of node 2 for a ring that nobody is in. */
+    /** Returns a token hold cancel from node 2 for a ring that does not exist. */
     private static byte[] holdCancel() {
         return ByteBuffer.allocate(25).order(ByteOrder.nativeOrder()).putShort(MAGIC)
             .put((byte) 3).put((byte) HOLD_CANCEL)

@@ -1,2 +1,2 @@
-/** The engine's transports alone, on hosts of a real network and against frames of the C engine. */
+/** Tests of the engine's transports on a real network, including interoperability with C corosync. */
 package org.gatun.test.transport;

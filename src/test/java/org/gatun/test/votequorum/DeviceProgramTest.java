@@ -23,7 +23,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A C program is the quorum device of a node, of a C and of a Gatun engine in turn: both say the same. */
+/**
+ * Runs a C program as the quorum device of a C node and of a Gatun node, and checks that both engines respond
+ * identically.
+ */
 @Tag("interop")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DeviceProgramTest {
@@ -43,7 +46,10 @@ class DeviceProgramTest {
     private static final String[] AFTER =
         {"info 0 578 third", "unregister disk", "unregister third", "info 0 2 -", "unregister third", "register disk",
         "info 0 66 disk", "unregister disk", "info 0 2 -"};
-    /** More votes for the device take the quorum, when the ring has brought them; then more may be expected. */
+    /**
+     * Raises a node's votes, which costs quorum once the ring has delivered the change, then changes the expected
+     * votes.
+     */
     private static final String[] VOTES =
         {"votes 2 0", "votes 9 1", "info 9 0 -", "expected 1", "expected 9", "untrack", "track 6", "track 2",
         "votes 0 2", "event", "event", "expected 1", "expected 9", "event", "expected 3",
@@ -55,7 +61,7 @@ class DeviceProgramTest {
         return Mix.selected("GCC", "CGG");
     }
 
-    /** What the device reports of a script, which it must have been able to run to its end. */
+    /** Runs a script in the device program, asserts that it completes, and returns its output. */
     private static String tell(final Engine engine, final String... commands) {
         final Commands.Result result = Commands.run(engine.host().onHost(List.of(CPrograms.voteDevice().toString())),
             String.join("\n", commands) + "\n");
@@ -133,7 +139,7 @@ class DeviceProgramTest {
         }
     }
 
-    /** Polls for the device of node 1 until the first nodes say this. */
+    /** Polls as node 1's device until nodes 1, 2, ... report the given views. */
     private static void awaitViews(final VoteCluster ring, final VoteView... views) {
         Await.until(List.of(views).toString(), Cluster.FORMATION, () -> {
             tell(ring.engine(1), "poll disk 1");

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Two nodes, of either kind, each with corosync-qdevice, and corosync-qnetd on a host that has no engine. */
+/** Tests two Gatun or C nodes that run corosync-qdevice, with corosync-qnetd on a third host that has no engine. */
 @Tag("interop")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NetDeviceTest {
@@ -33,7 +33,7 @@ class NetDeviceTest {
 
     private final List<Daemon> daemons = new ArrayList<>();
 
-    /** Each mix with the algorithm by which the arbiter gives its vote; to one of two halves both give it alike. */
+    /** Returns each mix with a qnetd algorithm. Both algorithms behave the same for an even split. */
     static Stream<Arguments> mixes() {
         return Mix.selected("GCC", "CGG", "GGG").map(mix ->
             Arguments.of(mix, mix.letters().startsWith("G") ? "lms" : "ffsplit"));
@@ -49,7 +49,7 @@ class NetDeviceTest {
         return daemons.getLast();
     }
 
-    /** Starts a node's device once its engine answers clients. */
+    /** Starts a node's quorum device once its engine accepts clients. */
     private void device(final VoteCluster ring, final int node) {
         Await.until("node " + node + " answers", Cluster.FORMATION, () -> {
             final Commands.Result result = ring.engine(node).run("corosync-cmapctl", "-g", "totem.version");

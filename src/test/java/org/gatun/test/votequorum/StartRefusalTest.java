@@ -13,14 +13,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Options of the quorum section that contradict each other: engines of both kinds end at the start, with the same
- * status.
- */
+/** Checks that Gatun and C corosync both exit at startup, with the same status, when the quorum options conflict. */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StartRefusalTest {
-    /** Corosync's status of a service that does not start. */
+    /** Corosync's exit status when a service fails to initialize. */
     private static final int SERVICE_FAILED = 20;
     private static final String DEVICE = "device {\n        model: net\n";
 

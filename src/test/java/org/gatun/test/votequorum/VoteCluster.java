@@ -15,9 +15,8 @@ import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
 
 /**
- * A ring with options of the quorum section, of which each step of a scenario says what all live nodes must see.
- * Whatever the step, no two nodes without a member in common may be quorate. Nodes are named by lists of ids, "1 2 3".
- * One thread.
+ * A fluent fixture for quorum scenarios. Each step asserts the quorum state of all live nodes, and that no two disjoint
+ * partitions are both quorate. Nodes are given as space-separated ids, such as "1 2 3". Not thread-safe.
  */
 final class VoteCluster implements AutoCloseable {
     private static final String PROVIDER = "provider: corosync_votequorum";
@@ -26,15 +25,15 @@ final class VoteCluster implements AutoCloseable {
     private final Set<String> flags = new TreeSet<>();
 
     /**
-     * A ring whose quorum sections have these lines; no engine runs yet. Quorumtool shows {@code flagNames} all the
-     * time.
+     * Creates a cluster with the given lines in its quorum section, without starting any engine. {@code flagNames} are
+     * the flags that corosync-quorumtool must always show.
      */
     VoteCluster(final Mix mix, final String flagNames, final String... lines) {
         cluster = new Cluster(mix, ClusterSettings.QUICK, 7);
         configure(flagNames, lines);
     }
 
-    /** Lets the quorum sections have these lines, in all files; see {@link #run} for the reload. */
+    /** Replaces the quorum section in all configuration files. Use {@link #run} to reload them. */
     VoteCluster configure(final String flagNames, final String... lines) {
         cluster.engines().forEach(engine -> engine.editConfiguration(text ->
             text.replaceAll(PROVIDER + "[^}]*", PROVIDER + "\n    " + String.join("\n    ", lines) + "\n")));
@@ -55,7 +54,7 @@ final class VoteCluster implements AutoCloseable {
         return cluster.engine(id);
     }
 
-    /** Gives a node of the nodelist other votes, in all files. */
+    /** Sets a node's votes in all configuration files. */
     VoteCluster votes(final int id, final int votes) {
         cluster.engines().forEach(engine -> engine.editConfiguration(text -> text.replace("name: node" + id + "\n",
             "name: node" + id + "\n        quorum_votes: " + votes + "\n")));
@@ -67,13 +66,13 @@ final class VoteCluster implements AutoCloseable {
         return this;
     }
 
-    /** SIGKILL. */
+    /** Kills nodes with SIGKILL. */
     VoteCluster kill(final String ids) {
         nodes(ids).forEach(id -> engine(id).kill());
         return this;
     }
 
-    /** SIGTERM: the nodes leave one after the other. */
+    /** Stops nodes with SIGTERM, one after the other. */
     VoteCluster leave(final String ids) {
         nodes(ids).forEach(id -> engine(id).stop());
         return this;
@@ -90,18 +89,21 @@ final class VoteCluster implements AutoCloseable {
         return this;
     }
 
-    /** Runs a tool on a node, which must succeed. */
+    /** Runs a tool on a node and asserts that it succeeds. */
     VoteCluster run(final int id, final String... command) {
         engine(id).run(command).orThrow();
         return this;
     }
 
-    /** As the other, when all live nodes are in one ring. */
+    /** Waits until all live nodes are in one ring with the given vote counts. */
     VoteCluster expect(final String ids, final String figures) {
         return expect(Map.of(ids, figures));
     }
 
-    /** Waits until the live nodes are in these rings with these figures ({@link VoteView#figures}), and no other. */
+    /**
+     * Waits until the live nodes are in exactly the given rings, with vote counts in the format of
+     * {@link VoteView#figures}.
+     */
     VoteCluster expect(final Map<String, String> rings) {
         final Map<Integer, VoteView> expected = new TreeMap<>();
         rings.forEach((ids, figures) -> nodes(ids).forEach(id -> {

@@ -13,16 +13,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Each option of the quorum section through kills, restarts and partitions of a mixed ring: after every step all live
- * nodes, C and Gatun, say what the table says. Figures: quorate, expected votes, highest expected votes, total votes,
- * quorum.
+ * Tests each quorum option through kills, restarts and partitions of a mixed ring. After every step, all live C and
+ * Gatun nodes must report the expected state: quorate, expected votes, highest expected votes, total votes and quorum.
  */
 @Tag("interop")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class VoteTablesTest {
     /**
-     * Within the window every node must be asked, and say what it says until then: five starts of a process, on a busy
-     * machine, too.
+     * The window must be long enough to query every node before it expires: five process starts, even on a busy
+     * machine.
      */
     private static final String WINDOW = "last_man_standing_window: 5000";
 
@@ -145,7 +144,7 @@ class VoteTablesTest {
         try (VoteCluster ring = new VoteCluster(mix, "AutoTieBreaker WaitForAll", "auto_tie_breaker: 1",
             "wait_for_all: 1")) {
             ring.start("1 2 3 4").expect("1 2 3 4", "no 5 5 4 3").start("5").expect("1 2 3 4 5", "yes 5 5 5 3");
-            // Half of five is two, but three went at once.
+            // Two of five nodes would count as half, but three left at once.
             ring.part("1 2", "3 4 5").expect(Map.of("1 2", "no 5 5 2 3", "3 4 5", "yes 5 5 3 3"));
             ring.heal().expect("1 2 3 4 5", "yes 5 5 5 3");
             ring.kill("5").expect("1 2 3 4", "yes 5 5 4 3");
@@ -162,9 +161,9 @@ class VoteTablesTest {
             ring.start("1 2").expect("1 2", "yes 2 2 2 2").kill("2").expect("1", "yes 2 2 1 2");
             ring.start("2").expect("1 2", "yes 2 2 2 2").kill("1").expect("2", "no 2 2 1 2").leave("2");
             ring.configure("2Node", "two_node: 1", "wait_for_all: 0");
-            // The other would be quorate, too, before they meet: such a configuration needs fencing.
+            // The other node would also be quorate before the two merge, so this configuration needs fencing.
             ring.start("2").expect("2", "yes 2 2 1 1").leave("2");
-            // Two nodes with a tie breaker are no two_node; that they wait for all remains.
+            // auto_tie_breaker disables two_node, but the implied wait_for_all remains.
             ring.configure("AutoTieBreaker WaitForAll", "two_node: 1", "auto_tie_breaker: 1");
             ring.start("1").expect("1", "no 2 2 1 2").start("2").expect("1 2", "yes 2 2 2 2").kill("2")
                 .expect("1", "yes 2 2 1 2");
@@ -180,7 +179,7 @@ class VoteTablesTest {
             ring.start("1 2 3").expect("1 2 3", "yes 4 4 4 3");
             ring.part("1", "2 3").expect(Map.of("1", "no 4 4 2 3", "2 3", "yes 4 4 2 3"));
             ring.heal().expect("1 2 3", "yes 4 4 4 3").leave("3").expect("1 2", "yes 4 4 3 3");
-            // The list's first node is in none of the halves.
+            // The first node of the tie breaker list is in neither partition.
             ring.part("1", "2").expect(Map.of("1", "no 4 4 2 3", "2", "no 4 4 1 3"));
         }
     }
@@ -196,7 +195,7 @@ class VoteTablesTest {
         }
     }
 
-    /** The node that is restarted is Gatun: C corosync makes its file of tracked votes and never writes to it. */
+    /** The restarted node is Gatun, because C corosync creates its vote tracking file but never writes to it. */
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @ValueSource(strings = "CGC")

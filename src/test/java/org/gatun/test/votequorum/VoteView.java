@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 import org.gatun.test.engines.Engine;
 
 /**
- * What {@code corosync-quorumtool -s} says of the votes on a node.
+ * A node's quorum state, parsed from {@code corosync-quorumtool -s}.
  *
  * @param figures "yes" or "no" for quorate, then expected votes, highest expected votes, total votes and quorum
- * @param flags   their names
- * @param members node ids, without the quorum device
+ * @param flags the names of the votequorum flags
+ * @param members the node ids, without the quorum device
  */
 record VoteView(String figures, Set<String> flags, Set<Integer> members) {
     private static final Pattern STATUS =
@@ -21,9 +21,9 @@ record VoteView(String figures, Set<String> flags, Set<Integer> members) {
         + "\\nHighest expected: (\\d+)\\nTotal votes:\\s+(\\d+)\\nQuorum:\\s+(\\d+) (Activity blocked)?\\s*\\nFlags:[ \\t]*(.*?)\\n(.*)");
     private static final Pattern MEMBER = Pattern.compile("(?m)^\\s+([1-9]\\d*)\\s+\\d+\\s");
 
-    /** Empty when the tool could not tell. */
+    /** Queries a node. Returns an empty Optional if the tool fails or its output is inconsistent. */
     static Optional<VoteView> of(final Engine engine) {
-        // The tool's status is that of the quorum, so it is not looked at.
+        // The exit status reflects quorum, so it is ignored.
         final Matcher status = STATUS.matcher(engine.run("corosync-quorumtool", "-s").output());
         if (!status.matches()) {
             return Optional.empty();
@@ -47,7 +47,7 @@ record VoteView(String figures, Set<String> flags, Set<Integer> members) {
         return figures.startsWith("yes");
     }
 
-    /** Whether both are quorate, and know nothing of each other. */
+    /** Returns true on a split brain: both views are quorate and have no member in common. */
     boolean contradicts(final VoteView other) {
         return isQuorate() && other.isQuorate() && Collections.disjoint(members, other.members);
     }

@@ -1,5 +1,5 @@
 /**
- * The vote quorum in mixed rings: tables of what every node says while nodes are killed, restarted and parted, and C
- * programs that are a quorum device.
+ * Tests of votequorum in mixed rings: quorum states through kills, restarts and partitions, and quorum devices written
+ * in C.
  */
 package org.gatun.test.votequorum;

@@ -16,12 +16,16 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
-/** Compiles one source file against the class path, into memory. */
+/** Compiles one source file against the class path, in memory. */
 final class Compiled {
     private Compiled() {
     }
 
-    /** The classes by binary name; {@link AssertionError} if the source is wrong. */
+    /**
+     * Compiles a source file and returns its class files by binary name.
+     *
+     * @throws AssertionError if it does not compile
+     */
     static Map<String, byte[]> classes(final String className, final String source) {
         final JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         final Map<String, ByteArrayOutputStream> written = new HashMap<>();

@@ -7,21 +7,25 @@ import java.util.Map;
 import java.util.function.LongFunction;
 
 /**
- * Loads the engine, the simulator and the checker anew, with some classes in place of the engine's; all else is the
- * parent's.
+ * A class loader that reloads the engine, the simulator and the checker, with some engine classes replaced by mutants.
+ * All other classes come from the parent.
  */
 final class MutatedEngine extends ClassLoader {
     private static final List<String> OWN = List.of("org.gatun.engine.", "org.gatun.test.sim.", "org.gatun.test.evs.");
 
     private final Map<String, byte[]> replaced;
 
-    /** @param replaced classes by binary name; none for the engine as it is */
+    /**
+     * Creates a class loader.
+     *
+     * @param replaced the replacement class files by binary name; empty for the unmodified engine
+     */
     MutatedEngine(final Map<String, byte[]> replaced) {
         super(MutatedEngine.class.getClassLoader());
         this.replaced = replaced;
     }
 
-    /** Runs the simulator with this engine: from a seed to what it found, {@code null} if nothing. */
+    /** Returns a function that simulates a seed with this engine and returns the failure found, or {@code null}. */
     @SuppressWarnings("unchecked")
     LongFunction<String> simulator(final Class<? extends LongFunction<String>> kind)
         throws ReflectiveOperationException {

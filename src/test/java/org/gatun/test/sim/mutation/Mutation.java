@@ -11,21 +11,21 @@ import java.util.List;
 import org.gatun.test.hosts.Layout;
 
 /**
- * One fault. {@code mutations.txt} holds them, each as
+ * A deliberate bug for mutation testing. Each entry of {@code mutations.txt} has the form
  * <pre>
  *  == id
  *  what it breaks, in one sentence
  *  file, below the package org.gatun.engine
- *  --- original snippet, which stands exactly once in the file
+ *  --- original snippet, which must occur exactly once in the file
  *  +++ faulty snippet
  * </pre>
- * where a snippet begins behind the marker, may have further lines, and may be empty behind {@code +++}.
+ * A snippet starts after its marker and may span several lines. The faulty snippet may be empty.
  */
 record Mutation(String id, String breaks, String file, String original, String faulty) {
     private static final String LIST = "mutations.txt";
     private static final String PACKAGE = "org.gatun.engine";
 
-    /** All faults, in the order of the list. */
+    /** Returns all mutations in file order. */
     static List<Mutation> all() {
         final List<Mutation> all = new ArrayList<>();
         final String[] entries = list().split("(?m)^== ");
@@ -52,12 +52,16 @@ record Mutation(String id, String breaks, String file, String original, String f
         return new Mutation(head[0], head[1], head[2], snippets[0].substring(4), snippets[1].stripLeading());
     }
 
-    /** The binary name of the file's class. */
+    /** Returns the binary name of the mutated class. */
     String className() {
         return PACKAGE + '.' + file.substring(0, file.length() - ".java".length()).replace('/', '.');
     }
 
-    /** The file's source with the fault; {@link AssertionError} unless the original stands in it exactly once. */
+    /**
+     * Returns the file's source with the mutation applied.
+     *
+     * @throws AssertionError unless the original snippet occurs exactly once
+     */
     String source() {
         final Path path =
             Layout.root().resolve("engine/src/main/java").resolve(PACKAGE.replace('.', '/')).resolve(file);

@@ -27,19 +27,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Each of the list's faults is found by the simulator within some seeds, and nothing is found in the engine without
- * them. {@code -Dgatun.mutations=ID,…} takes some only, {@code -Dgatun.mutation.seeds=N} another number of seeds. All
- * processors are used.
+ * Checks that the simulator detects each mutation within a limited number of seeds, and finds nothing in the unmodified
+ * engine. {@code -Dgatun.mutations=ID,…} selects mutations, and {@code -Dgatun.mutation.seeds=N} sets the number of
+ * seeds. Uses all CPUs.
  */
 @Tag("slow")
 @ExtendWith(SilentEngines.class)
 @Isolated("takes all processors")
 class MutationTest {
     private static final int SEEDS = Integer.getInteger("gatun.mutation.seeds", 1500);
-    /** Without a fault; {@code SimulationTest} runs all of them. */
+    /** Number of seeds for the unmodified engine. {@code SimulationTest} runs the full set. */
     private static final int CONTROL_SEEDS = Math.min(SEEDS, 600);
     private static final String CHOSEN = System.getProperty("gatun.mutations", "");
-    /** Faults whose id starts with this are searched for in safety runs. */
+    /** Mutations whose id has this prefix are tested with safety runs. */
     private static final String SAFETY = "safety-";
     private static final int SAFETY_SEEDS = Math.min(SEEDS, 20);
     private static final String NONE = "(none)";

@@ -5,11 +5,14 @@ import org.gatun.test.sim.SimPlan;
 import org.gatun.test.sim.SimResult;
 import org.gatun.test.sim.Simulation;
 
-/** One small run: which properties it broke, or how it ended otherwise; {@code null} if all was well. */
+/**
+ * Simulates a small cluster for a seed. Returns the violated properties or another failure, or {@code null} if the run
+ * passed.
+ */
 public final class SeedRun implements LongFunction<String> {
     private static final int NODES_MAX = 5;
 
-    /** For {@link MutatedEngine}. */
+    /** Called by reflection from {@link MutatedEngine}. */
     public SeedRun() {
         super();
     }

@@ -1,4 +1,5 @@
 /**
- * Deliberate faults in the engine, each of which the simulator has to find: a test of the simulator and of the checker.
+ * Mutation tests of the simulator and the checker, which must detect bugs that are deliberately injected into the
+ * engine.
  */
 package org.gatun.test.sim.mutation;
