@@ -1,5 +1,5 @@
 /*
- * Token hold, hand-off and relay (TokenPass, TokenState) in a ring of N nodes.
+ * Token hold, hand-off and relay (TokenHandler, TokenState) in a ring of N nodes.
  *
  * Safety:   no two visits assign the same message sequence number, so there are never two tokens.
  * Progress: while the links between ring neighbours work, the token completes HOPS hops, even if all other paths are

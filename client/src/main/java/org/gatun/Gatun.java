@@ -4,14 +4,13 @@ import java.time.Duration;
 
 /**
  * An application's connection to the cluster, and the entry point of this library.
- * <pre>{@code
+ * {@snippet :
  * try (Gatun gatun = Gatun.connect();
- *      Group chat = gatun.join("chat", (from, text) -> System.out.println(from + ": " + UTF_8.decode(text))))
- * {
+ *      Group chat = gatun.join("chat", (from, text) -> System.out.println(from + ": " + UTF_8.decode(text)))) {
  *     chat.send("hello");
  *     chat.awaitClosed();
  * }
- * }</pre>
+ * }
  *
  * <p>Events are delivered on a daemon thread owned by the library or, with {@link GatunBuilder#pollByCaller}, inside
  * {@link #poll}.
@@ -44,14 +43,14 @@ public interface Gatun extends AutoCloseable {
      *     TRY_AGAIN, LIBRARY or TIMEOUT if no ring was available in time; INTERRUPT if interrupted
      */
     default Group join(final String name, final GroupListener listener) {
-        return join(name, Delivery.AGREED, listener);
+        return join(name, DeliveryGuarantee.AGREED, listener);
     }
 
     /**
      * Joins a group like {@link #join(String, GroupListener)}, and requests a delivery guarantee for the messages that
-     * this process sends. {@link Group#delivery} returns the guarantee in effect.
+     * this process sends. {@link Group#deliveryGuarantee} returns the guarantee in effect.
      */
-    Group join(String name, Delivery delivery, GroupListener listener);
+    Group join(String name, DeliveryGuarantee guarantee, GroupListener listener);
 
     /**
      * Starts a replica of a replicated state machine, one per node. The replica receives the state of the running
@@ -67,11 +66,11 @@ public interface Gatun extends AutoCloseable {
     default Replica replicate(final String name, final StateMachine machine) {
         final long nodes =
             keys().list("nodelist.node.").keySet().stream().filter(key -> key.endsWith(".nodeid")).count();
-        return replicate(name, machine, MergeRule.majority(nodes == 0 ? quorum().votes().expected() : (int)nodes));
+        return replicate(name, machine, PartitionPolicy.majority(nodes == 0 ? quorum().votes().expected() : (int)nodes));
     }
 
     /** Starts a replica like {@link #replicate(String, StateMachine)}, with a custom policy for network partitions. */
-    Replica replicate(String name, StateMachine machine, MergeRule rule);
+    Replica replicate(String name, StateMachine machine, PartitionPolicy policy);
 
     /** Returns access to the quorum state and votes of the local partition. */
     ClusterQuorum quorum();

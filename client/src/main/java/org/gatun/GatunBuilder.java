@@ -10,7 +10,7 @@ import org.gatun.session.library.LibraryPort;
 /** Options for connecting to an engine. Not thread-safe. */
 public final class GatunBuilder {
     private ClientEndpoint endpoint = IpcEndpoint.standard();
-    private Duration patience = Duration.ofSeconds(10);
+    private Duration timeout = Duration.ofSeconds(10);
     private boolean isPolledByCaller;
 
     GatunBuilder() {
@@ -20,14 +20,14 @@ public final class GatunBuilder {
      * Sets the engine to connect to, instead of the local default: an {@link IpcEndpoint} or the endpoint of a
      * {@code GatunEngine}.
      */
-    public GatunBuilder endpoint(final ClientEndpoint where) {
-        endpoint = Objects.requireNonNull(where);
+    public GatunBuilder endpoint(final ClientEndpoint target) {
+        endpoint = Objects.requireNonNull(target);
         return this;
     }
 
     /** Sets how long calls wait for an engine, or for its ring, before they fail. The default is ten seconds. */
-    public GatunBuilder patience(final Duration longest) {
-        patience = Objects.requireNonNull(longest);
+    public GatunBuilder timeout(final Duration maxWait) {
+        timeout = Objects.requireNonNull(maxWait);
         return this;
     }
 
@@ -42,6 +42,6 @@ public final class GatunBuilder {
 
     /** Connects to the engine. Throws the same exceptions as {@link Gatun#connect()}. */
     public Gatun connect() {
-        return Session.start(() -> LibraryPort.open(endpoint), patience, isPolledByCaller);
+        return Session.start(() -> LibraryPort.open(endpoint), timeout, isPolledByCaller);
     }
 }

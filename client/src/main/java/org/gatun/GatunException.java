@@ -12,16 +12,16 @@ public class GatunException extends RuntimeException {
     /**
      * Creates an exception with a cause.
      *
-     * @param what a description of what failed
+     * @param message a description of what failed
      */
-    public GatunException(final String what, final CsError error, final Throwable cause) {
-        super(what + ": " + error.symbol() + " (error=" + error.code() + ")", cause);
+    public GatunException(final String message, final CsError error, final Throwable cause) {
+        super(message + ": " + error.symbol() + " (error=" + error.code() + ")", cause);
         this.error = Objects.requireNonNull(error);
     }
 
     /** Creates an exception without a cause. */
-    public GatunException(final String what, final CsError error) {
-        this(what, error, null);
+    public GatunException(final String message, final CsError error) {
+        this(message, error, null);
     }
 
     /** Returns the error code, which is never OK. */

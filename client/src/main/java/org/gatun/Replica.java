@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * state machine itself is not.
  *
  * <p>Commands and reads are linearizable: a command takes effect at one instant between its call and its return, and a
- * read sees every command that returned before it was called. With the default policy, {@link MergeRule#majority},
+ * read sees every command that returned before it was called. With the default policy, {@link PartitionPolicy#majority},
  * calls block at first start until every voter is running. After that, they block whenever no majority of voters is
  * reachable.
  */
@@ -52,24 +52,24 @@ public interface Replica extends AutoCloseable {
 
     /** Submits a command like {@link #submitAsync(byte[])}, with command and result in UTF-8. */
     default CompletableFuture<String> submitAsync(final String command) {
-        return submitAsync(command.getBytes(UTF_8)).thenApply(answer -> new String(answer, UTF_8));
+        return submitAsync(command.getBytes(UTF_8)).thenApply(result -> new String(result, UTF_8));
     }
 
     /**
      * Performs a linearizable read.
      *
-     * @param question reads the state machine, which does not change while it runs
+     * @param query reads the state machine, which does not change while it runs
      * @return the result of the query
      * @throws GatunException see {@link #submit(byte[])}
      */
-    <T> T read(Supplier<T> question);
+    <T> T read(Supplier<T> query);
 
     /**
      * Reads like {@link #read(Supplier)}, with a timeout.
      *
      * @throws GatunException additionally TIMEOUT if the current state could not be confirmed in time
      */
-    <T> T read(Supplier<T> question, Duration timeout);
+    <T> T read(Supplier<T> query, Duration timeout);
 
     /**
      * Stops this replica; the others continue. Idempotent. May be called from any thread, including from the state

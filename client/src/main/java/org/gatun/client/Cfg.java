@@ -164,7 +164,7 @@ public final class Cfg implements AutoCloseable {
     }
 
     /**
-     * Replies to {@link CfgListener#shutdownAsked}.
+     * Replies to {@link CfgListener#shutdownRequested}.
      *
      * @return OK; ACCESS if no shutdown is pending
      */
@@ -217,7 +217,7 @@ public final class Cfg implements AutoCloseable {
             return false;
         }
         final CsError error = CsError.of(ResponseHeader.error(event, offset));
-        listener.shutdownAsked(CfgShutdown.of(Marshal.getInt(event, offset + CfgMessages.TEST_SHUTDOWN_FLAGS)),
+        listener.shutdownRequested(CfgShutdown.of(Marshal.getInt(event, offset + CfgMessages.TEST_SHUTDOWN_FLAGS)),
             error == null ? CsError.LIBRARY : error);
         return true;
     }

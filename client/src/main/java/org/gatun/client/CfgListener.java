@@ -12,5 +12,5 @@ public interface CfgListener {
      *
      * @param error OK, or TIMEOUT if this client did not reply in time, which counts as a veto
      */
-    void shutdownAsked(CfgShutdown kind, CsError error);
+    void shutdownRequested(CfgShutdown kind, CsError error);
 }

@@ -214,27 +214,27 @@ public final class Cmap implements AutoCloseable {
     /**
      * Subscribes to changes of a key, which need not exist yet.
      *
-     * @param what the kinds of change to report; the statistics map rejects some combinations
+     * @param eventTypes the kinds of change to report; the statistics map rejects some combinations
      * @throws CsException INVALID_PARAM; NOT_SUPPORTED; NAME_TOO_LONG
      */
-    public CmapTrack track(final String key, final Collection<Event> what, final CmapListener listener)
+    public CmapTrack track(final String key, final Collection<Event> eventTypes, final CmapListener listener)
         throws CsException {
-        return track(key, what, 0, listener);
+        return track(key, eventTypes, 0, listener);
     }
 
     /** Subscribes to changes of all keys with the given prefix; see {@link #track}. */
-    public CmapTrack trackPrefix(final String prefix, final Collection<Event> what, final CmapListener listener)
+    public CmapTrack trackPrefix(final String prefix, final Collection<Event> eventTypes, final CmapListener listener)
         throws CsException {
-        return track(prefix, what, PREFIX_FLAG, listener);
+        return track(prefix, eventTypes, PREFIX_FLAG, listener);
     }
 
-    private CmapTrack track(final String key, final Collection<Event> what, final int moreFlags,
+    private CmapTrack track(final String key, final Collection<Event> eventTypes, final int moreFlags,
         final CmapListener listener)
         throws CsException {
         Objects.requireNonNull(listener);
         ServiceConnection.check(key, putKey(key) ? CsError.OK : CsError.NAME_TOO_LONG);
         int flags = moreFlags;
-        for (final Event event : what) {
+        for (final Event event : eventTypes) {
             flags |= event.flag;
         }
         final long instance = nextInstance++;

@@ -33,9 +33,9 @@ final class CmapEvents {
         }
         final long newLength = Marshal.getLong(event, offset + CmapMessages.EVENT_NEW_LENGTH);
         final long oldLength = Marshal.getLong(event, offset + CmapMessages.EVENT_OLD_LENGTH);
-        final long room = length - CmapMessages.EVENT_VALUES;
+        final long available = length - CmapMessages.EVENT_VALUES;
         final CmapListener.Change change = change(Marshal.getInt(event, offset + CmapMessages.EVENT_KIND));
-        if (change == null || newLength < 0 || newLength > room || oldLength < 0 || oldLength > room - newLength) {
+        if (change == null || newLength < 0 || newLength > available || oldLength < 0 || oldLength > available - newLength) {
             return false;
         }
         // An event may still be in flight after its track has been deleted.

@@ -13,12 +13,12 @@ public enum CmapType {
     private static final CmapType[] TYPES = values();
 
     private final int number;
-    private final String word;
+    private final String shortName;
     private final int length;
 
-    CmapType(final int number, final String word, final int length) {
+    CmapType(final int number, final String shortName, final int length) {
         this.number = number;
-        this.word = word;
+        this.shortName = shortName;
         this.length = length;
     }
 
@@ -28,8 +28,8 @@ public enum CmapType {
     }
 
     /** Returns the name used by the command-line tools, such as {@code u32}. */
-    public String word() {
-        return word;
+    public String shortName() {
+        return shortName;
     }
 
     /** Returns the size of a value in bytes, or 0 if it is variable. */
@@ -53,9 +53,9 @@ public enum CmapType {
     }
 
     /** Returns the type with the given short name, or {@code null} if there is none. */
-    public static CmapType ofWord(final String word) {
+    public static CmapType ofShortName(final String shortName) {
         for (final CmapType type : TYPES) {
-            if (type.word.equals(word)) {
+            if (type.shortName.equals(shortName)) {
                 return type;
             }
         }

@@ -343,11 +343,11 @@ public final class Cpg implements AutoCloseable {
         return error == null ? CsError.LIBRARY : error;
     }
 
-    private void check(final String what, final int length, final int responseLength) throws CsException {
+    private void check(final String operation, final int length, final int responseLength) throws CsException {
         final int rc = client.call(head, 0, length, null, 0, 0, response, 0, (int)response.byteSize());
         final CsError error = result(rc);
         if (error != CsError.OK || rc < responseLength) {
-            throw new CsException(what, error == CsError.OK ? CsError.MESSAGE_ERROR : error);
+            throw new CsException(operation, error == CsError.OK ? CsError.MESSAGE_ERROR : error);
         }
     }
 
@@ -357,8 +357,8 @@ public final class Cpg implements AutoCloseable {
      *
      * @param timeoutMs the new timeout, at most 2000
      */
-    public void hurry(final int timeoutMs) {
-        client.hurry(timeoutMs);
+    public void shortenTimeout(final int timeoutMs) {
+        client.setShutdownTimeout(timeoutMs);
     }
 
     /**

@@ -10,7 +10,7 @@ import org.gatun.ipc.message.ResponseHeader;
 /** Decodes CPG events into listener calls. Delivering a message does not allocate. Not thread-safe. */
 final class CpgEvents implements ServiceConnection.EventHandler {
     private final CpgListener listener;
-    private final FragmentAssembly assembly = new FragmentAssembly();
+    private final CpgFragmentAssembler assembly = new CpgFragmentAssembler();
 
     CpgEvents(final CpgListener listener) {
         this.listener = listener;
@@ -53,7 +53,7 @@ final class CpgEvents implements ServiceConnection.EventHandler {
         if (messageLength < 0 || fragmentLength < 0 || fragmentLength > length - CpgMessages.PARTIAL_DELIVER_DATA) {
             return false;
         }
-        assembly.fragment(Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_NODE_ID),
+        assembly.onFragment(Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_NODE_ID),
             Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_PID),
             Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_TYPE), messageLength, event,
             offset + CpgMessages.PARTIAL_DELIVER_DATA, fragmentLength, listener);
@@ -67,15 +67,15 @@ final class CpgEvents implements ServiceConnection.EventHandler {
         final int members = Marshal.getInt(event, offset + CpgMessages.CONFIGURATION_MEMBERS);
         final int joined = Marshal.getInt(event, offset + CpgMessages.CONFIGURATION_JOINED);
         final int left = Marshal.getInt(event, offset + CpgMessages.CONFIGURATION_LEFT);
-        final int room = (length - CpgMessages.CONFIGURATION_RECORDS) / CpgMessages.RECORD_LENGTH;
-        if (members < 0 || members > room || left < 0 || left > room - members || joined < 0
-            || joined > room - members - left) {
+        final int maxRecords = (length - CpgMessages.CONFIGURATION_RECORDS) / CpgMessages.RECORD_LENGTH;
+        if (members < 0 || members > maxRecords || left < 0 || left > maxRecords - members || joined < 0
+            || joined > maxRecords - members - left) {
             return false;
         }
         final long records = offset + CpgMessages.CONFIGURATION_RECORDS;
         final List<CpgMember> leftList = records(event, records, members, left);
         for (final CpgMember member : leftList) {
-            assembly.left(member.nodeId(), member.pid());
+            assembly.onMemberLeft(member.nodeId(), member.pid());
         }
         listener.configurationChange(records(event, records, 0, members), leftList,
             records(event, records, members + left, joined));

@@ -12,10 +12,10 @@ public final class CsException extends Exception {
     /**
      * Creates an exception for a failed call.
      *
-     * @param what the name of the call
+     * @param operation the name of the call
      */
-    public CsException(final String what, final CsError error) {
-        super(what + ": " + error.symbol() + " (error=" + error.code() + ")");
+    public CsException(final String operation, final CsError error) {
+        super(operation + ": " + error.symbol() + " (error=" + error.code() + ")");
         this.error = error;
     }
 

@@ -156,9 +156,9 @@ public final class Quorum implements AutoCloseable {
         final int members = Marshal.getInt(event, offset + QuorumMessages.NODELIST_MEMBERS);
         final int joined = Marshal.getInt(event, offset + QuorumMessages.NODELIST_JOINED);
         final int left = Marshal.getInt(event, offset + QuorumMessages.NODELIST_LEFT);
-        final int room = (length - QuorumMessages.NODELIST_NODES) / 4;
-        if (members < 0 || members > room || joined < 0 || joined > room - members || left < 0
-            || left > room - members - joined) {
+        final int maxNodeIds = (length - QuorumMessages.NODELIST_NODES) / 4;
+        if (members < 0 || members > maxNodeIds || joined < 0 || joined > maxNodeIds - members || left < 0
+            || left > maxNodeIds - members - joined) {
             return false;
         }
         final long lists = offset + QuorumMessages.NODELIST_NODES;

@@ -50,7 +50,7 @@ public final class Sam implements AutoCloseable {
     private final int intervalMs;
     private final SamPolicy policy;
     private volatile State state = State.INITIALISED;
-    private SamHealth health;
+    private SamHealthSender health;
 
     private Sam(final SamChannel channel, final int intervalMs, final SamPolicy policy) {
         this.channel = channel;
@@ -100,8 +100,8 @@ public final class Sam implements AutoCloseable {
         final CsError error = error(response);
         if (error != CsError.OK) {
             channel.close();
-            final boolean isStranger = error == CsError.ACCESS && ResponseHeader.id(response, 0) == SamMessages.REFUSAL;
-            throw new CsException(isStranger ? "this process was not started directly by its supervisor" : "initialise",
+            final boolean isNotDirectChild = error == CsError.ACCESS && ResponseHeader.id(response, 0) == SamMessages.REFUSAL;
+            throw new CsException(isNotDirectChild ? "this process was not started directly by its supervisor" : "initialise",
                 error);
         }
         return sam;
@@ -128,33 +128,33 @@ public final class Sam implements AutoCloseable {
         return error == null ? CsError.LIBRARY : error;
     }
 
-    private MemorySegment call(final String what, final MemorySegment request, final int responseLength)
+    private MemorySegment call(final String operation, final MemorySegment request, final int responseLength)
         throws CsException {
         final MemorySegment response = exchange(request);
-        ServiceConnection.check(what, error(response));
+        ServiceConnection.check(operation, error(response));
         if (response.byteSize() < responseLength) {
-            throw new CsException(what, CsError.MESSAGE_ERROR);
+            throw new CsException(operation, CsError.MESSAGE_ERROR);
         }
         return response;
     }
 
-    private int ask(final String what, final int id) throws CsException {
-        return Marshal.getInt(call(what, request(id, RequestHeader.LENGTH), SamMessages.RESULT_RESPONSE_LENGTH),
+    private int query(final String operation, final int id) throws CsException {
+        return Marshal.getInt(call(operation, request(id, RequestHeader.LENGTH), SamMessages.RESULT_RESPONSE_LENGTH),
             SamMessages.RESULT);
     }
 
-    private void checkState(final String what, final State... states) throws CsException {
-        check(what, List.of(states).contains(state), CsError.BAD_HANDLE);
+    private void checkState(final String operation, final State... states) throws CsException {
+        check(operation, List.of(states).contains(state), CsError.BAD_HANDLE);
     }
 
     /** Throws BAD_HANDLE if this client is closed. */
-    private void checkOpen(final String what) throws CsException {
-        check(what, state != State.FINALISED, CsError.BAD_HANDLE);
+    private void checkOpen(final String operation) throws CsException {
+        check(operation, state != State.FINALISED, CsError.BAD_HANDLE);
     }
 
-    private static void check(final String what, final boolean isRight, final CsError error) throws CsException {
-        if (!isRight) {
-            throw new CsException(what, error);
+    private static void check(final String operation, final boolean condition, final CsError error) throws CsException {
+        if (!condition) {
+            throw new CsException(operation, error);
         }
     }
 
@@ -165,9 +165,9 @@ public final class Sam implements AutoCloseable {
      * @throws CsException BAD_HANDLE if already registered or closed; LIBRARY or another error if cmap is unavailable
      */
     public synchronized int register() throws CsException {
-        final String what = "register";
-        checkState(what, State.INITIALISED);
-        final int instance = ask(what, SamMessages.REGISTER);
+        final String operation = "register";
+        checkState(operation, State.INITIALISED);
+        final int instance = query(operation, SamMessages.REGISTER);
         state = State.REGISTERED;
         return instance;
     }
@@ -179,7 +179,7 @@ public final class Sam implements AutoCloseable {
      *     unavailable
      */
     public synchronized void start() throws CsException {
-        turn("start", State.REGISTERED, SamMessages.START, State.STARTED);
+        transition("start", State.REGISTERED, SamMessages.START, State.STARTED);
     }
 
     /**
@@ -188,15 +188,15 @@ public final class Sam implements AutoCloseable {
      * @throws CsException BAD_HANDLE if not started; LIBRARY
      */
     public synchronized void stop() throws CsException {
-        turn("stop", State.STARTED, SamMessages.STOP, State.REGISTERED);
+        transition("stop", State.STARTED, SamMessages.STOP, State.REGISTERED);
     }
 
-    private void turn(final String what, final State from, final int id, final State to) throws CsException {
-        checkState(what, from);
-        call(what, request(id, RequestHeader.LENGTH), ResponseHeader.LENGTH);
+    private void transition(final String operation, final State from, final int id, final State to) throws CsException {
+        checkState(operation, from);
+        call(operation, request(id, RequestHeader.LENGTH), ResponseHeader.LENGTH);
         state = to;
         if (health != null) {
-            health.run(to == State.STARTED);
+            health.setRunning(to == State.STARTED);
         }
     }
 
@@ -206,9 +206,9 @@ public final class Sam implements AutoCloseable {
      * @throws CsException BAD_HANDLE if not started; LIBRARY
      */
     public void sendHealth() throws CsException {
-        final String what = "health check";
-        checkState(what, State.STARTED);
-        check(what, post(SamMessages.HEALTH), CsError.LIBRARY);
+        final String operation = "health check";
+        checkState(operation, State.STARTED);
+        check(operation, post(SamMessages.HEALTH), CsError.LIBRARY);
     }
 
     private boolean post(final int id) {
@@ -222,15 +222,15 @@ public final class Sam implements AutoCloseable {
      *
      * @throws CsException BAD_HANDLE if not registered or already started; INVALID_PARAM if the interval is 0
      */
-    public synchronized void onHealthCheck(final BooleanSupplier isWell) throws CsException {
-        Objects.requireNonNull(isWell);
-        final String what = "poll for health check requests";
-        checkState(what, State.REGISTERED);
-        check(what, intervalMs != 0, CsError.INVALID_PARAM);
+    public synchronized void onHealthCheck(final BooleanSupplier isHealthy) throws CsException {
+        Objects.requireNonNull(isHealthy);
+        final String operation = "poll for health check requests";
+        checkState(operation, State.REGISTERED);
+        check(operation, intervalMs != 0, CsError.INVALID_PARAM);
         if (health == null) {
-            health = new SamHealth(() -> state == State.STARTED && post(SamMessages.HEALTH), intervalMs);
+            health = new SamHealthSender(() -> state == State.STARTED && post(SamMessages.HEALTH), intervalMs);
         }
-        health.ask(isWell);
+        health.setHealthCheck(isHealthy);
     }
 
     /**
@@ -241,12 +241,12 @@ public final class Sam implements AutoCloseable {
      * @throws CsException BAD_HANDLE if closed; INVALID_PARAM if the number is invalid; LIBRARY
      */
     public synchronized void setWarnSignal(final int signal) throws CsException {
-        final String what = "warning signal " + signal;
-        checkOpen(what);
-        check(what, signal > 0 && signal <= SIGNAL_MAX, CsError.INVALID_PARAM);
+        final String operation = "warning signal " + signal;
+        checkOpen(operation);
+        check(operation, signal > 0 && signal <= SIGNAL_MAX, CsError.INVALID_PARAM);
         final MemorySegment request = request(SamMessages.WARN_SIGNAL, SamMessages.WARN_SIGNAL_LENGTH);
         Marshal.putInt(request, SamMessages.SIGNAL, signal);
-        call(what, request, ResponseHeader.LENGTH);
+        call(operation, request, ResponseHeader.LENGTH);
     }
 
     /**
@@ -257,12 +257,12 @@ public final class Sam implements AutoCloseable {
      * @throws CsException BAD_HANDLE if closed; NO_MEMORY if the data is too long; LIBRARY
      */
     public synchronized void store(final byte[] data) throws CsException {
-        final String what = "store";
-        checkOpen(what);
-        check(what, data.length <= SamMessages.DATA_MAX, CsError.NO_MEMORY);
+        final String operation = "store";
+        checkOpen(operation);
+        check(operation, data.length <= SamMessages.DATA_MAX, CsError.NO_MEMORY);
         final MemorySegment request = request(SamMessages.STORE, SamMessages.STORE_DATA + data.length);
         MemorySegment.copy(data, 0, request, ValueLayout.JAVA_BYTE, SamMessages.STORE_DATA, data.length);
-        call(what, request, ResponseHeader.LENGTH);
+        call(operation, request, ResponseHeader.LENGTH);
     }
 
     /**
@@ -271,9 +271,9 @@ public final class Sam implements AutoCloseable {
      * @throws CsException BAD_HANDLE if closed; LIBRARY
      */
     public synchronized int dataSize() throws CsException {
-        final String what = "data size";
-        checkOpen(what);
-        return ask(what, SamMessages.DATA_SIZE);
+        final String operation = "data size";
+        checkOpen(operation);
+        return query(operation, SamMessages.DATA_SIZE);
     }
 
     /**
@@ -282,9 +282,9 @@ public final class Sam implements AutoCloseable {
      * @throws CsException BAD_HANDLE if closed; LIBRARY
      */
     public synchronized byte[] restore() throws CsException {
-        final String what = "restore";
-        checkOpen(what);
-        return call(what, request(SamMessages.RESTORE, RequestHeader.LENGTH), SamMessages.RESTORE_DATA)
+        final String operation = "restore";
+        checkOpen(operation);
+        return call(operation, request(SamMessages.RESTORE, RequestHeader.LENGTH), SamMessages.RESTORE_DATA)
             .asSlice(SamMessages.RESTORE_DATA).toArray(ValueLayout.JAVA_BYTE);
     }
 
@@ -295,10 +295,10 @@ public final class Sam implements AutoCloseable {
      * @throws CsException BAD_HANDLE if not registered; INVALID_PARAM if the policy does not report to cmap; LIBRARY
      */
     public synchronized void markFailed() throws CsException {
-        final String what = "mark failed";
-        checkState(what, State.REGISTERED, State.STARTED);
-        check(what, policy.isReported(), CsError.INVALID_PARAM);
-        check(what, post(SamMessages.MARK_FAILED), CsError.LIBRARY);
+        final String operation = "mark failed";
+        checkState(operation, State.REGISTERED, State.STARTED);
+        check(operation, policy.isReported(), CsError.INVALID_PARAM);
+        check(operation, post(SamMessages.MARK_FAILED), CsError.LIBRARY);
     }
 
     /**

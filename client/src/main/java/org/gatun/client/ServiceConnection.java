@@ -81,13 +81,13 @@ final class ServiceConnection implements AutoCloseable {
     }
 
     /** Calls like {@link #call(int, int, int)}, and throws unless the result is OK. */
-    void check(final String what, final int id, final int length, final int responseLength) throws CsException {
-        check(what, call(id, length, responseLength));
+    void check(final String operation, final int id, final int length, final int responseLength) throws CsException {
+        check(operation, call(id, length, responseLength));
     }
 
-    static void check(final String what, final CsError error) throws CsException {
+    static void check(final String operation, final CsError error) throws CsException {
         if (error != CsError.OK) {
-            throw new CsException(what, error);
+            throw new CsException(operation, error);
         }
     }
 

@@ -133,7 +133,7 @@ public final class VoteQuorum implements AutoCloseable {
      *     invalid
      */
     public CsError qdeviceUpdate(final String oldName, final String newName) {
-        if (!isName(newName)) {
+        if (!isValidName(newName)) {
             return CsError.INVALID_PARAM;
         }
         Marshal.putText(connection.request(), VoteQuorumMessages.UPDATE_NEW_NAME,
@@ -164,14 +164,14 @@ public final class VoteQuorum implements AutoCloseable {
     }
 
     private CsError name(final int id, final String name, final int length) {
-        if (!isName(name)) {
+        if (!isValidName(name)) {
             return CsError.INVALID_PARAM;
         }
         Marshal.putText(connection.request(), VoteQuorumMessages.ARGUMENT, VoteQuorumMessages.NAME_CAPACITY, name);
         return connection.call(id, length);
     }
 
-    private static boolean isName(final String name) {
+    private static boolean isValidName(final String name) {
         return !name.isEmpty() && name.getBytes(StandardCharsets.UTF_8).length <= NAME_MAX;
     }
 

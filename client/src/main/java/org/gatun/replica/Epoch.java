@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 /**
  * A period with a single leader, like a Paxos ballot. Later epochs have higher numbers.
  *
- * @param line a random value that distinguishes epochs with the same number, which occur if several partitions may make
+ * @param nonce a random value that distinguishes epochs with the same number, which occur if several partitions may make
  *     progress
  */
-record Epoch(long number, long line) {
+record Epoch(long number, long nonce) {
     static final int LENGTH = 2 * Long.BYTES;
     /** The epoch of a replica that has accepted nothing yet. */
     static final Epoch NONE = new Epoch(0, 0);
@@ -18,6 +18,6 @@ record Epoch(long number, long line) {
     }
 
     ByteBuffer put(final ByteBuffer buffer) {
-        return buffer.putLong(number).putLong(line);
+        return buffer.putLong(number).putLong(nonce);
     }
 }

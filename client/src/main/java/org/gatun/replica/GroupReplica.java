@@ -17,7 +17,7 @@ import org.gatun.GatunException;
 import org.gatun.Group;
 import org.gatun.GroupListener;
 import org.gatun.Member;
-import org.gatun.MergeRule;
+import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.StateMachine;
 import org.gatun.View;
@@ -29,42 +29,42 @@ import org.gatun.ipc.message.CsError;
  */
 public final class GroupReplica implements Replica {
     /** Interval in milliseconds at which the sender thread checks whether the session was closed. */
-    private static final long STEP_MS = 100;
+    private static final long CLOSE_CHECK_INTERVAL_MS = 100;
 
     /** Interval between protocol ticks. Only a hung replica takes this long to respond. */
-    private static final long REMINDER_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long TICK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
     /** Maximum size in bytes of a message that is offered on the calling thread. Longer ones take too long to send. */
-    private static final int SHORT = 16 * 1024;
+    private static final int MAX_INLINE_BYTES = 16 * 1024;
 
     private final BlockingQueue<ByteBuffer> outbox = new LinkedBlockingQueue<>();
     /** Number of queued or in-progress sends, which later messages must not overtake. */
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicInteger queuedSends = new AtomicInteger();
     /** Guards the core and the state machine. */
     private final Object lock = new Object();
-    private final Events events;
+    private final ListenerDispatcher dispatcher;
     private final ReplicaCore core;
     private final Thread sender = Thread.ofVirtual().name("gatun-replica").unstarted(this::sendAll);
     private volatile Group group;
     /** Time of the last view or tick, from {@code System.nanoTime()}. */
-    private volatile long remindedNs;
+    private volatile long lastTickNs;
     private Throwable failure;
 
-    private GroupReplica(final Events events, final StateMachine machine, final MergeRule rule) {
-        this.events = events;
-        core = new ReplicaCore(machine, rule, new ReplicaCore.Outlet() {
+    private GroupReplica(final ListenerDispatcher dispatcher, final StateMachine machine, final PartitionPolicy rule) {
+        this.dispatcher = dispatcher;
+        core = new ReplicaCore(machine, rule, new ReplicaCore.MessageSender() {
             @Override
             public void send(final ByteBuffer message) {
-                if (waiting.get() > 0 || !isOffered(message)) {
-                    waiting.incrementAndGet();
+                if (queuedSends.get() > 0 || !tryOffer(message)) {
+                    queuedSends.incrementAndGet();
                     outbox.add(message);
                 }
             }
 
             @Override
-            public void sendParts(final List<ByteBuffer> parts) {
+            public void sendChunks(final List<ByteBuffer> parts) {
                 Thread.ofVirtual().name("gatun-replica-state").start(() -> sendAll(parts));
             }
         }, new SecureRandom()::nextLong);
@@ -73,11 +73,11 @@ public final class GroupReplica implements Replica {
     /**
      * Creates a replica and joins its group.
      *
-     * @param events the event loop of {@code gatun}
+     * @param dispatcher the event loop of {@code gatun}
      */
-    public static Replica start(final Gatun gatun, final Events events, final String name, final StateMachine machine,
-        final MergeRule rule) {
-        final GroupReplica replica = new GroupReplica(events, machine, rule);
+    public static Replica start(final Gatun gatun, final ListenerDispatcher dispatcher, final String name, final StateMachine machine,
+        final PartitionPolicy rule) {
+        final GroupReplica replica = new GroupReplica(dispatcher, machine, rule);
         gatun.join(name, replica.new Listener());
         replica.sender.start();
         return replica;
@@ -86,14 +86,14 @@ public final class GroupReplica implements Replica {
     private void sendAll() {
         try {
             while (!group.isClosed()) {
-                final ByteBuffer message = outbox.poll(STEP_MS, TimeUnit.MILLISECONDS);
+                final ByteBuffer message = outbox.poll(CLOSE_CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
                 if (message != null) {
                     send(message);
-                    waiting.decrementAndGet();
+                    queuedSends.decrementAndGet();
                 }
-                if (System.nanoTime() - remindedNs > REMINDER_NS) {
-                    remindedNs = System.nanoTime();
-                    change(core::remind);
+                if (System.nanoTime() - lastTickNs > TICK_INTERVAL_NS) {
+                    lastTickNs = System.nanoTime();
+                    runLocked(core::onTick);
                 }
             }
         } catch (final InterruptedException e) {
@@ -101,7 +101,7 @@ public final class GroupReplica implements Replica {
         } catch (final RuntimeException | Error e) {
             fail(e);
         }
-        giveUp();
+        failPending();
     }
 
     private void sendAll(final List<ByteBuffer> messages) {
@@ -113,9 +113,9 @@ public final class GroupReplica implements Replica {
     }
 
     /** Tries the fast path: a non-blocking send on the calling thread. */
-    private boolean isOffered(final ByteBuffer message) {
+    private boolean tryOffer(final ByteBuffer message) {
         try {
-            return message.remaining() <= SHORT && group.offer(message);
+            return message.remaining() <= MAX_INLINE_BYTES && group.offer(message);
         } catch (final GatunException e) {
             return false;
         }
@@ -128,7 +128,7 @@ public final class GroupReplica implements Replica {
             // If the engine or the group is gone, the message is obsolete, because a new view will follow.
             if (e.error() != CsError.BAD_HANDLE && e.error() != CsError.INTERRUPT && e.error() != CsError.LIBRARY) {
                 if (ReplicaCore.isCommand(message)) {
-                    change(() -> core.refuse(message, e));
+                    runLocked(() -> core.reject(message, e));
                 } else {
                     fail(e);
                 }
@@ -154,14 +154,14 @@ public final class GroupReplica implements Replica {
 
         @Override
         public void onView(final View view) {
-            remindedNs = System.nanoTime();
+            lastTickNs = System.nanoTime();
             update(() -> core.view(view, group.self()));
         }
     }
 
     private void update(final Runnable event) {
         try {
-            change(event);
+            runLocked(event);
         } catch (final RuntimeException | Error e) {
             fail(e);
             throw e;
@@ -172,13 +172,13 @@ public final class GroupReplica implements Replica {
      * Runs an action under the lock, then completes finished submissions outside it, because their callbacks may run
      * arbitrary code.
      */
-    private void change(final Runnable event) {
+    private void runLocked(final Runnable event) {
         final List<Submission> done;
         synchronized (lock) {
             event.run();
-            done = core.takeDone();
+            done = core.drainCompleted();
         }
-        done.forEach(Submission::tell);
+        done.forEach(Submission::complete);
     }
 
     /**
@@ -193,8 +193,8 @@ public final class GroupReplica implements Replica {
     }
 
     /** Fails all pending submissions. */
-    private void giveUp() {
-        change(() -> core.refuseAll(reason()));
+    private void failPending() {
+        runLocked(() -> core.rejectAll(reason()));
     }
 
     private GatunException reason() {
@@ -203,21 +203,21 @@ public final class GroupReplica implements Replica {
                 failure);
     }
 
-    private Submission begin(final byte[] command) {
+    private Submission enqueue(final byte[] command) {
         final Submission submission;
         synchronized (lock) {
             submission = core.submit(command);
         }
         if (group.isClosed()) {
             // The thread that closed the replica may have missed this submission.
-            giveUp();
+            failPending();
         }
         return submission;
     }
 
     @Override
     public CompletableFuture<byte[]> submitAsync(final byte[] command) {
-        return begin(command.clone()).result;
+        return enqueue(command.clone()).result;
     }
 
     @Override
@@ -231,10 +231,10 @@ public final class GroupReplica implements Replica {
     }
 
     private byte[] await(final byte[] command, final Duration timeout) {
-        events.checkListener();
+        dispatcher.checkNotInListener();
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         final long startNs = System.nanoTime();
-        final Submission submission = begin(command);
+        final Submission submission = enqueue(command);
         try {
             pollFor(submission, timeoutNs);
             return submission.result.get(timeoutNs - (System.nanoTime() - startNs), TimeUnit.NANOSECONDS);
@@ -260,7 +260,7 @@ public final class GroupReplica implements Replica {
      */
     private void pollFor(final Submission submission, final long timeoutNs) {
         try {
-            events.pollFor(submission.result, timeoutNs);
+            dispatcher.pollFor(submission.result, timeoutNs);
         } catch (final RuntimeException | Error e) {
             synchronized (lock) {
                 if (e != failure) {
@@ -271,18 +271,18 @@ public final class GroupReplica implements Replica {
     }
 
     @Override
-    public <T> T read(final Supplier<T> question) {
-        return read(question, FOREVER);
+    public <T> T read(final Supplier<T> query) {
+        return read(query, FOREVER);
     }
 
     @Override
-    public <T> T read(final Supplier<T> question, final Duration timeout) {
+    public <T> T read(final Supplier<T> query, final Duration timeout) {
         await(null, timeout);
         synchronized (lock) {
             if (failure != null) {
                 throw reason();
             }
-            return question.get();
+            return query.get();
         }
     }
 
@@ -290,6 +290,6 @@ public final class GroupReplica implements Replica {
     public void close() {
         group.close();
         sender.interrupt();
-        giveUp();
+        failPending();
     }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.gatun.GatunException;
 import org.gatun.Member;
-import org.gatun.MergeRule;
+import org.gatun.PartitionPolicy;
 import org.gatun.StateMachine;
 import org.gatun.View;
 
@@ -19,12 +19,12 @@ import org.gatun.View;
  * <p>All members of a view receive the same messages in the same order:
  * <ol>
  * <li>After a view change, the first member starts an election for a new epoch (PREPARE), or another member does if the
- * first fails to. Each member promises to accept nothing from earlier epochs, and reports its {@link Position}
+ * first fails to. Each member promises to accept nothing from earlier epochs, and reports its {@link LogPosition}
  * (PROMISE).
  * <li>When enough have replied, the coordinator names the most up-to-date member as leader (BEGIN_EPOCH). Members at a
  * different position receive the leader's snapshot in chunks (INSTALL_SNAPSHOT), while the others proceed.
  * <li>Commands (COMMAND) are ordered by delivery. The leader announces how many it has accepted, with a checksum, and
- * the others accept and acknowledge the same ones (ACCEPTED). A command accepted by a quorum of the {@link Founders} is
+ * the others accept and acknowledge the same ones (ACCEPTED). A command accepted by a quorum of the {@link VoterSet} is
  * committed and applied.
  * </ol>
  *
@@ -41,79 +41,79 @@ import org.gatun.View;
  */
 final class ReplicaCore {
     /** Multicasts messages to all members, including this one. */
-    interface Outlet {
+    interface MessageSender {
         void send(ByteBuffer message);
 
         /** Sends large messages in order. Other messages may overtake them. */
-        void sendParts(List<ByteBuffer> parts);
+        void sendChunks(List<ByteBuffer> chunks);
     }
 
     /** "grpl" in ASCII. A message that starts with anything else is not from a replica. */
     private static final int MAGIC = 0x6772706C;
     private static final int KIND_OFFSET = Integer.BYTES;
     /** Length of the header that precedes a message's log entry or epoch. */
-    private static final int HEAD = KIND_OFFSET + 1;
+    private static final int HEADER_LENGTH = KIND_OFFSET + 1;
 
     /**
      * Starts an election. Its format is the same in all versions, as are the kind and epoch fields of the other
-     * messages; see {@link Position#get}.
+     * messages; see {@link LogPosition#get}.
      */
-    private static final byte MEET = 1;
-    private static final byte POSITION = 2;
-    private static final byte STATE = 3;
+    private static final byte PREPARE = 1;
+    private static final byte PROMISE = 2;
+    private static final byte INSTALL_SNAPSHOT = 3;
     private static final byte COMMAND = 4;
     private static final byte ACCEPTED = 5;
-    private static final byte BEGIN = 6;
+    private static final byte BEGIN_EPOCH = 6;
     private static final byte ECHO = 7;
     /**
      * Number of ticks without progress that triggers a new election. It exceeds the duration of an election that waits
      * for all members.
      */
-    private static final int QUIET_MAX = 4;
-    private static final int PART = 256 * 1024;
+    private static final int MAX_IDLE_TICKS = 4;
+    private static final int CHUNK_BYTES = 256 * 1024;
     private static final String OTHER_VERSION = "incompatible library version (different message format) at ";
 
-    private final MergeRule rule;
-    private final Outlet outlet;
+    private final PartitionPolicy policy;
+    private final MessageSender sender;
     private final LongSupplier random;
     /** Random id of this replica, valid for the lifetime of its process. */
     private final long id;
-    private final Submissions submissions;
+    private final SubmissionTracker submissions;
 
-    private final CommonState state;
+    private final ReplicatedLog state;
     private Epoch epoch = Epoch.NONE;
-    private Founders founders = Founders.NONE;
+    private VoterSet voters = VoterSet.NONE;
     private long promised;
-    private long lastCalled;
+    private long lastProposed;
     /** Whether this replica has started an election since the last view. */
-    private boolean hasCalled;
+    private boolean hasStartedElection;
     /**
      * Number of elections since the last view. Each extends the timeout, or a snapshot that is slow to write would
      * never be sent.
      */
-    private int meetings;
+    private int elections;
 
     private Member self;
     private List<Member> members = List.of();
     /** The latest election in this view, or {@code null}. */
-    private Meeting meeting;
+    private Election election;
     /** The epoch that the latest election began, or {@code null}. */
-    private Run run;
+    private EpochState epochState;
 
-    ReplicaCore(final StateMachine machine, final MergeRule rule, final Outlet outlet, final LongSupplier random) {
-        this.rule = rule;
-        this.outlet = outlet;
+    ReplicaCore(final StateMachine machine, final PartitionPolicy policy, final MessageSender sender, final LongSupplier random) {
+        this.policy = policy;
+        this.sender = sender;
         this.random = random;
-        state = new CommonState(machine);
+        state = new ReplicatedLog(machine);
         id = random.getAsLong();
-        submissions = new Submissions(id, this::sendCommand);
+        submissions = new SubmissionTracker(id, this::sendCommand);
     }
 
     /** Submits a command, or a no-op if it is {@code null}. */
     Submission submit(final byte[] command) {
         final Submission submission = new Submission(command);
         submissions.add(submission);
-        if (run != null && run.isAtWork()) {
+        if (epochState != null && epochState.isActive()) {
             submissions.sendNew();
         }
         return submission;
@@ -130,134 +130,134 @@ final class ReplicaCore {
     }
 
     /** Fails a command that the group has permanently rejected. */
-    void refuse(final ByteBuffer command, final GatunException reason) {
-        submissions.refuse(Entry.get(command.slice(HEAD, command.limit() - HEAD)).number(), reason);
+    void reject(final ByteBuffer command, final GatunException reason) {
+        submissions.reject(LogEntry.get(command.slice(HEADER_LENGTH, command.limit() - HEADER_LENGTH)).number(), reason);
     }
 
     /** Fails all pending submissions. */
-    void refuseAll(final GatunException reason) {
-        submissions.refuseAll(reason);
+    void rejectAll(final GatunException reason) {
+        submissions.rejectAll(reason);
     }
 
     /** Returns the submissions that have completed or failed since the last call. */
-    List<Submission> takeDone() {
-        return submissions.takeDone();
+    List<Submission> drainCompleted() {
+        return submissions.drainCompleted();
     }
 
-    private void sendCommand(final Entry entry) {
-        final ByteBuffer message = ByteBuffer.allocate(HEAD + entry.length()).putInt(MAGIC).put(COMMAND);
+    private void sendCommand(final LogEntry entry) {
+        final ByteBuffer message = ByteBuffer.allocate(HEADER_LENGTH + entry.length()).putInt(MAGIC).put(COMMAND);
         entry.put(message);
-        outlet.send(message.flip());
+        sender.send(message.flip());
     }
 
     /** Handles a change of the group's membership. */
-    void view(final View view, final Member as) {
+    void view(final View view, final Member localMember) {
         members = view.members();
-        self = as;
-        hasCalled = false;
-        meetings = 0;
-        forget();
+        self = localMember;
+        hasStartedElection = false;
+        elections = 0;
+        clearElection();
         if (members.getFirst().equals(self)) {
-            meet();
+            startElection();
         }
     }
 
     /** Handles the loss of the group. Until the next view, submissions are queued and can be abandoned. */
     void disconnect() {
-        hasCalled = true;
-        forget();
+        hasStartedElection = true;
+        clearElection();
     }
 
-    private void forget() {
-        run = null;
-        meeting = null;
+    private void clearElection() {
+        epochState = null;
+        election = null;
     }
 
-    private ByteBuffer message(final byte kind, final Epoch of, final int length) {
-        return of.put(ByteBuffer.allocate(HEAD + Epoch.LENGTH + length).putInt(MAGIC).put(kind));
+    private ByteBuffer message(final byte kind, final Epoch messageEpoch, final int length) {
+        return messageEpoch.put(ByteBuffer.allocate(HEADER_LENGTH + Epoch.LENGTH + length).putInt(MAGIC).put(kind));
     }
 
     /** Handles a timer tick, which comes a few seconds after the last view or the previous tick. */
-    void remind() {
-        if (meeting == null) {
-            if (!hasCalled) {
-                meet();
+    void onTick() {
+        if (election == null) {
+            if (!hasStartedElection) {
+                startElection();
             }
             return;
         }
-        if (meeting.host.equals(self)) {
-            meeting.remind();
+        if (election.coordinator.equals(self)) {
+            election.onTick();
             decide();
         }
         if (isWaiting()) {
-            outlet.send(message(ECHO, meeting.epoch, 0).flip());
+            sender.send(message(ECHO, election.epoch, 0).flip());
         }
     }
 
     /** Returns whether this replica is waiting for another one to act. */
     private boolean isWaiting() {
-        return run == null ? !meeting.host.equals(self) : !run.isCurrent || run.settled < run.received;
+        return epochState == null ? !election.coordinator.equals(self) : !epochState.isCaughtUp || epochState.committed < epochState.received;
     }
 
     /**
      * Handles this replica's own ECHO, which proves that all earlier messages have been delivered. Timeouts are
      * staggered by member index so that not all members start an election.
      */
-    private void echo() {
-        if (isWaiting() && ++meeting.quiet == QUIET_MAX * meetings + members.indexOf(self)) {
-            meet();
+    private void onEcho() {
+        if (isWaiting() && ++election.idleTicks == MAX_IDLE_TICKS * elections + members.indexOf(self)) {
+            startElection();
         }
     }
 
-    private void meet() {
-        hasCalled = true;
-        lastCalled = Math.max(lastCalled, promised) + 1;
-        outlet.send(message(MEET, new Epoch(lastCalled, random.getAsLong()), 0).flip());
+    private void startElection() {
+        hasStartedElection = true;
+        lastProposed = Math.max(lastProposed, promised) + 1;
+        sender.send(message(PREPARE, new Epoch(lastProposed, random.getAsLong()), 0).flip());
     }
 
     /** Handles the next message from the group. Ignores messages that are not from a replica. */
     void message(final Member from, final ByteBuffer message) {
-        if (message.remaining() < HEAD + Epoch.LENGTH || message.getInt() != MAGIC) {
+        if (message.remaining() < HEADER_LENGTH + Epoch.LENGTH || message.getInt() != MAGIC) {
             return;
         }
         final byte kind = message.get();
         if (kind == COMMAND) {
-            if (run != null) {
-                run.receive(Entry.get(message));
-                tell();
+            if (epochState != null) {
+                epochState.receive(LogEntry.get(message));
+                sendAccepted();
             }
             return;
         }
-        final Epoch of = Epoch.get(message);
-        if (kind == MEET) {
-            met(from, of);
-        } else if (meeting != null && of.equals(meeting.epoch)) {
-            if (kind == POSITION) {
-                position(from, Position.get(message));
-            } else if (kind == BEGIN && from.equals(meeting.host)) {
-                begin(Position.get(message), new Member(message.getInt(), message.getInt()));
-            } else if (kind == ACCEPTED && run != null) {
-                accepted(from, message.getLong(), message.getLong());
-            } else if (kind == STATE && run != null) {
-                meeting.quiet = 0;
-                part(message);
+        final Epoch messageEpoch = Epoch.get(message);
+        if (kind == PREPARE) {
+            onPrepare(from, messageEpoch);
+        } else if (election != null && messageEpoch.equals(election.epoch)) {
+            if (kind == PROMISE) {
+                position(from, LogPosition.get(message));
+            } else if (kind == BEGIN_EPOCH && from.equals(election.coordinator)) {
+                onBeginEpoch(LogPosition.get(message), new Member(message.getInt(), message.getInt()));
+            } else if (kind == ACCEPTED && epochState != null) {
+                onAccepted(from, message.getLong(), message.getLong());
+            } else if (kind == INSTALL_SNAPSHOT && epochState != null) {
+                election.idleTicks = 0;
+                onSnapshotChunk(message);
             } else if (kind == ECHO && from.equals(self)) {
-                echo();
+                onEcho();
             }
         }
     }
 
-    private void met(final Member from, final Epoch of) {
+    private void onPrepare(final Member from, final Epoch messageEpoch) {
         // An election that was restarted immediately because its number was too low does not extend the timeout.
-        meetings += meeting == null || run != null || meeting.quiet > 0 ? 1 : 0;
-        run = null;
-        meeting = new Meeting(of, from, members, rule);
-        final Position position = new Position(promised, epoch, state.length(), founders);
-        promised = Math.max(promised, of.number());
-        outlet.send(position.put(message(POSITION, of, position.length())).flip());
+        elections += election == null || epochState != null || election.idleTicks > 0 ? 1 : 0;
+        epochState = null;
+        election = new Election(messageEpoch, from, members, policy);
+        final LogPosition position = new LogPosition(promised, epoch, state.length(), voters);
+        promised = Math.max(promised, messageEpoch.number());
+        sender.send(position.put(message(PROMISE, messageEpoch, position.length())).flip());
     }
 
-    private void position(final Member from, final Position position) {
+    private void position(final Member from, final LogPosition position) {
         if (position == null) {
             if (epoch.equals(Epoch.NONE)) {
                 throw new IllegalStateException(OTHER_VERSION + from);
@@ -265,23 +265,23 @@ final class ReplicaCore {
             // The sender will detect the version mismatch itself.
             return;
         }
-        meeting.put(from, position);
-        if (run != null && place(from, position) && run.leader.equals(self)) {
-            sendState();
+        election.put(from, position);
+        if (epochState != null && checkPosition(from, position) && epochState.leader.equals(self)) {
+            sendSnapshot();
         }
-        if (meeting.host.equals(self)) {
-            preside(position);
+        if (election.coordinator.equals(self)) {
+            coordinate(position);
         }
     }
 
-    private void preside(final Position latest) {
-        if (latest.promised() >= meeting.epoch.number()) {
+    private void coordinate(final LogPosition latest) {
+        if (latest.promised() >= election.epoch.number()) {
             // The member has promised to reject this epoch, so a higher one is needed. Restart only once for all such
             // members, or elections would multiply.
-            lastCalled = Math.max(lastCalled, latest.promised());
-            if (!meeting.isRepeated) {
-                meeting.isRepeated = true;
-                meet();
+            lastProposed = Math.max(lastProposed, latest.promised());
+            if (!election.isRestarted) {
+                election.isRestarted = true;
+                startElection();
             }
         } else {
             decide();
@@ -289,32 +289,32 @@ final class ReplicaCore {
     }
 
     private void decide() {
-        if (!meeting.isSaid && !meeting.isRepeated && meeting.isDecided()) {
-            meeting.isSaid = true;
-            final Member leader = meeting.leader();
-            final Position start = meeting.start();
-            outlet.send(start.put(message(BEGIN, meeting.epoch, start.length() + 2 * Integer.BYTES))
+        if (!election.isAnnounced && !election.isRestarted && election.isDecided()) {
+            election.isAnnounced = true;
+            final Member leader = election.leader();
+            final LogPosition start = election.start();
+            sender.send(start.put(message(BEGIN_EPOCH, election.epoch, start.length() + 2 * Integer.BYTES))
                 .putInt(leader.nodeId()).putInt(leader.pid()).flip());
         }
     }
 
-    private void begin(final Position start, final Member leader) {
+    private void onBeginEpoch(final LogPosition start, final Member leader) {
         if (start == null) {
-            throw new IllegalStateException(OTHER_VERSION + meeting.host);
+            throw new IllegalStateException(OTHER_VERSION + election.coordinator);
         }
-        final boolean isExclusive = rule.needed() > rule.nodes() / 2;
-        if (start.founders().areExclusive() != isExclusive) {
+        final boolean isExclusive = policy.quorumSize() > policy.voterCount() / 2;
+        if (start.voters().requiresMajority() != isExclusive) {
             throw new IllegalStateException("partition policy differs from that of " + leader
                 + ": one of the policies allows two partitions to make progress");
         }
-        meeting.quiet = 0;
-        run = new Run(meeting, leader, start);
+        election.idleTicks = 0;
+        epochState = new EpochState(election, leader, start);
         boolean isAnyoneBehind = false;
-        for (final Map.Entry<Member, Position> one : meeting.positions().entrySet()) {
-            isAnyoneBehind |= place(one.getKey(), one.getValue());
+        for (final Map.Entry<Member, LogPosition> one : election.positions().entrySet()) {
+            isAnyoneBehind |= checkPosition(one.getKey(), one.getValue());
         }
         if (isAnyoneBehind && leader.equals(self)) {
-            sendState();
+            sendSnapshot();
         }
     }
 
@@ -324,117 +324,117 @@ final class ReplicaCore {
      *
      * @return true if the member needs the leader's snapshot
      */
-    private boolean place(final Member member, final Position position) {
-        if (position.promised() >= run.epoch.number()) {
+    private boolean checkPosition(final Member member, final LogPosition position) {
+        if (position.promised() >= epochState.epoch.number()) {
             return false;
         }
-        final boolean isCurrent = position.isAt(run.start);
+        final boolean isCurrent = position.isAt(epochState.start);
         if (member.equals(self)) {
-            run.isPlaced = true;
+            epochState.isPositionChecked = true;
             if (isCurrent) {
-                adopt();
+                joinEpoch();
             }
         }
         return !isCurrent;
     }
 
     /** Joins the epoch once this replica has everything accepted before it, and appends the entries buffered since. */
-    private void adopt() {
-        run.isCurrent = true;
-        epoch = run.epoch;
-        founders = run.start.founders();
-        state.accept(run.held);
-        run.held.clear();
+    private void joinEpoch() {
+        epochState.isCaughtUp = true;
+        epoch = epochState.epoch;
+        voters = epochState.start.voters();
+        state.accept(epochState.buffered);
+        epochState.buffered.clear();
         apply();
-        tell();
+        sendAccepted();
     }
 
     /**
      * Announces how many entries this replica has accepted, which for the leader is all that it has received. At most
      * one such message is in flight.
      */
-    private void tell() {
-        if (!run.isCurrent || run.isTelling) {
+    private void sendAccepted() {
+        if (!epochState.isCaughtUp || epochState.isAnnouncementInFlight) {
             return;
         }
-        final boolean isLeading = run.leader.equals(self) && run.isAtWork();
-        final long count = isLeading ? run.received : run.accepted;
-        if (count > run.told) {
-            run.told = count;
-            run.isTelling = true;
-            outlet.send(message(ACCEPTED, run.epoch, 2 * Long.BYTES).putLong(count)
-                .putLong(isLeading ? run.receivedSum : 0).flip());
+        final boolean isLeading = epochState.leader.equals(self) && epochState.isActive();
+        final long count = isLeading ? epochState.received : epochState.accepted;
+        if (count > epochState.announced) {
+            epochState.announced = count;
+            epochState.isAnnouncementInFlight = true;
+            sender.send(message(ACCEPTED, epochState.epoch, 2 * Long.BYTES).putLong(count)
+                .putLong(isLeading ? epochState.receivedChecksum : 0).flip());
         }
     }
 
-    private void accepted(final Member from, final long count, final long sum) {
-        if (from.nodeId() == self.nodeId() && !meeting.positions().containsKey(self)) {
+    private void onAccepted(final Member from, final long count, final long checksum) {
+        if (from.nodeId() == self.nodeId() && !election.positions().containsKey(self)) {
             // Another replica votes for this node, and this one may never receive what that one has accepted.
             epoch = Epoch.NONE;
-            founders = Founders.NONE;
+            voters = VoterSet.NONE;
         }
-        if (from.equals(run.leader) && count > run.accepted) {
-            final List<Entry> entries = run.accept(count, sum);
+        if (from.equals(epochState.leader) && count > epochState.accepted) {
+            final List<LogEntry> entries = epochState.accept(count, checksum);
             if (entries == null) {
-                beginAnew();
+                restartElection();
                 return;
             }
-            if (run.isCurrent) {
+            if (epochState.isCaughtUp) {
                 state.accept(entries);
             } else {
-                run.held.addAll(entries);
+                epochState.buffered.addAll(entries);
             }
         }
         if (from.equals(self)) {
-            run.isTelling = false;
+            epochState.isAnnouncementInFlight = false;
         }
-        final boolean wasAtWork = run.isAtWork();
-        if (run.settle(from, count)) {
-            meeting.quiet = 0;
+        final boolean wasActive = epochState.isActive();
+        if (epochState.recordAccepted(from, count)) {
+            election.idleTicks = 0;
             apply();
-            if (!wasAtWork) {
-                submissions.sendAgain();
+            if (!wasActive) {
+                submissions.resend();
                 submissions.sendNew();
             }
         }
-        tell();
+        sendAccepted();
     }
 
     private void apply() {
-        if (run.isCurrent && run.isAtWork()) {
-            state.apply(run.start.index() + run.settled, entry -> {
+        if (epochState.isCaughtUp && epochState.isActive()) {
+            state.apply(epochState.start.index() + epochState.committed, entry -> {
                 if (entry.replica() == id) {
-                    submissions.answer(entry.number(), state.answers());
+                    submissions.completeIfApplied(entry.number(), state.results());
                 }
             });
         }
     }
 
-    private void sendState() {
-        final byte[] bytes = state.write();
+    private void sendSnapshot() {
+        final byte[] bytes = state.snapshot();
         final long transfer = random.getAsLong();
-        final List<ByteBuffer> parts = new ArrayList<>();
-        for (int offset = 0; offset < bytes.length; offset += PART) {
-            final int length = Math.min(PART, bytes.length - offset);
-            parts.add(message(STATE, run.epoch, Long.BYTES + 2 * Integer.BYTES + length)
+        final List<ByteBuffer> chunks = new ArrayList<>();
+        for (int offset = 0; offset < bytes.length; offset += CHUNK_BYTES) {
+            final int length = Math.min(CHUNK_BYTES, bytes.length - offset);
+            chunks.add(message(INSTALL_SNAPSHOT, epochState.epoch, Long.BYTES + 2 * Integer.BYTES + length)
                 .putLong(transfer).putInt(offset).putInt(bytes.length).put(bytes, offset, length).flip());
         }
-        outlet.sendParts(parts);
+        sender.sendChunks(chunks);
     }
 
-    private void part(final ByteBuffer message) {
-        if (run.isCurrent || !run.isPlaced) {
+    private void onSnapshotChunk(final ByteBuffer message) {
+        if (epochState.isCaughtUp || !epochState.isPositionChecked) {
             return;
         }
         final long transfer = message.getLong();
         final int offset = message.getInt();
         final int length = message.getInt();
-        final ByteArrayOutputStream bytes = run.transfers.computeIfAbsent(transfer, key -> new ByteArrayOutputStream());
+        final ByteArrayOutputStream bytes = epochState.transfers.computeIfAbsent(transfer, key -> new ByteArrayOutputStream());
         // Skip a transfer that began before this replica's position was known. Another will follow.
         if (bytes.size() == offset) {
             bytes.write(message.array(), message.arrayOffset() + message.position(), message.remaining());
             if (bytes.size() == length) {
-                run.transfers.clear();
+                epochState.transfers.clear();
                 install(bytes.toByteArray());
             }
         }
@@ -442,18 +442,18 @@ final class ReplicaCore {
 
     private void install(final byte[] bytes) {
         // The snapshot may already include entries of this epoch.
-        if (!state.read(bytes, run.start.index() + run.held.size())) {
-            beginAnew();
+        if (!state.restore(bytes, epochState.start.index() + epochState.buffered.size())) {
+            restartElection();
             return;
         }
-        run.held.subList(0, (int)(state.length() - run.start.index())).clear();
-        submissions.answerAll(state.answers());
-        adopt();
+        epochState.buffered.subList(0, (int)(state.length() - epochState.start.index())).clear();
+        submissions.completeAllApplied(state.results());
+        joinEpoch();
     }
 
     /** Starts a new election because this replica lacks entries that the leader has. Others may lack them too. */
-    private void beginAnew() {
-        forget();
-        meet();
+    private void restartElection() {
+        clearElection();
+        startElection();
     }
 }

@@ -5,14 +5,14 @@ import org.gatun.GatunException;
 
 /** A command submitted by this process, and its outcome. */
 final class Submission {
-    /** The command, or {@code null} for a read; see {@link Entry#command}. */
+    /** The command, or {@code null} for a read; see {@link LogEntry#command}. */
     final byte[] command;
     /** Sequence number, assigned when the command is first sent. Replicas apply commands in this order. */
     long number;
     /** The state machine's result, or {@code null} until the command has been applied. */
-    byte[] answer;
+    byte[] response;
     /** The reason why the command failed, or {@code null}. */
-    GatunException refusal;
+    GatunException failure;
     /** The future that the caller waits on. The protocol core never touches it. */
     final CompletableFuture<byte[]> result = new CompletableFuture<>();
 
@@ -21,11 +21,11 @@ final class Submission {
     }
 
     /** Completes the future with the result or the failure. */
-    void tell() {
-        if (refusal == null) {
-            result.complete(answer);
+    void complete() {
+        if (failure == null) {
+            result.complete(response);
         } else {
-            result.completeExceptionally(refusal);
+            result.completeExceptionally(failure);
         }
     }
 }

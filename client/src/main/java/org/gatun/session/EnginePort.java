@@ -40,7 +40,7 @@ public interface EnginePort extends AutoCloseable {
     VoteQuorumInfo votes() throws CsException;
 
     /** Returns whether the engine has stopped for good, which applies only to an embedded engine. */
-    default boolean isOver() {
+    default boolean isTerminated() {
         return false;
     }
 

@@ -12,25 +12,25 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.gatun.GatunException;
 import org.gatun.ipc.message.CsError;
-import org.gatun.replica.Events;
+import org.gatun.replica.ListenerDispatcher;
 
 /**
  * Drives a session's subscriptions and calls their listeners, either on its own thread or on the threads that poll it,
  * one at a time. Thread-safe.
  */
-final class EventLoop implements Events {
+final class EventLoop implements ListenerDispatcher {
     private static final long FOREVER_NS = TimeUnit.DAYS.toNanos(365);
     /**
      * Interval in milliseconds for checking whether another thread has stopped polling, or whether a subscription can
      * reconnect.
      */
-    private static final int STEP_MS = 20;
+    private static final int RECHECK_INTERVAL_MS = 20;
     /**
      * Interval at which a thread that waits for events checks for interruption, since the wait itself is not
      * interruptible.
      */
-    private static final long INTERRUPT_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long ROOM_NS = TimeUnit.MICROSECONDS.toNanos(50);
+    private static final long INTERRUPT_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long HANDOVER_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private final EnginePort engine;
     private final List<Subscription<?>> subscriptions = new CopyOnWriteArrayList<>();
@@ -62,13 +62,13 @@ final class EventLoop implements Events {
     private void run() {
         driver.set(Thread.currentThread());
         try {
-            turn(System.nanoTime() + FOREVER_NS, () -> false);
+            dispatchUntil(System.nanoTime() + FOREVER_NS, () -> false);
         } finally {
             if (!isClosed) {
                 // Without this thread, no listener would ever be called again.
                 close();
             }
-            leave();
+            release();
         }
     }
 
@@ -85,8 +85,8 @@ final class EventLoop implements Events {
         return driver.get() == Thread.currentThread();
     }
 
-    private void enter() {
-        checkListener();
+    private void acquireForPolling() {
+        checkNotInListener();
         final Thread self = Thread.currentThread();
         final Thread other = poller.compareAndExchange(null, self);
         if (other != null) {
@@ -95,19 +95,19 @@ final class EventLoop implements Events {
         }
         while (!driver.compareAndSet(null, self)) {
             engine.wakeup();
-            LockSupport.parkNanos(ROOM_NS);
+            LockSupport.parkNanos(HANDOVER_PARK_NS);
         }
     }
 
     @Override
-    public void checkListener() {
+    public void checkNotInListener() {
         if (isDriver()) {
             throw new IllegalStateException("blocking call from a listener would deadlock: thread="
                 + Thread.currentThread().getName());
         }
     }
 
-    private void leave() {
+    private void release() {
         driver.set(null);
         closeEngine();
     }
@@ -128,15 +128,15 @@ final class EventLoop implements Events {
                 + Thread.currentThread().getName());
         }
         final long deadlineNs = System.nanoTime() + Math.min(timeoutNs, FOREVER_NS);
-        enter();
+        acquireForPolling();
         try {
             if (isClosed) {
                 throw new GatunException("closed", CsError.BAD_HANDLE);
             }
-            return turn(deadlineNs, () -> isWoken.getAndSet(false));
+            return dispatchUntil(deadlineNs, () -> isWoken.getAndSet(false));
         } finally {
             poller.set(null);
-            leave();
+            release();
         }
     }
 
@@ -151,16 +151,16 @@ final class EventLoop implements Events {
      *
      * @return the number of events in the last pass
      */
-    private int turn(final long deadlineNs, final BooleanSupplier isDone) {
+    private int dispatchUntil(final long deadlineNs, final BooleanSupplier isDone) {
         while (true) {
             int events = 0;
-            boolean isAway = false;
+            boolean isDisconnected = false;
             for (final Subscription<?> subscription : subscriptions) {
                 events += step(subscription, 0);
-                isAway |= subscription.isAway();
+                isDisconnected |= subscription.isDisconnected();
             }
             if (events == 0) {
-                closeWithEngine();
+                closeIfEngineTerminated();
             }
             final long remainingNs = deadlineNs - System.nanoTime();
             if (isClosed || events > 0 && !hasThread || isDone.getAsBoolean() || remainingNs <= 0) {
@@ -169,14 +169,14 @@ final class EventLoop implements Events {
             if (events == 0) {
                 // Round up to avoid spinning during the last millisecond.
                 final int waitMs = (int)Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(remainingNs) + 1);
-                engine.await(isAway ? Math.min(STEP_MS, waitMs) : waitMs);
+                engine.await(isDisconnected ? Math.min(RECHECK_INTERVAL_MS, waitMs) : waitMs);
             }
         }
     }
 
     /** Closes the loop if the engine has stopped for good. Called when there are no more events. */
-    private void closeWithEngine() {
-        if (engine.isOver()) {
+    private void closeIfEngineTerminated() {
+        if (engine.isTerminated()) {
             close();
         }
     }
@@ -193,7 +193,7 @@ final class EventLoop implements Events {
             return subscription.step(timeoutMs);
         } catch (final Throwable e) {
             report(e);
-            subscription.failed(e);
+            subscription.onListenerFailure(e);
             return 1;
         }
     }
@@ -208,7 +208,7 @@ final class EventLoop implements Events {
     }
 
     /** Wakes the threads that wait for a state change. */
-    void changed() {
+    void signalChange() {
         synchronized (changes) {
             changes.notifyAll();
         }
@@ -244,8 +244,8 @@ final class EventLoop implements Events {
             if (System.nanoTime() - deadlineNs > 0) {
                 return false;
             }
-            if (step(subscription, STEP_MS) == 0 && subscription.isAway()) {
-                closeWithEngine();
+            if (step(subscription, RECHECK_INTERVAL_MS) == 0 && subscription.isDisconnected()) {
+                closeIfEngineTerminated();
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
             }
         }
@@ -257,7 +257,7 @@ final class EventLoop implements Events {
      * not be called from a listener.
      */
     boolean await(final BooleanSupplier isDone, final long timeoutNs) {
-        checkListener();
+        checkNotInListener();
         final long deadlineNs = System.nanoTime() + Math.min(timeoutNs, FOREVER_NS);
         while (!isDone.getAsBoolean()) {
             checkInterrupt();
@@ -267,13 +267,13 @@ final class EventLoop implements Events {
             }
             if (hasThread || poller.get() != null || !driver.compareAndSet(null, Thread.currentThread())) {
                 awaitChange(isDone, hasThread
-                    ? remainingNs : Math.min(remainingNs, TimeUnit.MILLISECONDS.toNanos(STEP_MS)));
+                    ? remainingNs : Math.min(remainingNs, TimeUnit.MILLISECONDS.toNanos(RECHECK_INTERVAL_MS)));
             } else {
                 try {
-                    turn(System.nanoTime() + Math.min(remainingNs, INTERRUPT_NS),
+                    dispatchUntil(System.nanoTime() + Math.min(remainingNs, INTERRUPT_CHECK_NS),
                         () -> isDone.getAsBoolean() || poller.get() != null);
                 } finally {
-                    leave();
+                    release();
                 }
             }
         }
@@ -283,7 +283,7 @@ final class EventLoop implements Events {
     @Override
     public void pollFor(final CompletableFuture<?> event, final long timeoutNs) {
         if (!hasThread) {
-            event.whenComplete((value, failure) -> changed());
+            event.whenComplete((value, failure) -> signalChange());
             await(event::isDone, timeoutNs);
         }
     }
@@ -299,18 +299,18 @@ final class EventLoop implements Events {
      *
      * @throws IllegalStateException if called from a listener
      */
-    <T> T askWithEvents(final Supplier<T> question) {
-        checkListener();
+    <T> T callWhileDispatching(final Supplier<T> request) {
+        checkNotInListener();
         if (hasThread) {
-            return question.get();
+            return request.get();
         }
-        final CompletableFuture<T> answer = CompletableFuture.supplyAsync(question,
-            asking -> Thread.ofPlatform().name("gatun-question").daemon().start(asking));
-        answer.whenComplete((value, failure) -> changed());
+        final CompletableFuture<T> response = CompletableFuture.supplyAsync(request,
+            task -> Thread.ofPlatform().name("gatun-question").daemon().start(task));
+        response.whenComplete((value, failure) -> signalChange());
         // A closed loop has no events that the engine could be waiting on.
-        await(() -> answer.isDone() || isClosed, Long.MAX_VALUE);
+        await(() -> response.isDone() || isClosed, Long.MAX_VALUE);
         try {
-            return answer.join();
+            return response.join();
         } catch (final CompletionException e) {
             throw e.getCause() instanceof final GatunException failure ? failure : e;
         }
@@ -336,7 +336,7 @@ final class EventLoop implements Events {
     }
 
     boolean isClosed() {
-        return isClosed || engine.isOver();
+        return isClosed || engine.isTerminated();
     }
 
     /**
@@ -354,7 +354,7 @@ final class EventLoop implements Events {
     void close() {
         isClosed = true;
         subscriptions.forEach(subscription -> subscription.end(null));
-        changed();
+        signalChange();
         closeEngine();
     }
 }

@@ -1,7 +1,7 @@
 package org.gatun.session;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.Delivery;
+import org.gatun.DeliveryGuarantee;
 import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
@@ -26,7 +26,7 @@ public interface GroupPort extends EventPort {
      *
      * @return OK, or an error; after TRY_AGAIN or INTERRUPT nothing was sent and the call can be retried
      */
-    CsError multicast(Delivery delivery, MemorySegment message, long offset, int length);
+    CsError multicast(DeliveryGuarantee delivery, MemorySegment message, long offset, int length);
 
     /** Returns whether the engine is still connected, as far as is known without a request. */
     boolean isConnected();

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import org.gatun.Delivery;
+import org.gatun.DeliveryGuarantee;
 import org.gatun.Gap;
 import org.gatun.GatunException;
 import org.gatun.Group;
@@ -33,8 +33,8 @@ import org.gatun.ipc.message.RingId;
 final class JoinedGroup extends Subscription<GroupPort> implements Group {
     private static final int PID = (int)ProcessHandle.current().pid();
     /** Initial backoff under backpressure, which ends either at the next token visit or much later. */
-    private static final long PAUSE_MIN_NS = TimeUnit.MICROSECONDS.toNanos(20);
-    private static final long PAUSE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long MIN_BACKOFF_NS = TimeUnit.MICROSECONDS.toNanos(20);
+    private static final long MAX_BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** The cmap key that reports whether all engines of the ring support safe delivery. C corosync has no such key. */
     private static final String SAFE_DELIVERY = "runtime.safe_delivery";
@@ -45,7 +45,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     private final Keys keys;
     private final QuorumWatch quorum;
     private final String name;
-    private final Delivery asked;
+    private final DeliveryGuarantee requestedGuarantee;
     private final GroupListener listener;
     /** Serializes requests, since a port accepts them from one thread at a time. */
     private final ReentrantLock requests = new ReentrantLock();
@@ -57,25 +57,25 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     /** The last ring that the engine reported to this membership. Confined to the loop thread, as is the next field. */
     private RingId ring;
     /** The membership changes accumulated during the current ring change, or {@code null}. */
-    private Change change;
+    private PendingChange change;
     private volatile Member self;
     private volatile View view;
     /** The ring of the last view. */
     private volatile RingId viewRing;
 
     JoinedGroup(final EventLoop loop, final Keys keys, final QuorumWatch quorum, final String name,
-        final Delivery asked, final GroupListener listener) {
+        final DeliveryGuarantee requestedGuarantee, final GroupListener listener) {
         super(loop);
         this.keys = keys;
         this.quorum = quorum;
         this.name = name;
-        this.asked = asked;
+        this.requestedGuarantee = requestedGuarantee;
         this.listener = listener;
     }
 
     @Override
     GroupPort open(final EnginePort engine) throws CsException {
-        final GroupPort group = engine.openGroup(new Events());
+        final GroupPort group = engine.openGroup(new CpgHandler());
         try {
             self = new Member(group.localNodeId(), PID);
             ring = null;
@@ -95,7 +95,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         }
     }
 
-    private final class Events implements CpgListener {
+    private final class CpgHandler implements CpgListener {
         @Override
         public void deliver(final int nodeId, final int pid, final MemorySegment message, final long offset,
             final int length) {
@@ -114,11 +114,11 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         public void configurationChange(final List<CpgMember> members, final List<CpgMember> left,
             final List<CpgMember> joined) {
             if (change == null) {
-                change = new Change();
+                change = new PendingChange();
             }
             change.add(members, left, joined);
-            if (!change.isOfRing && ring != null) {
-                tellChange();
+            if (!change.isRingChange && ring != null) {
+                notifyView();
             }
         }
 
@@ -127,11 +127,11 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         public void totemConfigurationChange(final int ringNodeId, final long ringSequence, final int[] nodeIds) {
             ring = new RingId(ringNodeId, ringSequence);
             if (change != null) {
-                tellChange();
+                notifyView();
             } else if (isReady()) {
                 quorum.await(ring);
                 viewRing = ring;
-                tellQuorum();
+                notifyQuorum();
             }
         }
     }
@@ -140,17 +140,17 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
      * The membership changes since the last view. The engine reports a ring change in two steps: first the members that
      * left, then those that joined.
      */
-    private static final class Change {
+    private static final class PendingChange {
         private final Map<Member, CpgReason> reasons = new HashMap<>();
-        private final Set<Member> came = new HashSet<>();
-        private final Set<Member> went = new HashSet<>();
+        private final Set<Member> joinedMembers = new HashSet<>();
+        private final Set<Member> leftMembers = new HashSet<>();
         private List<Member> members;
-        private boolean isOfRing;
+        private boolean isRingChange;
 
         private void add(final List<CpgMember> now, final List<CpgMember> left, final List<CpgMember> joined) {
-            members = now.stream().map(Change::member).sorted().toList();
-            left.forEach(record -> add(record, went));
-            joined.forEach(record -> add(record, came));
+            members = now.stream().map(PendingChange::member).sorted().toList();
+            left.forEach(record -> add(record, leftMembers));
+            joined.forEach(record -> add(record, joinedMembers));
         }
 
         private void add(final CpgMember record, final Set<Member> changed) {
@@ -158,7 +158,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
             if (record.reason() != CpgReason.UNDEFINED) {
                 reasons.put(member(record), record.reason());
             }
-            isOfRing |= RING_REASONS.contains(record.reason());
+            isRingChange |= RING_REASONS.contains(record.reason());
         }
 
         private static Member member(final CpgMember record) {
@@ -166,13 +166,13 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         }
 
         private View view(final boolean isQuorate) {
-            return new View(members, members.stream().filter(came::contains).toList(),
-                went.stream().sorted().toList(), reasons, Optional.empty(), isQuorate);
+            return new View(members, members.stream().filter(joinedMembers::contains).toList(),
+                leftMembers.stream().sorted().toList(), reasons, Optional.empty(), isQuorate);
         }
     }
 
-    private void tellChange() {
-        final Change told = change;
+    private void notifyView() {
+        final PendingChange reported = change;
         change = null;
         quorum.await(ring);
         if (isEnded()) {
@@ -180,9 +180,9 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         }
         final boolean isQuorate = quorum.isQuorate(ring);
         final boolean isFirst = view == null;
-        view = isFirst || isReady() ? told.view(isQuorate) : afterGap(view, told.members, isQuorate);
+        view = isFirst || isReady() ? reported.view(isQuorate) : afterGap(view, reported.members, isQuorate);
         viewRing = ring;
-        tellState(() -> {
+        deliverState(() -> {
             if (isFirst) {
                 listener.onJoin(this);
             }
@@ -197,7 +197,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
      *
      * @return true if the listener was notified
      */
-    private boolean tellQuorum() {
+    private boolean notifyQuorum() {
         if (isEnded() || quorum.isQuorate(ring) == view.isQuorate()) {
             return false;
         }
@@ -210,7 +210,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     @Override
     int dispatch(final GroupPort group, final int timeoutMs) {
         final int events = super.dispatch(group, timeoutMs);
-        return events >= 0 && isReady() && change == null && tellQuorum() ? events + 1 : events;
+        return events >= 0 && isReady() && change == null && notifyQuorum() ? events + 1 : events;
     }
 
     private static View withQuorum(final View last, final boolean isQuorate) {
@@ -243,7 +243,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     }
 
     @Override
-    void lost() {
+    void onDisconnected() {
         lostNs = System.nanoTime();
         if (!isEnded()) {
             listener.onDisconnect();
@@ -261,18 +261,18 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     }
 
     @Override
-    public Delivery delivery() {
-        return asked == Delivery.SAFE && keys.get(SAFE_DELIVERY).filter(value -> value.asLong() == 1).isPresent()
-            ? Delivery.SAFE : Delivery.AGREED;
+    public DeliveryGuarantee deliveryGuarantee() {
+        return requestedGuarantee == DeliveryGuarantee.SAFE && keys.get(SAFE_DELIVERY).filter(value -> value.asLong() == 1).isPresent()
+            ? DeliveryGuarantee.SAFE : DeliveryGuarantee.AGREED;
     }
 
     @Override
     public View view() {
-        final View told = view;
+        final View reported = view;
         final GroupPort group = port();
-        final boolean mayWork = group != null && isReady()
+        final boolean isConfirmedQuorate = group != null && isReady()
             && (isInListener() || group.isConnected() && quorum.isStillQuorate(viewRing));
-        return told.isQuorate() && !mayWork ? withQuorum(told, false) : told;
+        return reported.isQuorate() && !isConfirmedQuorate ? withQuorum(reported, false) : reported;
     }
 
     @Override
@@ -290,12 +290,12 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
             if (group == null || !isReady()) {
                 return false;
             }
-            final CsError error = group.multicast(asked, message, 0, (int)message.byteSize());
+            final CsError error = group.multicast(requestedGuarantee, message, 0, (int)message.byteSize());
             if (error == CsError.OK) {
                 sent++;
                 return true;
             }
-            if (PASSING.contains(error)) {
+            if (RETRIABLE_ERRORS.contains(error)) {
                 return false;
             }
             throw new GatunException("send to group " + name + ": length=" + message.byteSize(), error);
@@ -307,15 +307,15 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     @Override
     public void send(final ByteBuffer message) {
         final MemorySegment bytes = MemorySegment.ofBuffer(message);
-        long pauseNs = PAUSE_MIN_NS;
+        long backoffNs = MIN_BACKOFF_NS;
         while (!offer(bytes)) {
             EventLoop.checkInterrupt();
             final GroupPort group = port();
             if (loop().dependsOnCaller() && (group == null || !group.isConnected())) {
                 throw new GatunException("send to group " + name + ": disconnected from the engine", CsError.LIBRARY);
             }
-            LockSupport.parkNanos(pauseNs);
-            pauseNs = Math.min(2 * pauseNs, PAUSE_MAX_NS);
+            LockSupport.parkNanos(backoffNs);
+            backoffNs = Math.min(2 * backoffNs, MAX_BACKOFF_NS);
         }
     }
 

@@ -19,9 +19,9 @@ import org.gatun.ipc.message.CsError;
 final class KeyWatch extends Subscription<KeysPort> implements Watch {
     private final String prefix;
     private final KeyWatcher watcher;
-    private final Map<String, CmapValue> told = new TreeMap<>();
+    private final Map<String, CmapValue> reported = new TreeMap<>();
     /** The snapshot being read, while concurrent changes are still being merged into it. Otherwise {@code null}. */
-    private Map<String, CmapValue> found;
+    private Map<String, CmapValue> snapshot;
 
     KeyWatch(final EventLoop loop, final String prefix, final KeyWatcher watcher) {
         super(loop);
@@ -31,7 +31,7 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
 
     @Override
     KeysPort open(final EnginePort engine) throws CsException {
-        return engine.openKeys(this::changed);
+        return engine.openKeys(this::onChange);
     }
 
     /**
@@ -40,17 +40,17 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
      */
     @Override
     void opened(final KeysPort keys) throws CsException {
-        found = new TreeMap<>();
+        snapshot = new TreeMap<>();
         keys.track(prefix);
-        found.putAll(read(keys, prefix));
+        snapshot.putAll(read(keys, prefix));
         while (keys.dispatch(Integer.MAX_VALUE, 0) > 0) {
             // The change handler merges these events into the snapshot.
         }
-        final Map<String, CmapValue> now = found;
-        found = null;
-        final TreeSet<String> all = new TreeSet<>(told.keySet());
+        final Map<String, CmapValue> now = snapshot;
+        snapshot = null;
+        final TreeSet<String> all = new TreeSet<>(reported.keySet());
         all.addAll(now.keySet());
-        tellState(() -> all.forEach(key -> tell(key, now.get(key))));
+        deliverState(() -> all.forEach(key -> notifyIfChanged(key, now.get(key))));
     }
 
     /** Returns all keys with the given prefix, and their values. */
@@ -69,20 +69,20 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
         return values;
     }
 
-    private void changed(final CmapListener.Change change, final String key, final CmapValue newValue,
+    private void onChange(final CmapListener.Change change, final String key, final CmapValue newValue,
         final CmapValue oldValue) {
         final CmapValue value = change == CmapListener.Change.DELETED ? null : newValue;
-        if (found == null) {
-            tell(key, value);
+        if (snapshot == null) {
+            notifyIfChanged(key, value);
         } else if (value == null) {
-            found.remove(key);
+            snapshot.remove(key);
         } else {
-            found.put(key, value);
+            snapshot.put(key, value);
         }
     }
 
-    private void tell(final String key, final CmapValue value) {
-        final CmapValue before = value == null ? told.remove(key) : told.put(key, value);
+    private void notifyIfChanged(final String key, final CmapValue value) {
+        final CmapValue before = value == null ? reported.remove(key) : reported.put(key, value);
         if (!isEnded() && (value == null ? before != null : !value.equals(before))) {
             watcher.onKey(new KeyChange(key, Optional.ofNullable(value)));
         }
@@ -90,7 +90,7 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
 
     /** Reports nothing, because most keys will be unchanged when the engine is back. */
     @Override
-    void lost() {
+    void onDisconnected() {
     }
 
     @Override

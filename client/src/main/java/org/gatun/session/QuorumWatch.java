@@ -22,7 +22,7 @@ class QuorumWatch extends Subscription<EventPort> implements Watch {
      * How long to wait for a ring's quorum state. Counting votes takes a few token rotations. With a quorum device it
      * may take longer, and groups are then notified later.
      */
-    private static final long VERDICT_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long QUORUM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int STEP_MS = 1;
     /**
      * Number of rings whose quorum state is remembered for listeners that lag behind. Older rings count as not quorate.
@@ -36,7 +36,7 @@ class QuorumWatch extends Subscription<EventPort> implements Watch {
      */
     private RingId ring;
     /** Quorum state by ring, oldest first. Without a quorum provider, {@link RingId#NONE} represents all rings. */
-    private final SequencedMap<RingId, Boolean> verdicts = new LinkedHashMap<>();
+    private final SequencedMap<RingId, Boolean> quorumByRing = new LinkedHashMap<>();
     /** A ring whose quorum state one group has already timed out on, so that other groups do not wait too. */
     private RingId overdue;
     /** The ring of the latest quorum state if that is quorate, otherwise {@code null}. */
@@ -54,9 +54,9 @@ class QuorumWatch extends Subscription<EventPort> implements Watch {
     }
 
     /** Returns whether the latest quorum state is quorate and belongs to this ring. Thread-safe. */
-    boolean isStillQuorate(final RingId of) {
+    boolean isStillQuorate(final RingId targetRing) {
         final RingId last = quorateRing;
-        return last != null && (last.equals(of) || last.equals(RingId.NONE));
+        return last != null && (last.equals(targetRing) || last.equals(RingId.NONE));
     }
 
     @Override
@@ -75,62 +75,62 @@ class QuorumWatch extends Subscription<EventPort> implements Watch {
                 remember(ringId, isQuorate);
                 if (ring == null || ring.equals(ringId)) {
                     final QuorumState next = new QuorumState(isQuorate, Arrays.stream(members).boxed().toList());
-                    tellState(() -> tell(next));
+                    deliverState(() -> notifyIfChanged(next));
                 }
             }
         });
         ring = null;
-        verdicts.clear();
+        quorumByRing.clear();
         overdue = null;
         return quorum;
     }
 
-    private void remember(final RingId of, final boolean isQuorate) {
-        quorateRing = isQuorate ? of : null;
+    private void remember(final RingId targetRing, final boolean isQuorate) {
+        quorateRing = isQuorate ? targetRing : null;
         // Without a ring, "not quorate" means that votes have not been counted yet.
-        if (isQuorate || !of.equals(RingId.NONE)) {
-            verdicts.putLast(of, isQuorate);
-            if (verdicts.size() > RINGS_MAX) {
-                verdicts.pollFirstEntry();
+        if (isQuorate || !targetRing.equals(RingId.NONE)) {
+            quorumByRing.putLast(targetRing, isQuorate);
+            if (quorumByRing.size() > RINGS_MAX) {
+                quorumByRing.pollFirstEntry();
             }
         }
     }
 
-    private void tell(final QuorumState next) {
+    private void notifyIfChanged(final QuorumState next) {
         if (!isEnded() && !next.equals(state)) {
             state = next;
             watcher.onQuorum(next);
-            loop().changed();
+            loop().signalChange();
         }
     }
 
     /** Returns whether a ring's votes have been counted and make it quorate. Call only on the loop thread. */
-    boolean isQuorate(final RingId of) {
-        return verdicts.getOrDefault(of, verdicts.containsKey(RingId.NONE));
+    boolean isQuorate(final RingId targetRing) {
+        return quorumByRing.getOrDefault(targetRing, quorumByRing.containsKey(RingId.NONE));
     }
 
     /** Returns whether a ring's votes have been counted, or never will be because a newer ring has replaced it. */
-    private boolean isDecided(final RingId of) {
-        return verdicts.containsKey(of) || verdicts.containsKey(RingId.NONE)
-            || ring != null && ring.sequence() > of.sequence();
+    private boolean isDecided(final RingId targetRing) {
+        return quorumByRing.containsKey(targetRing) || quorumByRing.containsKey(RingId.NONE)
+            || ring != null && ring.sequence() > targetRing.sequence();
     }
 
     /** Waits briefly for a ring's votes to be counted. Call only on the loop thread. */
-    void await(final RingId of) {
-        final long deadlineNs = System.nanoTime() + VERDICT_NS;
+    void await(final RingId targetRing) {
+        final long deadlineNs = System.nanoTime() + QUORUM_TIMEOUT_NS;
         do {
-            step(isDecided(of) ? 0 : STEP_MS);
-            if (isDecided(of) || of.equals(overdue) || port() == null) {
+            step(isDecided(targetRing) ? 0 : STEP_MS);
+            if (isDecided(targetRing) || targetRing.equals(overdue) || port() == null) {
                 return;
             }
         } while (System.nanoTime() - deadlineNs < 0);
-        overdue = of;
+        overdue = targetRing;
     }
 
     @Override
-    void lost() {
+    void onDisconnected() {
         quorateRing = null;
-        tell(NO_ENGINE);
+        notifyIfChanged(NO_ENGINE);
     }
 
     @Override

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.Objects;
 import org.gatun.ClusterNodes;
 import org.gatun.ClusterQuorum;
-import org.gatun.Delivery;
+import org.gatun.DeliveryGuarantee;
 import org.gatun.Gatun;
 import org.gatun.Group;
 import org.gatun.GroupListener;
 import org.gatun.Keys;
-import org.gatun.MergeRule;
+import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.StateMachine;
 import org.gatun.client.CsException;
@@ -18,34 +18,34 @@ import org.gatun.replica.GroupReplica;
 /** The implementation of {@link Gatun}, on top of any {@link EnginePort}. */
 public final class Session implements Gatun {
     private final EventLoop loop;
-    private final long patienceNs;
+    private final long connectTimeoutNs;
     private final SessionKeys keys;
     private final SessionQuorum quorum;
     private final SessionNodes nodes;
 
-    private Session(final EnginePort engine, final long patienceNs, final boolean isPolledByCaller) {
+    private Session(final EnginePort engine, final long connectTimeoutNs, final boolean isPolledByCaller) {
         loop = new EventLoop(engine, !isPolledByCaller);
-        this.patienceNs = patienceNs;
-        keys = new SessionKeys(loop, new Patience(patienceNs));
-        quorum = new SessionQuorum(loop, new Patience(patienceNs));
-        nodes = new SessionNodes(loop, new Patience(patienceNs), keys);
+        this.connectTimeoutNs = connectTimeoutNs;
+        keys = new SessionKeys(loop, new RetryPolicy(connectTimeoutNs));
+        quorum = new SessionQuorum(loop, new RetryPolicy(connectTimeoutNs));
+        nodes = new SessionNodes(loop, new RetryPolicy(connectTimeoutNs), keys);
     }
 
     /** Opens the connection to an engine. */
-    public interface Opening {
+    public interface Connector {
         EnginePort open() throws CsException;
     }
 
     /**
      * Starts a session once an engine is available.
      *
-     * @param opening opens the engine port, which is closed with the session, or if no engine becomes available
-     * @param patience how long calls wait for an engine
+     * @param connector opens the engine port, which is closed with the session, or if no engine becomes available
+     * @param connectTimeout how long calls wait for an engine
      */
-    public static Gatun start(final Opening opening, final Duration patience, final boolean isPolledByCaller) {
+    public static Gatun start(final Connector connector, final Duration connectTimeout, final boolean isPolledByCaller) {
         final Session session;
         try {
-            session = new Session(opening.open(), nanos(patience), isPolledByCaller);
+            session = new Session(connector.open(), nanos(connectTimeout), isPolledByCaller);
         } catch (final CsException e) {
             throw Failures.of("connect", e);
         }
@@ -65,15 +65,15 @@ public final class Session implements Gatun {
     }
 
     @Override
-    public Group join(final String name, final Delivery delivery, final GroupListener listener) {
-        final JoinedGroup group = new JoinedGroup(loop, keys, quorum.ofGroups(), name, Objects.requireNonNull(delivery),
+    public Group join(final String name, final DeliveryGuarantee delivery, final GroupListener listener) {
+        final JoinedGroup group = new JoinedGroup(loop, keys, quorum.groupWatch(), name, Objects.requireNonNull(delivery),
             Objects.requireNonNull(listener));
-        group.start("join group " + name, patienceNs);
+        group.start("join group " + name, connectTimeoutNs);
         return group;
     }
 
     @Override
-    public Replica replicate(final String name, final StateMachine machine, final MergeRule rule) {
+    public Replica replicate(final String name, final StateMachine machine, final PartitionPolicy rule) {
         return GroupReplica.start(this, loop, "replica." + name, machine, rule);
     }
 

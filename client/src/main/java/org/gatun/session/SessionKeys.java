@@ -14,28 +14,28 @@ import org.gatun.ipc.message.CsError;
 
 /** Implements {@link Keys} over a single connection, which is opened lazily and reopened after an engine restart. */
 final class SessionKeys implements Keys {
-    private static final CmapListener NOBODY = (change, key, newValue, oldValue) -> { };
+    private static final CmapListener NO_OP_LISTENER = (change, key, newValue, oldValue) -> { };
 
     /** A request to the engine's cmap service. */
-    private interface Question<T> {
-        T ask(KeysPort keys) throws CsException;
+    private interface Request<T> {
+        T execute(KeysPort keys) throws CsException;
     }
 
     private final EventLoop loop;
-    private final Patience patience;
+    private final RetryPolicy retryPolicy;
     private final ReentrantLock requests = new ReentrantLock();
     private volatile KeysPort port;
 
-    SessionKeys(final EventLoop loop, final Patience patience) {
+    SessionKeys(final EventLoop loop, final RetryPolicy retryPolicy) {
         this.loop = loop;
-        this.patience = patience;
+        this.retryPolicy = retryPolicy;
     }
 
-    private <T> T ask(final String what, final Question<T> question) {
-        return patience.ask(what, () -> {
+    private <T> T execute(final String operation, final Request<T> request) {
+        return retryPolicy.execute(operation, () -> {
             requests.lock();
             try {
-                return question.ask(connect());
+                return request.execute(connect());
             } catch (final CsException e) {
                 if (e.error() == CsError.LIBRARY || e.error() == CsError.BAD_HANDLE) {
                     disconnect();
@@ -50,7 +50,7 @@ final class SessionKeys implements Keys {
     private KeysPort connect() throws CsException {
         KeysPort now = port;
         if (now == null && !loop.isClosed()) {
-            now = loop.engine().openKeys(NOBODY);
+            now = loop.engine().openKeys(NO_OP_LISTENER);
             port = now;
         }
         if (loop.isClosed()) {
@@ -70,7 +70,7 @@ final class SessionKeys implements Keys {
 
     /** Waits until an engine accepts connections. */
     void awaitEngine() {
-        ask("connect", keys -> {
+        execute("connect", keys -> {
             disconnect();
             return keys;
         });
@@ -78,7 +78,7 @@ final class SessionKeys implements Keys {
 
     @Override
     public Optional<CmapValue> get(final String key) {
-        return ask("get " + key, keys -> {
+        return execute("get " + key, keys -> {
             try {
                 return Optional.of(keys.get(key));
             } catch (final CsException e) {
@@ -92,21 +92,21 @@ final class SessionKeys implements Keys {
 
     @Override
     public SortedMap<String, CmapValue> list(final String prefix) {
-        return ask("list " + prefix, keys -> KeyWatch.read(keys, prefix));
+        return execute("list " + prefix, keys -> KeyWatch.read(keys, prefix));
     }
 
     @Override
     public void set(final String key, final CmapValue value) {
-        final String what = "set " + key;
-        ask(what, keys -> check(what, keys.set(key, value)));
+        final String operation = "set " + key;
+        execute(operation, keys -> check(operation, keys.set(key, value)));
     }
 
     @Override
     public void delete(final String key) {
-        final String what = "delete " + key;
-        ask(what, keys -> {
+        final String operation = "delete " + key;
+        execute(operation, keys -> {
             final CsError error = keys.delete(key);
-            return error == CsError.NOT_EXIST ? error : check(what, error);
+            return error == CsError.NOT_EXIST ? error : check(operation, error);
         });
     }
 
@@ -114,21 +114,21 @@ final class SessionKeys implements Keys {
      * Converts an error code to an exception. Errors that may be transient become a {@link CsException}, so that the
      * request is retried.
      */
-    private static CsError check(final String what, final CsError error) throws CsException {
+    private static CsError check(final String operation, final CsError error) throws CsException {
         return switch (error) {
             case OK -> error;
-            case ACCESS -> throw new GatunException(what + ": the key is read-only", error);
-            case NAME_TOO_LONG -> throw new GatunException(what
+            case ACCESS -> throw new GatunException(operation + ": the key is read-only", error);
+            case NAME_TOO_LONG -> throw new GatunException(operation
                 + ": a key name must have 3 to 255 characters from a-z A-Z 0-9 . _ - / :", error);
-            case INVALID_PARAM -> throw new GatunException(what + ": the value is too long", error);
-            default -> throw new CsException(what, error);
+            case INVALID_PARAM -> throw new GatunException(operation + ": the value is too long", error);
+            default -> throw new CsException(operation, error);
         };
     }
 
     @Override
     public Watch watch(final String prefix, final KeyWatcher watcher) {
         final KeyWatch watch = new KeyWatch(loop, prefix, watcher);
-        watch.start("watch " + prefix, patience.nanos());
+        watch.start("watch " + prefix, retryPolicy.timeoutNs());
         return watch;
     }
 

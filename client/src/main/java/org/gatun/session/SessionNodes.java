@@ -25,32 +25,32 @@ final class SessionNodes implements ClusterNodes {
     private static final String NODE_ID = ".nodeid";
 
     /** A request to the engine's cfg service. */
-    private interface Question<T> {
-        T ask(ControlPort control) throws CsException;
+    private interface Request<T> {
+        T execute(ControlPort control) throws CsException;
     }
 
     private final EventLoop loop;
-    private final Patience patience;
+    private final RetryPolicy retryPolicy;
     private final Keys keys;
     /** The connections that have a request in progress. */
-    private final Set<ControlPort> asked = ConcurrentHashMap.newKeySet();
+    private final Set<ControlPort> activePorts = ConcurrentHashMap.newKeySet();
 
-    SessionNodes(final EventLoop loop, final Patience patience, final Keys keys) {
+    SessionNodes(final EventLoop loop, final RetryPolicy retryPolicy, final Keys keys) {
         this.loop = loop;
-        this.patience = patience;
+        this.retryPolicy = retryPolicy;
         this.keys = keys;
     }
 
-    private <T> T ask(final String what, final Question<T> question) {
-        return patience.ask(what, () -> {
+    private <T> T execute(final String operation, final Request<T> request) {
+        return retryPolicy.execute(operation, () -> {
             loop.checkOpen();
             try (ControlPort control = loop.engine().openControl((kind, error) -> { })) {
-                asked.add(control);
+                activePorts.add(control);
                 try {
                     loop.checkOpen();
-                    return question.ask(control);
+                    return request.execute(control);
                 } finally {
-                    asked.remove(control);
+                    activePorts.remove(control);
                 }
             }
         });
@@ -58,15 +58,15 @@ final class SessionNodes implements ClusterNodes {
 
     /** Fails the requests in progress. Must be called after the loop is closed. */
     void close() {
-        asked.forEach(ControlPort::close);
+        activePorts.forEach(ControlPort::close);
     }
 
     /** Executes a non-idempotent request. Once the engine has received it, it is retried only after TRY_AGAIN. */
-    private CsError order(final String what, final Question<CsError> question) {
-        return ask(what, control -> {
-            final CsError error = question.ask(control);
+    private CsError executeOnce(final String operation, final Request<CsError> request) {
+        return execute(operation, control -> {
+            final CsError error = request.execute(control);
             if (error == CsError.TRY_AGAIN) {
-                throw new CsException(what, error);
+                throw new CsException(operation, error);
             }
             return error;
         });
@@ -77,15 +77,15 @@ final class SessionNodes implements ClusterNodes {
      *
      * @param reasons explanations to append to the message for specific errors
      */
-    private static void check(final String what, final CsError error, final Map<CsError, String> reasons) {
+    private static void check(final String operation, final CsError error, final Map<CsError, String> reasons) {
         if (error != CsError.OK) {
-            throw new GatunException(what + reasons.getOrDefault(error, ""), error);
+            throw new GatunException(operation + reasons.getOrDefault(error, ""), error);
         }
     }
 
     @Override
     public int self() {
-        return ask("local node id", ControlPort::localNodeId);
+        return execute("local node id", ControlPort::localNodeId);
     }
 
     @Override
@@ -93,7 +93,7 @@ final class SessionNodes implements ClusterNodes {
         final List<Integer> ids = keys.list(NODE_LIST).entrySet().stream()
             .filter(entry -> entry.getKey().endsWith(NODE_ID)).map(entry -> (int)entry.getValue().asLong())
             .sorted(Integer::compareUnsigned).toList();
-        return ask("state of all nodes", control -> {
+        return execute("state of all nodes", control -> {
             final List<NodeState> states = new ArrayList<>(ids.size());
             for (final int id : ids) {
                 try {
@@ -111,13 +111,13 @@ final class SessionNodes implements ClusterNodes {
 
     @Override
     public NodeState state(final int nodeId) {
-        final String what = "state of node " + Integer.toUnsignedString(nodeId);
-        return ask(what, control -> {
+        final String operation = "state of node " + Integer.toUnsignedString(nodeId);
+        return execute(operation, control -> {
             try {
                 return state(control.nodeStatus(nodeId));
             } catch (final CsException e) {
                 if (e.error() == CsError.FAILED_OPERATION) {
-                    throw new GatunException(what + ": no such node in the configuration", e.error(), e);
+                    throw new GatunException(operation + ": no such node in the configuration", e.error(), e);
                 }
                 throw e;
             }
@@ -139,37 +139,37 @@ final class SessionNodes implements ClusterNodes {
 
     @Override
     public void reload() {
-        final String what = "reload the configuration";
-        check(what, order(what, ControlPort::reload),
+        final String operation = "reload the configuration";
+        check(operation, executeOnce(operation, ControlPort::reload),
             Map.of(CsError.INVALID_PARAM, ": the local configuration file is invalid; see the engine's log"));
     }
 
     @Override
     public void kill(final int nodeId, final String reason) {
-        final String what = "kill node " + Integer.toUnsignedString(nodeId);
-        check(what, order(what, control -> control.killNode(nodeId, reason)),
+        final String operation = "kill node " + Integer.toUnsignedString(nodeId);
+        check(operation, executeOnce(operation, control -> control.killNode(nodeId, reason)),
             Map.of(CsError.NOT_EXIST, ": it is not reachable from this node", CsError.NAME_TOO_LONG,
             ": the reason is longer than 255 bytes"));
     }
 
     @Override
     public boolean shutDown(final CfgShutdown kind) {
-        final String what = "shut down";
-        final Supplier<CsError> order = () -> order(what, control -> control.tryShutdown(kind));
+        final String operation = "shut down";
+        final Supplier<CsError> executeOnce = () -> executeOnce(operation, control -> control.tryShutdown(kind));
         // The engine also sends the shutdown request to this process, which must be able to reply.
         final CsError error = kind != CfgShutdown.IMMEDIATE && loop.has(ShutdownWatch.class)
-            ? loop.askWithEvents(order) : order.get();
+            ? loop.callWhileDispatching(executeOnce) : executeOnce.get();
         if (error == CsError.BUSY) {
             return false;
         }
-        check(what, error, Map.of(CsError.EXIST, ": another shutdown request is in progress"));
+        check(operation, error, Map.of(CsError.EXIST, ": another shutdown request is in progress"));
         return true;
     }
 
     @Override
     public Watch watchShutdown(final ShutdownWatcher watcher) {
         final ShutdownWatch watch = new ShutdownWatch(loop, Objects.requireNonNull(watcher));
-        watch.start("watch shutdowns", patience.nanos());
+        watch.start("watch shutdowns", retryPolicy.timeoutNs());
         return watch;
     }
 }

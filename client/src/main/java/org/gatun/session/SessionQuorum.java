@@ -17,15 +17,15 @@ import org.gatun.ipc.message.CsError;
 final class SessionQuorum implements ClusterQuorum {
     private static final String QUORUM = "quorum";
     /** Time within which a running engine reports the quorum state, unless the membership is changing. */
-    private static final long ANSWER_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long INITIAL_STATE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final EventLoop loop;
-    private final Patience patience;
-    private QuorumWatch ofGroups;
+    private final RetryPolicy retryPolicy;
+    private QuorumWatch groupWatch;
 
-    SessionQuorum(final EventLoop loop, final Patience patience) {
+    SessionQuorum(final EventLoop loop, final RetryPolicy retryPolicy) {
         this.loop = loop;
-        this.patience = patience;
+        this.retryPolicy = retryPolicy;
     }
 
     @Override
@@ -45,29 +45,29 @@ final class SessionQuorum implements ClusterQuorum {
         final long timeoutNs = Session.nanos(timeout);
         final long startNs = System.nanoTime();
         try (QuorumWatch watch = new QuorumWatch(loop, state -> { })) {
-            watch.start(QUORUM, () -> watch.state() != null || watch.isRefused(), Math.max(timeoutNs, ANSWER_NS));
+            watch.start(QUORUM, () -> watch.state() != null || watch.hasConnectFailed(), Math.max(timeoutNs, INITIAL_STATE_TIMEOUT_NS));
             return watch.await(QUORUM, () -> watch.state() != null && condition.test(watch.state()),
                 timeoutNs - (System.nanoTime() - startNs));
         }
     }
 
     /** Returns the quorum watch that all groups share, creating it on first use. */
-    synchronized QuorumWatch ofGroups() {
-        if (ofGroups == null || ofGroups.isEnded()) {
-            ofGroups = new QuorumWatch(loop, state -> { }) {
+    synchronized QuorumWatch groupWatch() {
+        if (groupWatch == null || groupWatch.isEnded()) {
+            groupWatch = new QuorumWatch(loop, state -> { }) {
                 @Override
-                boolean isPassing(final CsError error) {
+                boolean isRetriable(final CsError error) {
                     return true;
                 }
             };
-            loop.add(ofGroups);
+            loop.add(groupWatch);
         }
-        return ofGroups;
+        return groupWatch;
     }
 
     private QuorumWatch start(final QuorumWatcher watcher) {
         final QuorumWatch watch = new QuorumWatch(loop, watcher);
-        watch.start(QUORUM, patience.nanos());
+        watch.start(QUORUM, retryPolicy.timeoutNs());
         return watch;
     }
 
@@ -78,15 +78,15 @@ final class SessionQuorum implements ClusterQuorum {
 
     @Override
     public Votes votes() {
-        final String what = "votes";
-        return patience.ask(what, () -> {
+        final String operation = "votes";
+        return retryPolicy.execute(operation, () -> {
             loop.checkOpen();
             try {
                 final VoteQuorumInfo info = loop.engine().votes();
                 return new Votes(info.votes(), info.totalVotes(), info.highestExpected(), info.quorum());
             } catch (final CsException e) {
                 if (e.error() == CsError.NOT_EXIST) {
-                    throw new GatunException(what + ": the cluster has no quorum provider", e.error(), e);
+                    throw new GatunException(operation + ": the cluster has no quorum provider", e.error(), e);
                 }
                 throw e;
             }

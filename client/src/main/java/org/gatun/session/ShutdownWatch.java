@@ -17,10 +17,10 @@ final class ShutdownWatch extends Subscription<ControlPort> implements Watch {
 
     @Override
     ControlPort open(final EnginePort engine) throws CsException {
-        return engine.openControl(this::asked);
+        return engine.openControl(this::onShutdownRequest);
     }
 
-    private void asked(final CfgShutdown kind, final CsError error) {
+    private void onShutdownRequest(final CfgShutdown kind, final CsError error) {
         final ControlPort control = port();
         // Events with an error code only report that the time to reply has expired.
         if (control != null && error == CsError.OK) {
@@ -35,17 +35,17 @@ final class ShutdownWatch extends Subscription<ControlPort> implements Watch {
 
     /** Keeps the watch open, because the engine would treat closing it as approval of the shutdown. */
     @Override
-    void failed(final Throwable failure) {
+    void onListenerFailure(final Throwable failure) {
     }
 
     @Override
     void opened(final ControlPort opened) throws CsException {
         opened.track();
-        tellState(() -> { });
+        deliverState(() -> { });
     }
 
     @Override
-    void lost() {
+    void onDisconnected() {
         // Nothing to report: the watch continues with the next engine.
     }
 

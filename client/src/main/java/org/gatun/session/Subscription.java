@@ -20,20 +20,20 @@ abstract class Subscription<P extends EventPort> {
      * Transient errors: the engine is not running or has no ring yet, or a connection that was just closed is still
      * being cleaned up.
      */
-    static final Set<CsError> PASSING =
+    static final Set<CsError> RETRIABLE_ERRORS =
         EnumSet.of(CsError.TRY_AGAIN, CsError.LIBRARY, CsError.BAD_HANDLE, CsError.BUSY, CsError.INTERRUPT);
     /** Maximum number of events dispatched before other subscriptions are served. */
-    static final int EVENTS_A_TURN = 256;
+    static final int MAX_EVENTS_PER_STEP = 256;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    private static final long REFUSED_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REJECTED_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final EventLoop loop;
-    private final ReentrantLock calls = new ReentrantLock();
+    private final ReentrantLock listenerLock = new ReentrantLock();
     private volatile P port;
     private volatile boolean isReady;
     private volatile boolean isEnded;
     private volatile Throwable cause;
-    private volatile CsException refusal;
+    private volatile CsException connectFailure;
     private volatile boolean wasReady;
     private long nextAttemptNs = System.nanoTime();
 
@@ -49,7 +49,7 @@ abstract class Subscription<P extends EventPort> {
     }
 
     /** Called when the engine whose state was last reported has disconnected. */
-    abstract void lost();
+    abstract void onDisconnected();
 
     /** Closes the connection that was open when the subscription ended. */
     void close(final P last) {
@@ -60,7 +60,7 @@ abstract class Subscription<P extends EventPort> {
      * Handles a listener's exception that no caller would see. The listener may have missed events, so by default the
      * subscription ends.
      */
-    void failed(final Throwable failure) {
+    void onListenerFailure(final Throwable failure) {
         end(failure);
     }
 
@@ -70,7 +70,7 @@ abstract class Subscription<P extends EventPort> {
 
     /** Returns whether the current thread is inside this subscription's listener. */
     final boolean isInListener() {
-        return calls.isHeldByCurrentThread();
+        return listenerLock.isHeldByCurrentThread();
     }
 
     /** Returns the current connection, or {@code null}. */
@@ -83,13 +83,13 @@ abstract class Subscription<P extends EventPort> {
     }
 
     /** Returns whether the subscription is waiting to connect or reconnect. */
-    final boolean isAway() {
+    final boolean isDisconnected() {
         return port == null && !isEnded;
     }
 
     /** Returns whether a connection attempt has failed, even transiently. */
-    final boolean isRefused() {
-        return refusal != null;
+    final boolean hasConnectFailed() {
+        return connectFailure != null;
     }
 
     /** Returns whether the listener has received, or is receiving, the initial state of the current connection. */
@@ -102,7 +102,7 @@ abstract class Subscription<P extends EventPort> {
      * polling thread gets the exception and can continue. On the first delivery, an exception ends the subscription,
      * since the application has no handle to it yet.
      */
-    final void tellState(final Runnable call) {
+    final void deliverState(final Runnable call) {
         isReady = true;
         try {
             call.run();
@@ -114,7 +114,7 @@ abstract class Subscription<P extends EventPort> {
         }
         if (!wasReady) {
             wasReady = true;
-            loop.changed();
+            loop.signalChange();
         }
     }
 
@@ -123,10 +123,10 @@ abstract class Subscription<P extends EventPort> {
      *
      * @throws GatunException if the engine rejects the subscription or the timeout expires
      */
-    final void start(final String what, final long patienceNs) {
-        if (!start(what, () -> wasReady, patienceNs)) {
+    final void start(final String operation, final long connectTimeoutNs) {
+        if (!start(operation, () -> wasReady, connectTimeoutNs)) {
             end(null);
-            throw refusal == null ? new GatunException(what, CsError.TIMEOUT) : Failures.of(what, refusal);
+            throw connectFailure == null ? new GatunException(operation, CsError.TIMEOUT) : Failures.of(operation, connectFailure);
         }
     }
 
@@ -136,13 +136,13 @@ abstract class Subscription<P extends EventPort> {
      * @return true if the condition holds, false on timeout
      * @throws GatunException if the subscription ends first, for example because it is rejected
      */
-    final boolean start(final String what, final BooleanSupplier isDone, final long timeoutNs) {
+    final boolean start(final String operation, final BooleanSupplier isDone, final long timeoutNs) {
         loop.add(this);
-        return await(what, isDone, timeoutNs);
+        return await(operation, isDone, timeoutNs);
     }
 
     /** Waits like {@link #start(String, BooleanSupplier, long)}, for a subscription that is already registered. */
-    final boolean await(final String what, final BooleanSupplier isDone, final long timeoutNs) {
+    final boolean await(final String operation, final BooleanSupplier isDone, final long timeoutNs) {
         try {
             if (!loop.awaitFrom(this, () -> isDone.getAsBoolean() || isEnded, timeoutNs)) {
                 return false;
@@ -152,16 +152,16 @@ abstract class Subscription<P extends EventPort> {
             throw e;
         }
         if (isEnded && !isDone.getAsBoolean()) {
-            throw failure(what);
+            throw failure(operation);
         }
         return true;
     }
 
-    private GatunException failure(final String what) {
+    private GatunException failure(final String operation) {
         return switch (cause) {
-            case null -> new GatunException(what + ": closed concurrently", CsError.BAD_HANDLE);
-            case final CsException e -> Failures.of(what, e);
-            default -> new GatunException(what + ": the listener failed", CsError.FAILED_OPERATION, cause);
+            case null -> new GatunException(operation + ": closed concurrently", CsError.BAD_HANDLE);
+            case final CsException e -> Failures.of(operation, e);
+            default -> new GatunException(operation + ": the listener failed", CsError.FAILED_OPERATION, cause);
         };
     }
 
@@ -171,9 +171,9 @@ abstract class Subscription<P extends EventPort> {
      * @return the number of events
      */
     final int step(final int timeoutMs) {
-        calls.lock();
+        listenerLock.lock();
         try {
-            if (isAway() && System.nanoTime() - nextAttemptNs >= 0) {
+            if (isDisconnected() && System.nanoTime() - nextAttemptNs >= 0) {
                 connect();
             }
             final P now = port;
@@ -187,18 +187,18 @@ abstract class Subscription<P extends EventPort> {
             }
             return Math.max(0, events);
         } finally {
-            calls.unlock();
+            listenerLock.unlock();
         }
     }
 
     /** Dispatches one batch of events; see {@link EventPort#dispatch}. */
     int dispatch(final P now, final int timeoutMs) {
-        return now.dispatch(EVENTS_A_TURN, timeoutMs);
+        return now.dispatch(MAX_EVENTS_PER_STEP, timeoutMs);
     }
 
     /** Returns whether to retry after this error even though the subscription has never been connected. */
-    boolean isPassing(final CsError error) {
-        return PASSING.contains(error);
+    boolean isRetriable(final CsError error) {
+        return RETRIABLE_ERRORS.contains(error);
     }
 
     private void connect() {
@@ -213,12 +213,12 @@ abstract class Subscription<P extends EventPort> {
                 begin(opened);
             }
         } catch (final CsException e) {
-            refusal = e;
-            nextAttemptNs = System.nanoTime() + (PASSING.contains(e.error()) ? RETRY_NS : REFUSED_NS);
-            if (!wasReady && !isPassing(e.error())) {
+            connectFailure = e;
+            nextAttemptNs = System.nanoTime() + (RETRIABLE_ERRORS.contains(e.error()) ? RETRY_NS : REJECTED_RETRY_NS);
+            if (!wasReady && !isRetriable(e.error())) {
                 end(e);
             }
-            loop.changed();
+            loop.signalChange();
         }
     }
 
@@ -234,17 +234,17 @@ abstract class Subscription<P extends EventPort> {
         }
     }
 
-    private void disconnect(final P gone) {
+    private void disconnect(final P deadPort) {
         synchronized (this) {
             if (isEnded) {
                 return;
             }
             port = null;
         }
-        gone.close();
+        deadPort.close();
         if (isReady) {
             isReady = false;
-            lost();
+            onDisconnected();
         }
     }
 
@@ -269,20 +269,20 @@ abstract class Subscription<P extends EventPort> {
         if (last != null) {
             close(last);
         }
-        loop.changed();
+        loop.signalChange();
         return true;
     }
 
     /** Waits until the subscription has ended and its listener has returned. */
-    final void awaitEnd(final String what) {
+    final void awaitEnd(final String operation) {
         if (isInListener()) {
-            throw new IllegalStateException("a listener cannot wait for its own termination: " + what);
+            throw new IllegalStateException("a listener cannot wait for its own termination: " + operation);
         }
         loop.await(() -> isEnded, Long.MAX_VALUE);
-        calls.lock();
-        calls.unlock();
+        listenerLock.lock();
+        listenerLock.unlock();
         if (cause != null) {
-            throw failure(what);
+            throw failure(operation);
         }
     }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class CmapValueTest {
     @Test
-    void shouldAnswerOnlyAsWhatItIs() {
+    void shouldThrowWhenReadAsAnotherType() {
         final CmapValue text = CmapValue.ofString("yes");
         assertEquals("yes", text.asString());
         assertEquals("", CmapValue.ofString("").asString());

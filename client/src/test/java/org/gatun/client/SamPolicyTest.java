@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class SamPolicyTest {
     @Test
-    void shouldHaveTheNumbersOfLibsamAndNoOthers() {
+    void shouldAcceptOnlyLibsamPolicyValues() {
         final TreeMap<Integer, SamPolicy> known = new TreeMap<>();
         for (final SamPolicy base : List.of(SamPolicy.QUIT, SamPolicy.RESTART)) {
             for (final SamPolicy policy : List.of(base, base.withQuorum(), base.withCmap(),

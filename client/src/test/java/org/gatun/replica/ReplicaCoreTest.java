@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.gatun.Member;
-import org.gatun.MergeRule;
+import org.gatun.PartitionPolicy;
 import org.gatun.View;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,10 +25,10 @@ class ReplicaCoreTest {
     private static final int SEEDS = 60;
     private static final int STEPS = 3000;
     /** Approximate numbers of steps between two faults. */
-    private static final int[] CALM = {400, 100, 30};
+    private static final int[] FAULT_INTERVALS = {400, 100, 30};
     private static final int SETTLING_STEPS = 200_000;
     /** Number of ticks after which every protocol timeout has expired. */
-    private static final int REMINDERS = 10;
+    private static final int SETTLING_TICKS = 10;
     /** Key that identifies a second replica on node 1. */
     private static final int SECOND = 100;
 
@@ -48,80 +48,80 @@ class ReplicaCoreTest {
             this.process = process;
             this.command = command;
             this.start = start;
-            submitted = process.core.submit(command == 0 ? null : LogMachine.bytes(command));
+            submitted = process.core.submit(command == 0 ? null : RecordingStateMachine.bytes(command));
         }
 
-        private boolean isOpen() {
+        private boolean isPending() {
             return end == Long.MAX_VALUE;
         }
 
-        private void look(final long now) {
-            final byte[] answer = submitted.answer;
-            if (answer != null) {
+        private void checkCompleted(final long now) {
+            final byte[] result = submitted.response;
+            if (result != null) {
                 end = now;
                 seen = process.machine.log();
-                length = command == 0 ? seen.size() : (int)ByteBuffer.wrap(answer).getLong() + 1;
+                length = command == 0 ? seen.size() : (int)ByteBuffer.wrap(result).getLong() + 1;
             }
         }
     }
 
     private final List<Call> calls = new ArrayList<>();
-    private final List<Call> open = new ArrayList<>();
+    private final List<Call> pending = new ArrayList<>();
     private long now;
 
     private void call(final SimulatedGroup.Process process, final boolean isRead) {
         now++;
         final Call call = new Call(process, isRead ? 0 : calls.size() + 1, now);
         calls.add(call);
-        open.add(call);
+        pending.add(call);
     }
 
     private boolean step(final SimulatedGroup group) {
         now++;
         final boolean isStep = group.step();
         final List<SimulatedGroup.Process> running = group.running();
-        open.removeIf(call -> !running.contains(call.process));
-        open.forEach(call -> call.look(now));
-        open.removeIf(call -> !call.isOpen());
+        pending.removeIf(call -> !running.contains(call.process));
+        pending.forEach(call -> call.checkCompleted(now));
+        pending.removeIf(call -> !call.isPending());
         return isStep;
     }
 
-    private static Map<Integer, Integer> parts(final SplittableRandom random, final int nodes, final int parts) {
-        final Map<Integer, Integer> partOfNode = new HashMap<>();
+    private static Map<Integer, Integer> partitions(final SplittableRandom random, final int nodes, final int partitions) {
+        final Map<Integer, Integer> partitionOfNode = new HashMap<>();
         for (int node = 1; node <= nodes; node++) {
-            partOfNode.put(node, random.nextInt(parts));
+            partitionOfNode.put(node, random.nextInt(partitions));
         }
-        return partOfNode;
+        return partitionOfNode;
     }
 
     /**
      * Runs one random simulation.
      *
-     * @param isEverySide whether every partition makes progress, and loses its commands if another wins the merge
+     * @param allowsAllPartitions whether every partition makes progress, and loses its commands if another wins the merge
      */
-    private void run(final long seed, final boolean isEverySide) {
+    private void run(final long seed, final boolean allowsAllPartitions) {
         calls.clear();
-        open.clear();
+        pending.clear();
         final SplittableRandom random = new SplittableRandom(seed);
         final int nodes = 3 + 2 * random.nextInt(2);
         // This node joins after the state exists. It counts itself as a voter, but no other node does.
         final int late = nodes + 1;
-        final MergeRule rule = isEverySide ? MergeRule.everySide() : MergeRule.majority(nodes);
+        final PartitionPolicy rule = allowsAllPartitions ? PartitionPolicy.allowAll() : PartitionPolicy.majority(nodes);
         final SimulatedGroup group = new SimulatedGroup(random, rule);
         for (int node = 1; node <= nodes; node++) {
             group.start(node);
         }
-        final int trouble = random.nextInt(4);
-        group.lose(trouble == 0 ? 50 : 0);
-        final boolean hasSecond = trouble == 1;
+        final int faultKind = random.nextInt(4);
+        group.setLossRate(faultKind == 0 ? 50 : 0);
+        final boolean hasSecond = faultKind == 1;
         if (hasSecond) {
             group.startSecond(1, SECOND);
         }
         if (random.nextInt(3) == 0) {
-            group.observe(1 + random.nextInt(late));
+            group.addNonReplicaMember(1 + random.nextInt(late));
         }
-        group.part(parts(random, late, 1));
-        final int calm = CALM[random.nextInt(CALM.length)];
+        group.partition(partitions(random, late, 1));
+        final int faultInterval = FAULT_INTERVALS[random.nextInt(FAULT_INTERVALS.length)];
         for (int i = 0; i < STEPS; i++) {
             if (random.nextInt(12) == 0) {
                 final List<SimulatedGroup.Process> running = group.running();
@@ -130,80 +130,80 @@ class ReplicaCoreTest {
                     running.get(random.nextInt(running.size())).core.submit(new byte[SimulatedGroup.TOO_LONG]);
                 }
             }
-            if (!open.isEmpty() && random.nextInt(100) == 0) {
-                final Call call = open.remove(random.nextInt(open.size()));
+            if (!pending.isEmpty() && random.nextInt(100) == 0) {
+                final Call call = pending.remove(random.nextInt(pending.size()));
                 call.isAbandoned = true;
                 call.process.core.abandon(call.submitted);
             }
-            final int dice = random.nextInt(2 * calm);
+            final int dice = random.nextInt(2 * faultInterval);
             if (dice == 0) {
                 if (random.nextBoolean()) {
                     final SimulatedGroup.Process last = group.running().get(random.nextInt(group.running().size()));
                     for (int j = random.nextInt(10); j > 0; j--) {
                         call(last, false);
                     }
-                    group.rush(last);
+                    group.runAlone(last);
                 }
-                group.part(parts(random, late, 1 + random.nextInt(3)));
+                group.partition(partitions(random, late, 1 + random.nextInt(3)));
             } else if (dice == 1) {
                 final int node = 1 + random.nextInt(late);
                 final long others = group.running().stream().filter(process -> process.member.nodeId() != node
                     && process.member.nodeId() != late && process.machine.isUsed())
                     .mapToInt(process -> process.member.nodeId()).distinct().count();
                 // A quorum must keep its state at all times.
-                if (others >= rule.needed() && node == 1 && hasSecond && random.nextBoolean()) {
+                if (others >= rule.quorumSize() && node == 1 && hasSecond && random.nextBoolean()) {
                     group.kill(SECOND);
                     group.startSecond(1, SECOND);
-                    group.part(parts(random, late, 1 + random.nextInt(2)));
-                } else if (others >= rule.needed()) {
+                    group.partition(partitions(random, late, 1 + random.nextInt(2)));
+                } else if (others >= rule.quorumSize()) {
                     group.kill(node);
                     if (random.nextBoolean()) {
-                        group.start(node, node == late && !isEverySide ? MergeRule.majority(late) : rule);
+                        group.start(node, node == late && !allowsAllPartitions ? PartitionPolicy.majority(late) : rule);
                     }
-                    group.part(parts(random, late, 1 + random.nextInt(2)));
+                    group.partition(partitions(random, late, 1 + random.nextInt(2)));
                 }
             }
-            if (!hasSecond && random.nextInt(4 * calm) == 0) {
+            if (!hasSecond && random.nextInt(4 * faultInterval) == 0) {
                 group.hang(group.running().get(random.nextInt(group.running().size())));
             }
             // Do not hang a replica that shares a node, because the other one would vote for it.
             if (!step(group) || !hasSecond && random.nextInt(50) == 0) {
-                group.remind();
+                group.tick();
             }
         }
-        group.lose(0);
+        group.setLossRate(0);
         for (int node = 1; node <= nodes; node++) {
             if (!group.isRunning(node)) {
                 group.start(node);
             }
         }
-        group.part(parts(random, late, 1));
+        group.partition(partitions(random, late, 1));
         group.running().forEach(process -> call(process, false));
         settle(group);
-        judgeEnd(seed, group);
-        if (!isEverySide) {
-            judgeOrder(seed, group);
+        verifyConvergence(seed, group);
+        if (!allowsAllPartitions) {
+            verifyLinearizable(seed, group);
         }
     }
 
-    private void judge(final long seed, final SimulatedGroup group) {
-        judgeEnd(seed, group);
-        judgeOrder(seed, group);
+    private void verify(final long seed, final SimulatedGroup group) {
+        verifyConvergence(seed, group);
+        verifyLinearizable(seed, group);
     }
 
-    private void judgeEnd(final long seed, final SimulatedGroup group) {
+    private void verifyConvergence(final long seed, final SimulatedGroup group) {
         final List<Long> log = group.running().getFirst().machine.log();
         group.running().forEach(process -> assertEquals(log, process.machine.log(), "seed=" + seed));
         assertEquals(log.size(), new HashSet<>(log).size(), "a command twice: seed=" + seed);
         final List<SimulatedGroup.Process> running = group.running();
         assertFalse(calls.stream()
-            .anyMatch(call -> call.isOpen() && !call.isAbandoned && running.contains(call.process)),
+            .anyMatch(call -> call.isPending() && !call.isAbandoned && running.contains(call.process)),
             "no answer: seed=" + seed);
     }
 
-    private void judgeOrder(final long seed, final SimulatedGroup group) {
+    private void verifyLinearizable(final long seed, final SimulatedGroup group) {
         final List<Long> log = group.running().getFirst().machine.log();
-        final List<Call> done = calls.stream().filter(call -> !call.isOpen()).toList();
+        final List<Call> done = calls.stream().filter(call -> !call.isPending()).toList();
         for (final Call call : done) {
             assertEquals(log.subList(0, call.seen.size()), call.seen, "seed=" + seed);
             if (call.command != 0) {
@@ -218,31 +218,31 @@ class ReplicaCoreTest {
         }
     }
 
-    private void runAll(final boolean isEverySide) {
+    private void runAll(final boolean allowsAllPartitions) {
         long commands = 0;
         for (int seed = 1; seed <= SEEDS; seed++) {
-            run(seed, isEverySide);
-            commands += calls.stream().filter(call -> !call.isOpen()).count();
+            run(seed, allowsAllPartitions);
+            commands += calls.stream().filter(call -> !call.isPending()).count();
         }
         assertTrue(commands > 100L * SEEDS, "few calls came to an end: " + commands);
     }
 
     @Tag("slow")
     @Test
-    void shouldBeLinearisableWhateverFallsApart() {
+    void shouldStayLinearizableUnderPartitionsAndCrashes() {
         runAll(false);
     }
 
     @Tag("slow")
     @Test
-    void shouldAnswerAllWhereEverySideGoesOn() {
+    void shouldCompleteAllCallsWhenAllPartitionsMayProceed() {
         runAll(true);
     }
 
     private void settle(final SimulatedGroup group) {
         stepAll(group);
-        for (int i = 0; i < REMINDERS; i++) {
-            group.remind();
+        for (int i = 0; i < SETTLING_TICKS; i++) {
+            group.tick();
             stepAll(group);
         }
     }
@@ -255,46 +255,46 @@ class ReplicaCoreTest {
     }
 
     @Test
-    void shouldKeepWhatIsSettledWhenALongerPastComesBack() {
+    void shouldKeepCommittedEntriesWhenLongerStaleLogRejoins() {
         for (int seed = 1; seed <= 20; seed++) {
             calls.clear();
-            open.clear();
-            final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(seed), MergeRule.majority(3));
+            pending.clear();
+            final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(seed), PartitionPolicy.majority(3));
             for (int node = 1; node <= 3; node++) {
                 group.start(node);
             }
-            group.part(Map.of(1, 0, 2, 0, 3, 0));
+            group.partition(Map.of(1, 0, 2, 0, 3, 0));
             settle(group);
             // The first replica is the leader, and accepts commands that the others never receive.
             final List<SimulatedGroup.Process> all = group.running();
             for (int i = 0; i < 5; i++) {
                 call(all.get(0), false);
             }
-            group.rush(all.get(0));
-            group.part(Map.of(1, 0, 2, 1, 3, 1));
+            group.runAlone(all.get(0));
+            group.partition(Map.of(1, 0, 2, 1, 3, 1));
             settle(group);
             call(all.get(1), false);
             settle(group);
-            assertFalse(calls.getLast().isOpen());
-            assertTrue(calls.getFirst().isOpen());
-            group.part(Map.of(1, 0, 2, 0, 3, 0));
+            assertFalse(calls.getLast().isPending());
+            assertTrue(calls.getFirst().isPending());
+            group.partition(Map.of(1, 0, 2, 0, 3, 0));
             settle(group);
-            judge(seed, group);
+            verify(seed, group);
         }
     }
 
     private SimulatedGroup threeNodes() {
-        return threeNodes(MergeRule.majority(3));
+        return threeNodes(PartitionPolicy.majority(3));
     }
 
-    private SimulatedGroup threeNodes(final MergeRule rule) {
+    private SimulatedGroup threeNodes(final PartitionPolicy rule) {
         calls.clear();
-        open.clear();
+        pending.clear();
         final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), rule);
         for (int node = 1; node <= 3; node++) {
             group.start(node);
         }
-        group.part(Map.of(1, 0, 2, 0, 3, 0));
+        group.partition(Map.of(1, 0, 2, 0, 3, 0));
         settle(group);
         return group;
     }
@@ -306,98 +306,98 @@ class ReplicaCoreTest {
     }
 
     @Test
-    void shouldGoOnWhereACommandBetweenOthersIsRefused() {
+    void shouldContinueAfterRejectedCommand() {
         final SimulatedGroup group = threeNodes();
         final SimulatedGroup.Process process = group.running().getFirst();
         call(process, false);
-        final Submission refused = process.core.submit(new byte[SimulatedGroup.TOO_LONG]);
+        final Submission rejected = process.core.submit(new byte[SimulatedGroup.TOO_LONG]);
         call(process, false);
         settle(group);
-        assertNotNull(refused.refusal);
-        assertFalse(callOn(group, 1).isOpen());
-        judge(1, group);
+        assertNotNull(rejected.failure);
+        assertFalse(callOn(group, 1).isPending());
+        verify(1, group);
     }
 
     @Test
-    void shouldGoOnWithoutOneThatHangs() {
-        for (final MergeRule rule : List.of(MergeRule.majority(3), MergeRule.everySide())) {
+    void shouldMakeProgressWhenOneReplicaHangs() {
+        for (final PartitionPolicy rule : List.of(PartitionPolicy.majority(3), PartitionPolicy.allowAll())) {
             for (int hung = 0; hung < 3; hung++) {
                 final SimulatedGroup group = threeNodes(rule);
-                assertFalse(callOn(group, 1).isOpen());
+                assertFalse(callOn(group, 1).isPending());
                 final SimulatedGroup.Process silent = group.running().get(hung);
                 group.hang(silent);
-                assertFalse(callOn(group, 1 + (hung + 1) % 3).isOpen(), "hung=" + hung + ", " + rule);
-                assertFalse(callOn(group, 1 + (hung + 2) % 3).isOpen());
+                assertFalse(callOn(group, 1 + (hung + 1) % 3).isPending(), "hung=" + hung + ", " + rule);
+                assertFalse(callOn(group, 1 + (hung + 2) % 3).isPending());
                 group.resume();
                 settle(group);
-                assertFalse(callOn(group, 1 + hung).isOpen());
-                judge(1, group);
+                assertFalse(callOn(group, 1 + hung).isPending());
+                verify(1, group);
             }
         }
     }
 
     @Test
-    void shouldCountTheSameNodesWhereOneCameLater() {
+    void shouldKeepVoterSetWhenNodeJoinsLater() {
         final SimulatedGroup group = threeNodes();
-        group.start(4, MergeRule.majority(4));
-        group.part(Map.of(1, 0, 2, 0, 3, 0, 4, 0));
-        assertFalse(callOn(group, 4).isOpen());
-        group.part(Map.of(1, 0, 2, 0, 3, 1, 4, 1));
-        assertFalse(callOn(group, 1).isOpen());
-        assertTrue(callOn(group, 3).isOpen());
-        assertTrue(callOn(group, 4).isOpen());
+        group.start(4, PartitionPolicy.majority(4));
+        group.partition(Map.of(1, 0, 2, 0, 3, 0, 4, 0));
+        assertFalse(callOn(group, 4).isPending());
+        group.partition(Map.of(1, 0, 2, 0, 3, 1, 4, 1));
+        assertFalse(callOn(group, 1).isPending());
+        assertTrue(callOn(group, 3).isPending());
+        assertTrue(callOn(group, 4).isPending());
         // A restarted replica is also configured for four nodes, but adopts the existing voter set.
         group.kill(2);
-        group.start(2, MergeRule.majority(4));
-        group.part(Map.of(1, 0, 2, 0, 3, 0, 4, 1));
-        assertFalse(callOn(group, 2).isOpen());
-        group.part(Map.of(1, 0, 2, 0, 3, 0, 4, 0));
+        group.start(2, PartitionPolicy.majority(4));
+        group.partition(Map.of(1, 0, 2, 0, 3, 0, 4, 1));
+        assertFalse(callOn(group, 2).isPending());
+        group.partition(Map.of(1, 0, 2, 0, 3, 0, 4, 0));
         settle(group);
-        judge(1, group);
+        verify(1, group);
     }
 
     @Test
-    void shouldNotBeginAnewWhileOneThatKnowsIsAway() {
+    void shouldNotResetStateWhileVoterWithStateIsPartitioned() {
         final SimulatedGroup group = threeNodes();
         final Call before = callOn(group, 1);
-        assertFalse(before.isOpen());
+        assertFalse(before.isPending());
         for (int node = 2; node <= 3; node++) {
             group.kill(node);
             group.start(node);
-            group.part(Map.of(1, 0, 2, 1, 3, 1));
+            group.partition(Map.of(1, 0, 2, 1, 3, 1));
             settle(group);
         }
         final Call after = callOn(group, 2);
-        assertTrue(after.isOpen());
-        group.part(Map.of(1, 0, 2, 0, 3, 0));
+        assertTrue(after.isPending());
+        group.partition(Map.of(1, 0, 2, 0, 3, 0));
         settle(group);
         assertEquals(List.of(before.command, after.command), after.seen);
     }
 
     @Test
-    void shouldEndAloneWhereOthersGoByAnotherRule() {
+    void shouldFailOnlyReplicaWithDifferentPolicy() {
         final SimulatedGroup group = threeNodes();
         group.kill(1);
-        group.start(1, MergeRule.everySide());
-        group.part(Map.of(1, 0, 2, 0, 3, 0));
+        group.start(1, PartitionPolicy.allowAll());
+        group.partition(Map.of(1, 0, 2, 0, 3, 0));
         assertThrows(IllegalStateException.class, () -> settle(group));
         group.kill(1);
-        group.part(Map.of(2, 0, 3, 0));
-        assertFalse(callOn(group, 1).isOpen());
+        group.partition(Map.of(2, 0, 3, 0));
+        assertFalse(callOn(group, 1).isPending());
     }
 
     @Test
-    void shouldEndWhereOthersHaveAnotherVersion() {
+    void shouldFailOnMessageFormatMismatch() {
         final List<ByteBuffer> sent = new ArrayList<>();
-        final ReplicaCore core = new ReplicaCore(new LogMachine(), MergeRule.majority(2), new ReplicaCore.Outlet() {
+        final ReplicaCore core = new ReplicaCore(new RecordingStateMachine(), PartitionPolicy.majority(2), new ReplicaCore.MessageSender() {
             @Override
             public void send(final ByteBuffer message) {
                 sent.add(message);
             }
 
             @Override
-            public void sendParts(final List<ByteBuffer> parts) {
-                sent.addAll(parts);
+            public void sendChunks(final List<ByteBuffer> partitions) {
+                sent.addAll(partitions);
             }
         }, () -> 1);
         final Member self = new Member(1, 1);
@@ -410,68 +410,68 @@ class ReplicaCoreTest {
     }
 
     @Test
-    void shouldIgnoreWhatIsNotFromAReplica() {
+    void shouldIgnoreForeignMessages() {
         final SimulatedGroup group = threeNodes();
         for (final byte[] foreign : List.of(new byte[0], new byte[] {4}, "x".repeat(100).getBytes(UTF_8),
-            LogMachine.bytes(0x0101010101010101L), new byte[100])) {
+            RecordingStateMachine.bytes(0x0101010101010101L), new byte[100])) {
             group.running().forEach(process -> process.core.message(new Member(9, 9), ByteBuffer.wrap(foreign)));
         }
-        assertFalse(callOn(group, 1).isOpen());
-        judge(1, group);
+        assertFalse(callOn(group, 1).isPending());
+        verify(1, group);
     }
 
     @Test
-    void shouldGoOnWithMembersThatAreNoReplicas() {
-        for (final MergeRule rule : List.of(MergeRule.majority(2), MergeRule.everySide())) {
+    void shouldMakeProgressWithNonReplicaMembers() {
+        for (final PartitionPolicy rule : List.of(PartitionPolicy.majority(2), PartitionPolicy.allowAll())) {
             final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), rule);
             for (int node = 1; node <= 2; node++) {
                 group.start(node);
-                group.observe(node);
+                group.addNonReplicaMember(node);
             }
-            group.part(Map.of(1, 0, 2, 0));
-            assertFalse(callOn(group, 1).isOpen());
+            group.partition(Map.of(1, 0, 2, 0));
+            assertFalse(callOn(group, 1).isPending());
             group.kill(2);
             group.start(2);
-            group.part(Map.of(1, 0, 2, 0));
-            assertFalse(callOn(group, 2).isOpen());
+            group.partition(Map.of(1, 0, 2, 0));
+            assertFalse(callOn(group, 2).isPending());
         }
     }
 
     @Test
-    void shouldNotSpeakForItsNodeWhereAnotherReplicaKnewMore() {
-        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), MergeRule.majority(3));
+    void shouldNotVoteWhenAnotherReplicaOnSameNodeWasAhead() {
+        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.majority(3));
         for (int node = 1; node <= 3; node++) {
             group.start(node);
         }
         group.startSecond(1, SECOND);
-        group.part(Map.of(1, 0, 2, 0, 3, 0));
-        assertFalse(callOn(group, 1).isOpen());
+        group.partition(Map.of(1, 0, 2, 0, 3, 0));
+        assertFalse(callOn(group, 1).isPending());
         final List<SimulatedGroup.Process> all = group.running();
-        group.part(Map.of(1, 0, 2, 0, 3, 1));
+        group.partition(Map.of(1, 0, 2, 0, 3, 1));
         call(all.getFirst(), false);
         for (int i = 0; i < 10; i++) {
             // The second replica on node 1 stays silent.
-            group.rush(all.getFirst());
-            group.rush(all.get(2));
+            group.runAlone(all.getFirst());
+            group.runAlone(all.get(2));
         }
-        final Call settled = open.removeFirst();
-        settled.look(now);
-        assertFalse(settled.isOpen());
+        final Call committed = pending.removeFirst();
+        committed.checkCompleted(now);
+        assertFalse(committed.isPending());
         group.kill(1);
-        group.part(Map.of(1, 0, 2, 1, 3, 0));
-        assertTrue(callOn(group, 1).isOpen());
-        group.part(Map.of(1, 0, 2, 0, 3, 0));
+        group.partition(Map.of(1, 0, 2, 1, 3, 0));
+        assertTrue(callOn(group, 1).isPending());
+        group.partition(Map.of(1, 0, 2, 0, 3, 0));
         settle(group);
-        judge(1, group);
+        verify(1, group);
     }
 
     @Test
-    void shouldLetEverySideGoOnWhereThatIsTheRule() {
-        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), MergeRule.everySide());
+    void shouldLetAllPartitionsProceedWhenPolicyAllows() {
+        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.allowAll());
         for (int node = 1; node <= 3; node++) {
             group.start(node);
         }
-        group.part(Map.of(1, 0, 2, 1, 3, 1));
+        group.partition(Map.of(1, 0, 2, 1, 3, 1));
         final List<SimulatedGroup.Process> all = group.running();
         for (int i = 0; i < 5; i++) {
             call(all.get(0), false);
@@ -479,7 +479,7 @@ class ReplicaCoreTest {
         call(all.get(1), false);
         settle(group);
         assertEquals(List.of(5, 1, 1), all.stream().map(process -> process.machine.log().size()).toList());
-        group.part(Map.of(1, 0, 2, 0, 3, 0));
+        group.partition(Map.of(1, 0, 2, 0, 3, 0));
         settle(group);
         assertEquals(List.of(List.of(6L), List.of(6L), List.of(6L)),
             all.stream().map(process -> process.machine.log()).toList());

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.gatun.GatunException;
 import org.gatun.Member;
-import org.gatun.MergeRule;
+import org.gatun.PartitionPolicy;
 import org.gatun.View;
 import org.gatun.ipc.message.CsError;
 
@@ -30,9 +30,9 @@ final class SimulatedGroup {
     }
 
     /** A simulated process that runs a replica. */
-    final class Process implements ReplicaCore.Outlet {
+    final class Process implements ReplicaCore.MessageSender {
         final Member member;
-        final LogMachine machine = new LogMachine();
+        final RecordingStateMachine machine = new RecordingStateMachine();
         final ReplicaCore core;
         private final Deque<ByteBuffer> outbox = new ArrayDeque<>();
         private final Deque<ByteBuffer> parts = new ArrayDeque<>();
@@ -40,7 +40,7 @@ final class SimulatedGroup {
         private int delivered;
         private List<Member> view = List.of();
 
-        private Process(final Member member, final MergeRule rule) {
+        private Process(final Member member, final PartitionPolicy rule) {
             this.member = member;
             core = new ReplicaCore(machine, rule, this, random::nextLong);
         }
@@ -51,7 +51,7 @@ final class SimulatedGroup {
         }
 
         @Override
-        public void sendParts(final List<ByteBuffer> messages) {
+        public void sendChunks(final List<ByteBuffer> messages) {
             parts.addAll(messages);
         }
 
@@ -72,7 +72,7 @@ final class SimulatedGroup {
     private static final int SLOWNESS = 20;
 
     private final SplittableRandom random;
-    private final MergeRule rule;
+    private final PartitionPolicy rule;
     private final Map<Integer, Process> processes = new HashMap<>();
     private final Set<Process> slow = new HashSet<>();
     private final Set<Process> hung = new HashSet<>();
@@ -80,7 +80,7 @@ final class SimulatedGroup {
     private int nextPid = 1;
     private int lossOneIn;
 
-    SimulatedGroup(final SplittableRandom random, final MergeRule rule) {
+    SimulatedGroup(final SplittableRandom random, final PartitionPolicy rule) {
         this.random = random;
         this.rule = rule;
     }
@@ -98,16 +98,16 @@ final class SimulatedGroup {
      * Violates the delivery guarantees by dropping one in {@code oneIn} deliveries, of any message kind. 0 disables
      * loss.
      */
-    void lose(final int oneIn) {
+    void setLossRate(final int oneIn) {
         lossOneIn = oneIn;
     }
 
-    /** Starts a process, which joins a view at the next {@link #part}. */
+    /** Starts a process, which joins a view at the next {@link #partition}. */
     void start(final int node) {
         start(node, rule);
     }
 
-    void start(final int node, final MergeRule own) {
+    void start(final int node, final PartitionPolicy own) {
         processes.put(node, new Process(new Member(node, nextPid++), own));
     }
 
@@ -117,15 +117,15 @@ final class SimulatedGroup {
     }
 
     /**
-     * Adds a member on this node that is not a replica, effective at the next {@link #part}. It sorts before the node's
+     * Adds a member on this node that is not a replica, effective at the next {@link #partition}. It sorts before the node's
      * replicas.
      */
-    void observe(final int node) {
+    void addNonReplicaMember(final int node) {
         observers.add(new Member(node, 0));
     }
 
     /**
-     * Kills a process, which the others notice at the next {@link #part}. Another process on its node shares the
+     * Kills a process, which the others notice at the next {@link #partition}. Another process on its node shares the
      * engine, and so delivers everything that the killed one did.
      */
     void kill(final int node) {
@@ -133,7 +133,7 @@ final class SimulatedGroup {
         if (killed != null) {
             running().stream().filter(process -> process.member.nodeId() == killed.member.nodeId())
                 .forEach(process -> {
-                process.machine.unuse();
+                process.machine.markUnused();
                 while (process.order == killed.order && process.delivered < killed.delivered) {
                     process.deliver(process.order.get(process.delivered++));
                 }
@@ -141,7 +141,7 @@ final class SimulatedGroup {
         }
     }
 
-    /** Suspends a process until the next {@link #part} or until it is resumed. */
+    /** Suspends a process until the next {@link #partition} or until it is resumed. */
     void hang(final Process process) {
         hung.add(process);
     }
@@ -151,18 +151,18 @@ final class SimulatedGroup {
     }
 
     /** Delivers a timer tick to every process that is not hung. */
-    void remind() {
-        running().stream().filter(process -> !hung.contains(process)).forEach(process -> process.core.remind());
+    void tick() {
+        running().stream().filter(process -> !hung.contains(process)).forEach(process -> process.core.onTick());
     }
 
     /** Partitions the cluster. Nodes that map to the same number form one partition. */
-    void part(final Map<Integer, Integer> partOfNode) {
+    void partition(final Map<Integer, Integer> partitionOfNode) {
         final Map<List<Sent>, Map<Integer, List<Process>>> together = new IdentityHashMap<>();
         final Map<Integer, List<Process>> parts = new TreeMap<>();
         for (final Process process : running()) {
-            final int part = partOfNode.get(process.member.nodeId());
-            parts.computeIfAbsent(part, key -> new ArrayList<>()).add(process);
-            together.computeIfAbsent(process.order, key -> new TreeMap<>()).computeIfAbsent(part,
+            final int partition = partitionOfNode.get(process.member.nodeId());
+            parts.computeIfAbsent(partition, key -> new ArrayList<>()).add(process);
+            together.computeIfAbsent(process.order, key -> new TreeMap<>()).computeIfAbsent(partition,
                 key -> new ArrayList<>()).add(process);
         }
         // Sort only so that random numbers are drawn in a reproducible order.
@@ -170,8 +170,8 @@ final class SimulatedGroup {
         together.values().forEach(groups -> all.addAll(groups.values()));
         all.sort(Comparator.comparing(group -> group.getFirst().member));
         all.forEach(this::finish);
-        parts.forEach((part, group) -> view(group,
-            observers.stream().filter(observer -> partOfNode.get(observer.nodeId()).equals(part)).toList()));
+        parts.forEach((partition, group) -> view(group,
+            observers.stream().filter(observer -> partitionOfNode.get(observer.nodeId()).equals(partition)).toList()));
         hung.clear();
         slow.clear();
         running().stream().filter(process -> random.nextInt(3) == 0).forEach(slow::add);
@@ -182,14 +182,14 @@ final class SimulatedGroup {
         final List<Sent> order = group.getFirst().order;
         final int common = group.stream().mapToInt(process -> process.delivered).max().orElseThrow();
         final List<Sent> rest = new ArrayList<>();
-        boolean isHole = false;
+        boolean hasGap = false;
         for (final Sent sent : order.subList(common, order.size())) {
             if (group.stream().anyMatch(process -> process.member.equals(sent.from()))) {
                 rest.add(sent);
-            } else if (!isHole && random.nextInt(3) > 0) {
+            } else if (!hasGap && random.nextInt(3) > 0) {
                 rest.add(sent);
             } else {
-                isHole = true;
+                hasGap = true;
             }
         }
         for (final Process process : group) {
@@ -198,11 +198,11 @@ final class SimulatedGroup {
         }
     }
 
-    private void view(final List<Process> part, final List<Member> others) {
+    private void view(final List<Process> partition, final List<Member> others) {
         final List<Sent> order = new ArrayList<>();
         final List<Member> members =
-            Stream.concat(others.stream(), part.stream().map(process -> process.member)).sorted().toList();
-        for (final Process process : part) {
+            Stream.concat(others.stream(), partition.stream().map(process -> process.member)).sorted().toList();
+        for (final Process process : partition) {
             final List<Member> before = process.view;
             process.order = order;
             process.delivered = 0;
@@ -216,7 +216,7 @@ final class SimulatedGroup {
      * Lets one process send and deliver all it can while the others deliver nothing, as can happen just before a
      * partition.
      */
-    void rush(final Process process) {
+    void runAlone(final Process process) {
         while (!process.isIdle()) {
             step(process);
         }
@@ -244,7 +244,7 @@ final class SimulatedGroup {
         if (!queue.isEmpty() && (process.delivered == process.order.size() || random.nextBoolean())) {
             final ByteBuffer message = queue.poll();
             if (ReplicaCore.isCommand(message) && message.remaining() >= TOO_LONG) {
-                process.core.refuse(message, new GatunException("test", CsError.TOO_BIG));
+                process.core.reject(message, new GatunException("test", CsError.TOO_BIG));
             } else {
                 process.order.add(new Sent(process.member, message));
             }

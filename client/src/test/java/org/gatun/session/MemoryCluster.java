@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.gatun.Delivery;
+import org.gatun.DeliveryGuarantee;
 import org.gatun.client.CfgListener;
 import org.gatun.client.CfgNodeStatus;
 import org.gatun.client.CfgShutdown;
@@ -34,34 +34,34 @@ final class MemoryCluster {
 
     private final List<Engine> engines = new ArrayList<>();
     private final List<Group> groups = new ArrayList<>();
-    private final Set<CsError> refusals = EnumSet.noneOf(CsError.class);
-    private final List<String> orders = new ArrayList<>();
-    private Delivery lastDelivery;
+    private final Set<CsError> injectedErrors = EnumSet.noneOf(CsError.class);
+    private final List<String> commands = new ArrayList<>();
+    private DeliveryGuarantee lastDelivery;
 
     /**
      * Makes every {@link Engine} fail connections, messages and commands with this error, until {@link #accept} is
      * called.
      */
-    synchronized void refuse(final CsError error) {
-        refusals.add(error);
+    synchronized void failWith(final CsError error) {
+        injectedErrors.add(error);
     }
 
     synchronized void accept() {
-        refusals.clear();
+        injectedErrors.clear();
     }
 
     /** Returns the administrative commands that the engines have executed. */
-    synchronized List<String> orders() {
-        return List.copyOf(orders);
+    synchronized List<String> commands() {
+        return List.copyOf(commands);
     }
 
     /** Returns the delivery guarantee of the last message sent. */
-    synchronized Delivery lastDelivery() {
+    synchronized DeliveryGuarantee lastDelivery() {
         return lastDelivery;
     }
 
-    private synchronized CsError answer() {
-        return refusals.isEmpty() ? CsError.OK : refusals.iterator().next();
+    private synchronized CsError injectedResult() {
+        return injectedErrors.isEmpty() ? CsError.OK : injectedErrors.iterator().next();
     }
 
     synchronized Engine engine(final int nodeId) {
@@ -99,12 +99,12 @@ final class MemoryCluster {
     final class Engine implements EnginePort {
         private final int nodeId;
         private final Semaphore signals = new Semaphore(0);
-        private final List<Events> opened = new ArrayList<>();
+        private final List<FakeConnection> opened = new ArrayList<>();
         private final List<Keys> trackers = new ArrayList<>();
         private final SortedMap<String, CmapValue> values = new TreeMap<>();
         private boolean isRunning = true;
         /** Whether the engine has been restarted, so that its members join with reason NODE_UP. */
-        private boolean isBack;
+        private boolean isRestarted;
         private boolean isQuorate = true;
         private boolean isGathering;
         private boolean isSynchronising;
@@ -126,7 +126,7 @@ final class MemoryCluster {
                 isRunning = false;
                 groups.stream().filter(group -> group.engine == this).toList()
                     .forEach(group -> change(group, false, CpgReason.NODE_DOWN));
-                opened.forEach(Events::lose);
+                opened.forEach(FakeConnection::lose);
                 opened.clear();
                 trackers.clear();
                 values.clear();
@@ -137,7 +137,7 @@ final class MemoryCluster {
         void start() {
             synchronized (MemoryCluster.this) {
                 isRunning = true;
-                isBack = true;
+                isRestarted = true;
             }
         }
 
@@ -160,7 +160,7 @@ final class MemoryCluster {
             synchronized (MemoryCluster.this) {
                 isGathering = false;
                 ring = new RingId(1, ring.sequence() + 4);
-                opened.forEach(Events::ringChanged);
+                opened.forEach(FakeConnection::ringChanged);
                 if (!isSynchronising) {
                     quorate(isQuorate);
                 }
@@ -168,7 +168,7 @@ final class MemoryCluster {
         }
 
         /** Defers vote counting for new rings until {@link #quorate} is called. */
-        void synchronise() {
+        void startSync() {
             synchronized (MemoryCluster.this) {
                 isSynchronising = true;
             }
@@ -179,7 +179,7 @@ final class MemoryCluster {
                 isSynchronising = false;
                 isQuorate = next;
                 countedRing = ring;
-                opened.forEach(Events::votesCounted);
+                opened.forEach(FakeConnection::votesCounted);
             }
         }
 
@@ -189,9 +189,9 @@ final class MemoryCluster {
             }
         }
 
-        private <T extends Events> T open(final T events) throws CsException {
+        private <T extends FakeConnection> T open(final T events) throws CsException {
             synchronized (MemoryCluster.this) {
-                final CsError error = isRunning ? answer() : CsError.LIBRARY;
+                final CsError error = isRunning ? injectedResult() : CsError.LIBRARY;
                 if (error != CsError.OK) {
                     throw new CsException("connect", error);
                 }
@@ -227,7 +227,7 @@ final class MemoryCluster {
 
         @Override
         public VoteQuorumInfo votes() throws CsException {
-            open(new Events(this)).close();
+            open(new FakeConnection(this)).close();
             return new VoteQuorumInfo(nodeId, 1, 1, 3, 3, 2, 2, 0, 0, "");
         }
 
@@ -253,12 +253,12 @@ final class MemoryCluster {
         }
     }
 
-    private class Events implements EventPort {
+    private class FakeConnection implements EventPort {
         final Engine engine;
         private final Deque<Runnable> events = new ArrayDeque<>();
         private boolean isGone;
 
-        Events(final Engine engine) {
+        FakeConnection(final Engine engine) {
             this.engine = engine;
         }
 
@@ -316,7 +316,7 @@ final class MemoryCluster {
         }
     }
 
-    private final class Quorum extends Events {
+    private final class Quorum extends FakeConnection {
         private final QuorumListener listener;
 
         Quorum(final Engine engine, final QuorumListener listener) {
@@ -338,7 +338,7 @@ final class MemoryCluster {
         }
     }
 
-    private final class Group extends Events implements GroupPort {
+    private final class Group extends FakeConnection implements GroupPort {
         private final CpgListener listener;
         private String name;
 
@@ -366,7 +366,7 @@ final class MemoryCluster {
                     return CsError.EXIST;
                 }
                 name = group;
-                if (engine.isBack) {
+                if (engine.isRestarted) {
                     change(this, true, CpgReason.NODE_UP);
                     MemoryCluster.this.ringChanged();
                 } else {
@@ -384,11 +384,11 @@ final class MemoryCluster {
         }
 
         @Override
-        public CsError multicast(final Delivery delivery, final MemorySegment message, final long offset,
+        public CsError multicast(final DeliveryGuarantee delivery, final MemorySegment message, final long offset,
             final int length) {
             synchronized (MemoryCluster.this) {
                 lastDelivery = delivery;
-                final CsError error = isGone() ? CsError.LIBRARY : answer();
+                final CsError error = isGone() ? CsError.LIBRARY : injectedResult();
                 if (error == CsError.OK) {
                     final MemorySegment copy =
                         MemorySegment.ofArray(message.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
@@ -415,7 +415,7 @@ final class MemoryCluster {
         }
     }
 
-    private final class Keys extends Events implements KeysPort {
+    private final class Keys extends FakeConnection implements KeysPort {
         private final CmapListener listener;
         private String prefix;
 
@@ -479,7 +479,7 @@ final class MemoryCluster {
     }
 
     /** A fake cfg service with nodes 1 and 2 configured, of which only node 1 is reachable. */
-    private final class Control extends Events implements ControlPort {
+    private final class Control extends FakeConnection implements ControlPort {
         private final CfgListener listener;
         private boolean isTracker;
         private CsError vote = CsError.OK;
@@ -499,17 +499,17 @@ final class MemoryCluster {
             if (nodeId < 1 || nodeId > 2) {
                 throw new CsException("node status", CsError.FAILED_OPERATION);
             }
-            final boolean isThere = nodeId == 1;
-            return new CfgNodeStatus(nodeId, isThere, false, false, 0, 0, 0, List.of(
+            final boolean isReachable = nodeId == 1;
+            return new CfgNodeStatus(nodeId, isReachable, false, false, 0, 0, 0, List.of(
                 new CfgNodeStatus.Link(false, false, false, 0, "", ""),
-                new CfgNodeStatus.Link(true, isThere, false, 1500, "10.0.0.1", "10.0.0." + nodeId)));
+                new CfgNodeStatus.Link(true, isReachable, false, 1500, "10.0.0.1", "10.0.0." + nodeId)));
         }
 
-        private CsError order(final String what) {
+        private CsError execute(final String what) {
             synchronized (MemoryCluster.this) {
-                final CsError error = answer();
+                final CsError error = injectedResult();
                 if (error == CsError.OK) {
-                    orders.add(engine.nodeId + ": " + what);
+                    commands.add(engine.nodeId + ": " + what);
                 }
                 return error;
             }
@@ -517,7 +517,7 @@ final class MemoryCluster {
 
         @Override
         public CsError reload() {
-            return order("reload");
+            return execute("reload");
         }
 
         @Override
@@ -525,7 +525,7 @@ final class MemoryCluster {
             if (nodeId > 2) {
                 return CsError.NOT_EXIST;
             }
-            final CsError error = order("kill " + nodeId + ", " + reason);
+            final CsError error = execute("kill " + nodeId + ", " + reason);
             // An engine that kills itself exits before it can reply.
             return nodeId == engine.nodeId ? CsError.LIBRARY : error;
         }
@@ -537,7 +537,7 @@ final class MemoryCluster {
                     .map(Control.class::cast).filter(control -> control.isTracker).toList();
                 for (final Control tracker : trackers) {
                     tracker.vote = null;
-                    tracker.add(() -> tracker.listener.shutdownAsked(kind, CsError.OK));
+                    tracker.add(() -> tracker.listener.shutdownRequested(kind, CsError.OK));
                 }
                 while (!isGone() && trackers.stream().anyMatch(tracker -> tracker.vote == null)) {
                     try {
@@ -550,7 +550,7 @@ final class MemoryCluster {
                     return CsError.BAD_HANDLE;
                 }
                 return trackers.stream().allMatch(tracker -> tracker.vote == CsError.OK)
-                    ? order("shut down") : CsError.BUSY;
+                    ? execute("shut down") : CsError.BUSY;
             }
         }
 

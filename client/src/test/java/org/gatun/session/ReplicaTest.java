@@ -22,7 +22,7 @@ import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.GroupListener;
 import org.gatun.Member;
-import org.gatun.MergeRule;
+import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.StateMachine;
 import org.gatun.View;
@@ -35,12 +35,12 @@ import org.junit.jupiter.api.Timeout;
 /** Tests replicas with their real threads on a {@link MemoryCluster}. */
 @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReplicaTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(10);
 
     private final MemoryCluster cluster = new MemoryCluster();
     private final List<MemoryCluster.Engine> engines = IntStream.rangeClosed(1, 3).mapToObj(cluster::engine).toList();
     private final List<Gatun> sessions =
-        engines.stream().map(engine -> Session.start(() -> engine, PATIENCE, false)).toList();
+        engines.stream().map(engine -> Session.start(() -> engine, WAIT_TIMEOUT, false)).toList();
 
     @AfterEach
     void close() {
@@ -50,7 +50,7 @@ class ReplicaTest {
     /**
      * A state machine that concatenates its commands. The initial text is large, so that a snapshot has several chunks.
      */
-    private static class Text implements StateMachine {
+    private static class TextMachine implements StateMachine {
         private final StringBuilder text = new StringBuilder("x".repeat(600_000));
 
         @Override
@@ -76,16 +76,16 @@ class ReplicaTest {
     }
 
     private Replica replicate(final int node, final StateMachine machine) {
-        return sessions.get(node - 1).replicate("text", machine, MergeRule.majority(3));
+        return sessions.get(node - 1).replicate("text", machine, PartitionPolicy.majority(3));
     }
 
     @Test
-    void shouldKeepAStateWhileEnginesComeAndGo() {
-        final Text text2 = new Text();
-        final Text text3 = new Text();
-        final Replica one = replicate(1, new Text());
+    void shouldKeepStateAcrossEngineRestarts() {
+        final TextMachine text2 = new TextMachine();
+        final TextMachine text3 = new TextMachine();
+        final Replica one = replicate(1, new TextMachine());
         final Replica two = replicate(2, text2);
-        final Replica first = replicate(3, new Text());
+        final Replica first = replicate(3, new TextMachine());
         assertEquals("a", one.submit("a"));
         assertEquals("ab", two.submit("b"));
         first.close();
@@ -102,15 +102,15 @@ class ReplicaTest {
     }
 
     @Test
-    void shouldBeginWithAllAndGoOnWithMoreThanHalf() throws InterruptedException {
-        final Replica one = replicate(1, new Text());
-        final Replica two = replicate(2, new Text());
-        final AtomicReference<String> answer = new AtomicReference<>();
-        final Thread thread = Thread.ofVirtual().start(() -> answer.set(one.submit("a")));
+    void shouldNeedAllVotersToStartAndMajorityToContinue() throws InterruptedException {
+        final Replica one = replicate(1, new TextMachine());
+        final Replica two = replicate(2, new TextMachine());
+        final AtomicReference<String> result = new AtomicReference<>();
+        final Thread thread = Thread.ofVirtual().start(() -> result.set(one.submit("a")));
         assertFalse(thread.join(Duration.ofMillis(100)));
-        final Replica three = replicate(3, new Text());
-        assertTrue(thread.join(PATIENCE));
-        assertEquals("a", answer.get());
+        final Replica three = replicate(3, new TextMachine());
+        assertTrue(thread.join(WAIT_TIMEOUT));
+        assertEquals("a", result.get());
         three.close();
         assertEquals("ab", one.submit("b"));
         two.close();
@@ -119,21 +119,21 @@ class ReplicaTest {
     }
 
     @Test
-    void shouldWaitNoLongerThanTold() {
-        final Replica one = replicate(1, new Text());
+    void shouldTimeOutSubmitAndRead() {
+        final Replica one = replicate(1, new TextMachine());
         final Duration timeout = Duration.ofMillis(10);
         assertEquals(CsError.TIMEOUT,
             assertThrows(GatunException.class, () -> one.submit(new byte[] {'a'}, timeout)).error());
         assertEquals(CsError.TIMEOUT,
             assertThrows(GatunException.class, () -> one.read(() -> "", timeout)).error());
-        replicate(2, new Text());
-        replicate(3, new Text());
+        replicate(2, new TextMachine());
+        replicate(3, new TextMachine());
         assertEquals("b", one.submit("b"), "what was given up before it was sent takes no effect");
     }
 
     @Test
-    void shouldNotApplyWhatWasGivenUpWhileThereWasNoEngine() throws InterruptedException {
-        final Replica one = sessions.getFirst().replicate("alone", new Text(), MergeRule.majority(1));
+    void shouldNotApplyCommandAbandonedWhileEngineWasDown() throws InterruptedException {
+        final Replica one = sessions.getFirst().replicate("alone", new TextMachine(), PartitionPolicy.majority(1));
         assertEquals("a", one.submit("a"));
         final CountDownLatch disconnected = new CountDownLatch(1);
         sessions.getFirst().join("users", new GroupListener() {
@@ -159,9 +159,9 @@ class ReplicaTest {
     /** Long commands are sent by the same thread that detects a lack of progress. */
     @Tag("slow")
     @Test
-    void shouldGoOnWithoutOneThatHangsWhileLongCommandsCome() throws InterruptedException {
+    void shouldMakeProgressWithHungReplicaUnderLargeCommands() throws InterruptedException {
         final CountDownLatch hang = new CountDownLatch(1);
-        replicate(1, new Text() {
+        replicate(1, new TextMachine() {
             @Override
             public byte[] apply(final ByteBuffer command) {
                 try {
@@ -173,13 +173,13 @@ class ReplicaTest {
             }
         });
         // Otherwise the text would grow to megabytes, and every command would copy it.
-        final class Forgetful extends Text {
+        final class DiscardingMachine extends TextMachine {
             @Override
             public byte[] apply(final ByteBuffer command) {
                 return new byte[0];
             }
         }
-        final List<Replica> others = List.of(replicate(2, new Forgetful()), replicate(3, new Forgetful()));
+        final List<Replica> others = List.of(replicate(2, new DiscardingMachine()), replicate(3, new DiscardingMachine()));
         others.getFirst().submit("a");
         final byte[] command = new byte[20_000];
         final CompletableFuture<byte[]> first = others.getFirst().submitAsync(command);
@@ -191,16 +191,16 @@ class ReplicaTest {
     }
 
     @Test
-    void shouldNotCountAStateMachineThatHasThrown() throws InterruptedException {
-        final Replica one = replicate(1, new Text());
-        final Replica two = replicate(2, new Text());
-        final Gatun polled = Session.start(() -> cluster.engine(4), PATIENCE, true);
-        final Replica broken = polled.replicate("text", new Text() {
+    void shouldExcludeReplicaWhoseStateMachineThrew() throws InterruptedException {
+        final Replica one = replicate(1, new TextMachine());
+        final Replica two = replicate(2, new TextMachine());
+        final Gatun polled = Session.start(() -> cluster.engine(4), WAIT_TIMEOUT, true);
+        final Replica broken = polled.replicate("text", new TextMachine() {
             @Override
             public byte[] apply(final ByteBuffer command) {
                 throw new IllegalStateException("broken");
             }
-        }, MergeRule.majority(3));
+        }, PartitionPolicy.majority(3));
         final AtomicBoolean isOver = new AtomicBoolean();
         final AtomicInteger failures = new AtomicInteger();
         final Thread poller = Thread.ofVirtual().start(() -> {
@@ -218,22 +218,22 @@ class ReplicaTest {
             assertThrows(GatunException.class, () -> one.submit(new byte[] {'b'}, Duration.ofMillis(200))).error());
         assertEquals(CsError.FAILED_OPERATION, assertThrows(GatunException.class, () -> broken.submit("c")).error());
         isOver.set(true);
-        assertTrue(poller.join(PATIENCE));
+        assertTrue(poller.join(WAIT_TIMEOUT));
         polled.close();
         assertEquals(1, failures.get());
     }
 
     @Test
-    void shouldTellWhoPollsWhatHasFailed() {
-        final Gatun polled = Session.start(() -> cluster.engine(4), PATIENCE, true);
-        final Replica broken = polled.replicate("alone", new Text() {
+    void shouldReportFailuresToPollingThread() {
+        final Gatun polled = Session.start(() -> cluster.engine(4), WAIT_TIMEOUT, true);
+        final Replica broken = polled.replicate("alone", new TextMachine() {
             @Override
             public byte[] apply(final ByteBuffer command) {
                 throw new IllegalStateException("broken");
             }
-        }, MergeRule.majority(1));
+        }, PartitionPolicy.majority(1));
         assertEquals(CsError.FAILED_OPERATION, assertThrows(GatunException.class, () -> broken.submit("a")).error());
-        final Replica replica = polled.replicate("other", new Text(), MergeRule.majority(1));
+        final Replica replica = polled.replicate("other", new TextMachine(), PartitionPolicy.majority(1));
         polled.join("users", (from, message) -> {
             throw new IllegalArgumentException("not of the replica");
         }).send("");
@@ -243,10 +243,10 @@ class ReplicaTest {
     }
 
     @Test
-    void shouldGoOnAfterACommandThatIsTooLong() {
-        final Replica one = sessions.getFirst().replicate("alone", new Text(), MergeRule.majority(1));
+    void shouldContinueAfterOversizedCommand() {
+        final Replica one = sessions.getFirst().replicate("alone", new TextMachine(), PartitionPolicy.majority(1));
         assertEquals("a", one.submit("a"));
-        cluster.refuse(CsError.TOO_BIG);
+        cluster.failWith(CsError.TOO_BIG);
         final CompletableFuture<String> tooLong = one.submitAsync("b");
         assertEquals(CsError.TOO_BIG, assertInstanceOf(GatunException.class,
             assertThrows(CompletionException.class, tooLong::join).getCause()).error());
@@ -255,12 +255,12 @@ class ReplicaTest {
     }
 
     @Test
-    void shouldTakeCommandsFromListeners() {
-        final Replica one = replicate(1, new Text());
-        final Text text2 = new Text();
+    void shouldAcceptCommandsFromListeners() {
+        final Replica one = replicate(1, new TextMachine());
+        final TextMachine text2 = new TextMachine();
         final Replica two = replicate(2, text2);
-        replicate(3, new Text());
-        final CompletableFuture<String> answer = new CompletableFuture<>();
+        replicate(3, new TextMachine());
+        final CompletableFuture<String> result = new CompletableFuture<>();
         sessions.get(0).join("users", new GroupListener() {
             @Override
             public void onMessage(final Member from, final ByteBuffer message) {
@@ -268,7 +268,7 @@ class ReplicaTest {
 
             @Override
             public void onView(final View view) {
-                view.left().forEach(member -> one.submitAsync("left " + member.nodeId()).thenAccept(answer::complete));
+                view.left().forEach(member -> one.submitAsync("left " + member.nodeId()).thenAccept(result::complete));
             }
         });
         sessions.get(2).join("users", (from, message) -> {
@@ -277,31 +277,31 @@ class ReplicaTest {
         assertEquals("", one.submit(""));
         assertEquals("", two.read(text2::tail));
         engines.get(2).stop();
-        assertEquals("left 3", answer.join());
+        assertEquals("left 3", result.join());
         assertEquals("left 3", two.read(text2::tail));
         one.close();
         assertThrows(CompletionException.class, () -> one.submitAsync("a").join());
     }
 
     @Test
-    void shouldAnswerWhoPolls() {
-        final Gatun polled = Session.start(() -> cluster.engine(4), PATIENCE, true);
-        final Text text = new Text();
-        final Replica replica = polled.replicate("alone", text, MergeRule.majority(1));
-        final CompletableFuture<String> answer = replica.submitAsync("a");
-        while (!answer.isDone()) {
-            polled.poll(PATIENCE);
+    void shouldCompleteCommandsWhenCallerPolls() {
+        final Gatun polled = Session.start(() -> cluster.engine(4), WAIT_TIMEOUT, true);
+        final TextMachine text = new TextMachine();
+        final Replica replica = polled.replicate("alone", text, PartitionPolicy.majority(1));
+        final CompletableFuture<String> result = replica.submitAsync("a");
+        while (!result.isDone()) {
+            polled.poll(WAIT_TIMEOUT);
         }
-        assertEquals("a", answer.join());
+        assertEquals("a", result.join());
         assertEquals("ab", replica.submit("b"));
         assertEquals("ab", replica.read(text::tail));
         polled.close();
     }
 
     @Test
-    void shouldGoOnWhereAnotherProgramIsFirstInTheGroup() {
-        final Replica two = sessions.get(1).replicate("text", new Text(), MergeRule.majority(2));
-        sessions.get(2).replicate("text", new Text(), MergeRule.majority(2));
+    void shouldMakeProgressWhenFirstMemberIsNotReplica() {
+        final Replica two = sessions.get(1).replicate("text", new TextMachine(), PartitionPolicy.majority(2));
+        sessions.get(2).replicate("text", new TextMachine(), PartitionPolicy.majority(2));
         assertEquals("a", two.submit("a"));
         sessions.getFirst().join("replica.text", (from, message) -> {
         }).send("");
@@ -309,16 +309,16 @@ class ReplicaTest {
     }
 
     @Test
-    void shouldEndAnInterruptedCall() throws InterruptedException {
-        final Replica one = replicate(1, new Text());
+    void shouldAbortSubmitOnInterrupt() throws InterruptedException {
+        final Replica one = replicate(1, new TextMachine());
         final AtomicReference<CsError> error = new AtomicReference<>();
         final Thread thread = Thread.ofVirtual()
             .start(() -> error.set(assertThrows(GatunException.class, () -> one.submit("a")).error()));
         thread.interrupt();
-        assertTrue(thread.join(PATIENCE));
+        assertTrue(thread.join(WAIT_TIMEOUT));
         assertEquals(CsError.INTERRUPT, error.get());
-        replicate(2, new Text());
-        replicate(3, new Text());
+        replicate(2, new TextMachine());
+        replicate(3, new TextMachine());
         assertEquals("b", one.submit("b"), "what was given up before it was sent takes no effect");
     }
 }

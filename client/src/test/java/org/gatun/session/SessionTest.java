@@ -23,7 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import org.gatun.Delivery;
+import org.gatun.DeliveryGuarantee;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
@@ -53,14 +53,14 @@ class SessionTest {
     private static final int PID = (int)ProcessHandle.current().pid();
     private static final Member ONE = new Member(1, PID);
     private static final Member TWO = new Member(2, PID);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(10);
 
     private final MemoryCluster cluster = new MemoryCluster();
     private final MemoryCluster.Engine engine1 = cluster.engine(1);
     private final MemoryCluster.Engine engine2 = cluster.engine(2);
 
     /** A listener that records each event as text. */
-    private static final class Told implements GroupListener {
+    private static final class RecordingListener implements GroupListener {
         private final List<String> all = Collections.synchronizedList(new ArrayList<>());
         private final List<View> views = Collections.synchronizedList(new ArrayList<>());
 
@@ -102,11 +102,11 @@ class SessionTest {
     }
 
     private static Gatun polled(final MemoryCluster.Engine engine) {
-        return Session.start(() -> engine, PATIENCE, true);
+        return Session.start(() -> engine, WAIT_TIMEOUT, true);
     }
 
     private static Gatun threaded(final MemoryCluster.Engine engine) {
-        return Session.start(() -> engine, PATIENCE, false);
+        return Session.start(() -> engine, WAIT_TIMEOUT, false);
     }
 
     /** Dispatches all pending events. */
@@ -119,11 +119,11 @@ class SessionTest {
     }
 
     /** Joins both sessions to a group, and clears the events that the first has recorded. */
-    private static Group meet(final Gatun gatun1, final Told told, final Gatun gatun2) {
-        final Group group = gatun1.join("g", told);
-        gatun2.join("g", new Told());
+    private static Group joinBoth(final Gatun gatun1, final RecordingListener recorded, final Gatun gatun2) {
+        final Group group = gatun1.join("g", recorded);
+        gatun2.join("g", new RecordingListener());
         pollAll(gatun1);
-        told.take();
+        recorded.take();
         return group;
     }
 
@@ -148,9 +148,9 @@ class SessionTest {
 
     @Test
     void shouldBeAMemberWhenJoinReturns() {
-        final Told told = new Told();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", told)) {
-            assertEquals(List.of("[1] +[1] -[]"), told.take());
+        final RecordingListener recorded = new RecordingListener();
+        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", recorded)) {
+            assertEquals(List.of("[1] +[1] -[]"), recorded.take());
             assertEquals(ONE, group.self());
             assertEquals(List.of(ONE), group.view().members());
             assertEquals(Optional.of(CpgReason.JOIN), Optional.ofNullable(group.view().reasons().get(ONE)));
@@ -158,9 +158,9 @@ class SessionTest {
     }
 
     @Test
-    void shouldTellAllMembersTheSame() {
-        final Told one = new Told();
-        final Told two = new Told();
+    void shouldDeliverSameEventsToAllMembers() {
+        final RecordingListener one = new RecordingListener();
+        final RecordingListener two = new RecordingListener();
         try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2); Group group1 = gatun1.join("g", one)) {
             try (Group group2 = gatun2.join("g", two)) {
                 group1.send("a");
@@ -176,7 +176,7 @@ class SessionTest {
     }
 
     @Test
-    void shouldLeaveMessagesToTheListener() {
+    void shouldLetListenerKeepMessageBuffers() {
         final List<ByteBuffer> kept = new ArrayList<>();
         try (Gatun gatun = polled(engine1); Group group = gatun.join("g", (from, message) -> kept.add(message))) {
             group.send("first");
@@ -188,26 +188,26 @@ class SessionTest {
     }
 
     @Test
-    void shouldWaitForRoomOrAnswerAtOnce() throws InterruptedException {
-        final Told told = new Told();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", told)) {
-            cluster.refuse(CsError.TRY_AGAIN);
+    void shouldBlockSendButNotOfferUnderBackpressure() throws InterruptedException {
+        final RecordingListener recorded = new RecordingListener();
+        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", recorded)) {
+            cluster.failWith(CsError.TRY_AGAIN);
             assertFalse(group.offer("not sent"));
             final Thread sender = Thread.ofVirtual().start(() -> group.send("sent"));
             assertFalse(sender.join(Duration.ofMillis(50)));
             cluster.accept();
-            assertTrue(sender.join(PATIENCE));
+            assertTrue(sender.join(WAIT_TIMEOUT));
             pollAll(gatun);
-            assertEquals(List.of("[1] +[1] -[]", "1: sent"), told.take());
-            cluster.refuse(CsError.TOO_BIG);
+            assertEquals(List.of("[1] +[1] -[]", "1: sent"), recorded.take());
+            cluster.failWith(CsError.TOO_BIG);
             assertEquals(CsError.TOO_BIG, error(() -> group.send("too big")));
         }
     }
 
     @Test
-    void shouldTellWhatWasMissedWhenTheEngineIsBack() {
-        final Told one = new Told();
-        final Told two = new Told();
+    void shouldReportGapAfterEngineRestart() {
+        final RecordingListener one = new RecordingListener();
+        final RecordingListener two = new RecordingListener();
         try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2); Group group1 = gatun1.join("g", one)) {
             final Group group2 = gatun2.join("g", two);
             group1.send("confirmed");
@@ -221,7 +221,7 @@ class SessionTest {
             group2.send("missed");
             group2.close();
             engine1.start();
-            while (gatun1.poll(PATIENCE) == 0) {
+            while (gatun1.poll(WAIT_TIMEOUT) == 0) {
                 // Wait for the reconnect.
             }
             assertEquals(List.of("[1] +[] -[2]"), one.take());
@@ -236,12 +236,12 @@ class SessionTest {
     @Test
     void shouldHaveNoQuorateViewOutsideOfTheGroup() {
         try (Gatun gatun = polled(engine1)) {
-            final Group group = gatun.join("g", new Told());
+            final Group group = gatun.join("g", new RecordingListener());
             engine1.stop();
             pollAll(gatun);
             assertFalse(group.view().isQuorate());
             engine1.start();
-            while (gatun.poll(PATIENCE) == 0) {
+            while (gatun.poll(WAIT_TIMEOUT) == 0) {
                 // Wait for the reconnect.
             }
             assertTrue(group.view().isQuorate());
@@ -252,9 +252,9 @@ class SessionTest {
     }
 
     @Test
-    void shouldCountOwnMessagesThatDidNotComeBack() {
-        final Told told = new Told();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", told)) {
+    void shouldCountUnconfirmedMessagesInGap() {
+        final RecordingListener recorded = new RecordingListener();
+        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", recorded)) {
             group.send("one");
             pollAll(gatun);
             group.send("two");
@@ -262,18 +262,18 @@ class SessionTest {
             engine1.loseEvents();
             engine1.stop();
             engine1.start();
-            while (told.views.size() < 2) {
-                gatun.poll(PATIENCE);
+            while (recorded.views.size() < 2) {
+                gatun.poll(WAIT_TIMEOUT);
             }
-            assertEquals(2, told.views.getLast().gap().orElseThrow().unconfirmed());
+            assertEquals(2, recorded.views.getLast().gap().orElseThrow().unconfirmed());
         }
     }
 
     @Test
-    void shouldGoOnByItself() {
-        final Told told = new Told();
+    void shouldReconnectOnOwnThread() {
+        final RecordingListener recorded = new RecordingListener();
         try (Gatun gatun = threaded(engine1)) {
-            final Group group = gatun.join("g", told);
+            final Group group = gatun.join("g", recorded);
             group.send("a");
             engine1.stop();
             engine1.start();
@@ -282,13 +282,13 @@ class SessionTest {
             group.close();
             group.awaitClosed();
         }
-        final List<String> all = told.take();
+        final List<String> all = recorded.take();
         assertEquals("[1] +[1] -[]", all.getFirst());
         awaitEnd(engine1);
     }
 
     @Test
-    void shouldEndWithItsListener() {
+    void shouldCloseGroupWhenListenerThrows() {
         final Gatun gatun = threaded(engine1);
         final AtomicReference<Throwable> uncaught = new AtomicReference<>();
         final Group group = gatun.join("g", (from, message) -> {
@@ -305,7 +305,7 @@ class SessionTest {
     }
 
     @Test
-    void shouldGoOnWhenTheHandlerOfUncaughtExceptionsThrows() {
+    void shouldContinueWhenUncaughtExceptionHandlerThrows() {
         try (Gatun gatun = threaded(engine1)) {
             final Group group = gatun.join("g", (from, message) -> {
                 Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> {
@@ -315,17 +315,17 @@ class SessionTest {
             });
             group.send("x");
             assertEquals(CsError.FAILED_OPERATION, error(group::awaitClosed));
-            gatun.join("h", new Told()).close();
+            gatun.join("h", new RecordingListener()).close();
         }
     }
 
     @Test
-    void shouldThrowWhatAListenerThrowsToWhoPolls() {
+    void shouldPropagateListenerExceptionToPollingThread() {
         try (Gatun gatun = polled(engine1); Group group = gatun.join("g", (from, message) -> {
             throw new IllegalArgumentException("no such command");
         })) {
             group.send("x");
-            assertThrows(IllegalArgumentException.class, () -> gatun.poll(PATIENCE));
+            assertThrows(IllegalArgumentException.class, () -> gatun.poll(WAIT_TIMEOUT));
             assertTrue(group.offer("y"));
         }
     }
@@ -334,32 +334,32 @@ class SessionTest {
     private static void pollToFailure(final Gatun gatun) {
         assertThrows(IllegalArgumentException.class, () -> {
             while (true) {
-                gatun.poll(PATIENCE);
+                gatun.poll(WAIT_TIMEOUT);
             }
         });
     }
 
     @Test
-    void shouldTellTheNextLossWhenAListenerHasThrown() {
+    void shouldReportNextDisconnectAfterListenerThrew() {
         final AtomicBoolean isFailing = new AtomicBoolean();
         final List<QuorumState> states = new ArrayList<>();
-        final Told told = new Told();
+        final RecordingListener recorded = new RecordingListener();
         try (Gatun gatun = polled(engine1)) {
             final Group group = gatun.join("g", new GroupListener() {
                 @Override
                 public void onMessage(final Member from, final ByteBuffer message) {
-                    told.onMessage(from, message);
+                    recorded.onMessage(from, message);
                 }
 
                 @Override
                 public void onView(final View view) {
-                    told.onView(view);
+                    recorded.onView(view);
                     failOnce(isFailing);
                 }
 
                 @Override
                 public void onDisconnect() {
-                    told.onDisconnect();
+                    recorded.onDisconnect();
                 }
             });
             gatun.quorum().watch(state -> {
@@ -380,7 +380,7 @@ class SessionTest {
             engine1.stop();
             pollAll(gatun);
         }
-        assertEquals(List.of("[1] +[1] -[]", "disconnected", "[1] +[] -[]", "1: a", "disconnected"), told.take());
+        assertEquals(List.of("[1] +[1] -[]", "disconnected", "[1] +[] -[]", "1: a", "disconnected"), recorded.take());
         assertEquals(List.of(true, false, true, false), states.stream().map(QuorumState::isQuorate).toList());
     }
 
@@ -391,12 +391,12 @@ class SessionTest {
     }
 
     @Test
-    void shouldTellAllKeysWhenAWatcherHasThrown() {
+    void shouldReportRemainingKeysAfterWatcherThrew() {
         final AtomicBoolean isFailing = new AtomicBoolean();
-        final List<String> told = new ArrayList<>();
+        final List<String> recorded = new ArrayList<>();
         try (Gatun gatun = polled(engine1)) {
             gatun.keys().watch("app.", change -> {
-                told.add(change.key());
+                recorded.add(change.key());
                 failOnce(isFailing);
             });
             engine1.stop();
@@ -406,14 +406,14 @@ class SessionTest {
             gatun.keys().set("app.c", "3");
             isFailing.set(true);
             pollToFailure(gatun);
-            assertEquals(List.of("app.a"), told);
+            assertEquals(List.of("app.a"), recorded);
             pollAll(gatun);
-            assertEquals(List.of("app.a", "app.b", "app.c"), told);
+            assertEquals(List.of("app.a", "app.b", "app.c"), recorded);
         }
     }
 
     @Test
-    void shouldNotJoinWhenTheListenerThrowsAtOnce() {
+    void shouldFailJoinWhenListenerThrowsOnFirstView() {
         final GroupListener failing = new GroupListener() {
             @Override
             public void onMessage(final Member from, final ByteBuffer message) {
@@ -430,7 +430,7 @@ class SessionTest {
             assertEquals(1, engine1.connections(), "that of quorum is for all groups");
             final CompletableFuture<Throwable> seen = new CompletableFuture<>();
             final Thread loop = Thread.ofPlatform().start(() ->
-                seen.complete(assertThrows(AssertionError.class, () -> gatun.poll(PATIENCE))));
+                seen.complete(assertThrows(AssertionError.class, () -> gatun.poll(WAIT_TIMEOUT))));
             while (loop.getState() != Thread.State.TIMED_WAITING) {
                 Thread.onSpinWait();
             }
@@ -440,7 +440,7 @@ class SessionTest {
     }
 
     @Test
-    void shouldRefuseASecondThread() throws InterruptedException {
+    void shouldRejectSecondPollingThread() throws InterruptedException {
         try (Gatun gatun = polled(engine1)) {
             final CountDownLatch isIn = new CountDownLatch(1);
             final CountDownLatch isSeen = new CountDownLatch(1);
@@ -449,14 +449,14 @@ class SessionTest {
                 await(isSeen);
             });
             group.send("x");
-            final Thread other = Thread.ofPlatform().start(() -> gatun.poll(PATIENCE));
+            final Thread other = Thread.ofPlatform().start(() -> gatun.poll(WAIT_TIMEOUT));
             await(isIn);
-            assertThrows(IllegalStateException.class, () -> gatun.poll(PATIENCE));
+            assertThrows(IllegalStateException.class, () -> gatun.poll(WAIT_TIMEOUT));
             isSeen.countDown();
             other.join();
         }
         try (Gatun gatun = threaded(engine2)) {
-            assertThrows(IllegalStateException.class, () -> gatun.poll(PATIENCE));
+            assertThrows(IllegalStateException.class, () -> gatun.poll(WAIT_TIMEOUT));
         }
     }
 
@@ -470,7 +470,7 @@ class SessionTest {
             }
         })));
         for (int i = 0; i < 100; i++) {
-            gatun.join("g", new Told()).close();
+            gatun.join("g", new RecordingListener()).close();
             assertTrue(gatun.quorum().state().isQuorate());
         }
         gatun.close();
@@ -479,7 +479,7 @@ class SessionTest {
     }
 
     @Test
-    void shouldWakeWhoPolls() throws InterruptedException {
+    void shouldWakePollingThread() throws InterruptedException {
         final Gatun gatun = polled(engine1);
         gatun.wakeup();
         assertEquals(0, gatun.poll(Duration.ofDays(1)));
@@ -494,12 +494,12 @@ class SessionTest {
         gatun.close();
         third.join();
         assertTrue(engine1.isClosed());
-        assertEquals(CsError.BAD_HANDLE, error(() -> gatun.join("g", new Told())));
+        assertEquals(CsError.BAD_HANDLE, error(() -> gatun.join("g", new RecordingListener())));
         assertEquals(CsError.BAD_HANDLE, error(() -> gatun.keys().get("a.b")));
     }
 
     @Test
-    void shouldLetListenersDoAllButWaitForThemselves() {
+    void shouldAllowListenerCallsExceptWaitingForItself() {
         final List<Object> seen = Collections.synchronizedList(new ArrayList<>());
         final Gatun gatun = threaded(engine1);
         final AtomicReference<Group> self = new AtomicReference<>();
@@ -508,9 +508,9 @@ class SessionTest {
             await(isSet);
             seen.add(assertThrows(IllegalStateException.class, self.get()::awaitClosed).getClass());
             seen.add(assertThrows(IllegalStateException.class, () -> gatun.poll(Duration.ZERO)).getClass());
-            final Told told = new Told();
-            try (Group other = gatun.join("h", told)) {
-                seen.add(told.take());
+            final RecordingListener recorded = new RecordingListener();
+            try (Group other = gatun.join("h", recorded)) {
+                seen.add(recorded.take());
                 seen.add(other.name());
             }
             seen.add(gatun.quorum().state().isQuorate());
@@ -525,26 +525,26 @@ class SessionTest {
     }
 
     @Test
-    void shouldSayWhyThereIsNoEngine() {
+    void shouldReportCauseOfConnectFailure() {
         engine1.stop();
         assertEquals(CsError.LIBRARY, error(() -> Session.start(() -> engine1, Duration.ofMillis(50), false)));
         assertTrue(engine1.isClosed());
-        cluster.refuse(CsError.ACCESS);
+        cluster.failWith(CsError.ACCESS);
         assertEquals(CsError.ACCESS, error(() -> threaded(engine2)));
     }
 
     @Test
-    void shouldRefuseASecondMembership() {
-        try (Gatun gatun = threaded(engine1); Group group = gatun.join("g", new Told())) {
-            assertEquals(CsError.EXIST, error(() -> gatun.join("g", new Told())));
+    void shouldRejectJoiningSameGroupTwice() {
+        try (Gatun gatun = threaded(engine1); Group group = gatun.join("g", new RecordingListener())) {
+            assertEquals(CsError.EXIST, error(() -> gatun.join("g", new RecordingListener())));
             assertTrue(group.offer("still there"));
         }
         assertEquals(0, engine1.connections());
     }
 
     @Test
-    void shouldTellKeysAndWhatBecomesOfThem() {
-        final List<String> told = new ArrayList<>();
+    void shouldReportKeysAndTheirChanges() {
+        final List<String> recorded = new ArrayList<>();
         try (Gatun gatun = polled(engine1)) {
             gatun.keys().set("app.a", "1");
             gatun.keys().set("app.b", CmapValue.ofU32(2));
@@ -552,39 +552,39 @@ class SessionTest {
             assertEquals("[app.a, app.b]", gatun.keys().list("app.").keySet().toString());
             assertEquals(Optional.empty(), gatun.keys().get("app.c"));
             final Watch watch =
-                gatun.keys().watch("app.", change -> told.add(change.key() + "=" + change.value().orElse(null)));
-            assertEquals(List.of("app.a=1", "app.b=2"), told);
-            told.clear();
+                gatun.keys().watch("app.", change -> recorded.add(change.key() + "=" + change.value().orElse(null)));
+            assertEquals(List.of("app.a=1", "app.b=2"), recorded);
+            recorded.clear();
             gatun.keys().set("app.a", "4");
             gatun.keys().delete("app.b");
             gatun.keys().delete("app.b");
             pollAll(gatun);
-            assertEquals(List.of("app.a=4", "app.b=null"), told);
-            told.clear();
+            assertEquals(List.of("app.a=4", "app.b=null"), recorded);
+            recorded.clear();
             engine1.stop();
             engine1.start();
             gatun.keys().set("app.a", "4");
             gatun.keys().set("app.c", "5");
             pollAll(gatun);
-            while (told.isEmpty()) {
-                gatun.poll(PATIENCE);
+            while (recorded.isEmpty()) {
+                gatun.poll(WAIT_TIMEOUT);
             }
-            assertEquals(List.of("app.c=5"), told);
+            assertEquals(List.of("app.c=5"), recorded);
             watch.close();
             gatun.keys().set("app.a", "6");
             pollAll(gatun);
-            assertEquals(List.of("app.c=5"), told);
+            assertEquals(List.of("app.c=5"), recorded);
         }
     }
 
     @Test
-    void shouldTellQuorum() {
-        final List<QuorumState> told = new ArrayList<>();
+    void shouldReportQuorumChanges() {
+        final List<QuorumState> recorded = new ArrayList<>();
         try (Gatun gatun = polled(engine1)) {
-            final Watch watch = gatun.quorum().watch(told::add);
+            final Watch watch = gatun.quorum().watch(recorded::add);
             engine1.quorate(false);
             assertFalse(gatun.quorum().await(Duration.ofMillis(20)));
-            assertTrue(gatun.quorum().await(state -> state.nodeIds().equals(List.of(1)), PATIENCE));
+            assertTrue(gatun.quorum().await(state -> state.nodeIds().equals(List.of(1)), WAIT_TIMEOUT));
             engine1.quorate(true);
             gatun.quorum().await();
             pollAll(gatun);
@@ -592,14 +592,14 @@ class SessionTest {
             pollAll(gatun);
             watch.close();
             assertEquals(List.of(new QuorumState(true, List.of(1)), new QuorumState(false, List.of(1)),
-                new QuorumState(true, List.of(1)), new QuorumState(false, List.of())), told);
+                new QuorumState(true, List.of(1)), new QuorumState(false, List.of())), recorded);
         }
     }
 
     @Test
-    void shouldTellAtOnceWhetherThereIsQuorum() {
+    void shouldReturnQuorumStateImmediatelyWithZeroTimeout() {
         for (final boolean isPolled : List.of(true, false)) {
-            try (Gatun gatun = Session.start(() -> engine1, PATIENCE, isPolled)) {
+            try (Gatun gatun = Session.start(() -> engine1, WAIT_TIMEOUT, isPolled)) {
                 assertTrue(gatun.quorum().await(Duration.ZERO));
                 engine1.quorate(false);
                 assertFalse(gatun.quorum().await(Duration.ZERO));
@@ -622,7 +622,7 @@ class SessionTest {
             assertFalse(gatun.quorum().await(moment.multipliedBy(2)));
             startLater(moment.multipliedBy(2));
             gatun.quorum().await();
-            cluster.refuse(CsError.ACCESS);
+            cluster.failWith(CsError.ACCESS);
             assertEquals(CsError.ACCESS, error(() -> gatun.quorum().await()));
         }
     }
@@ -637,19 +637,19 @@ class SessionTest {
 
     /** The engine reports joins and leaves to groups before it has counted votes. */
     @Test
-    void shouldTellAViewWithTheVerdictOnItsRing() {
-        final Told told = new Told();
+    void shouldDeliverViewWithQuorumStateOfItsRing() {
+        final RecordingListener recorded = new RecordingListener();
         try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2)) {
-            final Group group = meet(gatun1, told, gatun2);
-            engine1.synchronise();
+            final Group group = joinBoth(gatun1, recorded, gatun2);
+            engine1.startSync();
             engine2.stop();
             later(Duration.ofMillis(50), () -> engine1.quorate(false));
             pollAll(gatun1);
-            assertEquals(List.of("[1] +[] -[2]"), told.take());
-            assertEquals(List.of(true, true, false), told.quorum());
+            assertEquals(List.of("[1] +[] -[2]"), recorded.take());
+            assertEquals(List.of(true, true, false), recorded.quorum());
             engine1.quorate(true);
             pollAll(gatun1);
-            assertEquals(List.of("[1] quorate"), told.take());
+            assertEquals(List.of("[1] quorate"), recorded.take());
             assertTrue(group.view().isQuorate());
         }
     }
@@ -659,96 +659,96 @@ class SessionTest {
      * member alone.
      */
     @Test
-    void shouldTellOneViewForOneChangeOfTheRing() {
-        final Told told = new Told();
+    void shouldDeliverOneViewPerRingChange() {
+        final RecordingListener recorded = new RecordingListener();
         try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2)) {
-            meet(gatun1, told, gatun2);
+            joinBoth(gatun1, recorded, gatun2);
             engine1.gather();
             engine2.stop();
             pollAll(gatun1);
             engine2.start();
             pollAll(gatun2, gatun1);
-            assertEquals(List.of(), told.take(), "the engine has had no room for the rest");
+            assertEquals(List.of(), recorded.take(), "the engine has had no room for the rest");
             engine1.form();
             pollAll(gatun1);
-            assertEquals(List.of("[1, 2] +[2] -[2]"), told.take());
-            assertEquals(List.of(true, true, true), told.quorum());
-            assertEquals(Map.of(TWO, CpgReason.NODE_UP), told.views.getLast().reasons());
+            assertEquals(List.of("[1, 2] +[2] -[2]"), recorded.take());
+            assertEquals(List.of(true, true, true), recorded.quorum());
+            assertEquals(Map.of(TWO, CpgReason.NODE_UP), recorded.views.getLast().reasons());
         }
     }
 
     /** The partition may have healed before the listener learns of it. */
     @Test
-    void shouldTellASlowListenerWhatWasSoAtEachView() {
+    void shouldGiveSlowListenerQuorumStateOfEachView() {
         final MemoryCluster.Engine engine3 = cluster.engine(3);
-        final Told told = new Told();
+        final RecordingListener recorded = new RecordingListener();
         try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2); Gatun gatun3 = polled(engine3)) {
-            meet(gatun1, told, gatun2);
-            gatun3.join("g", new Told());
-            engine1.synchronise();
+            joinBoth(gatun1, recorded, gatun2);
+            gatun3.join("g", new RecordingListener());
+            engine1.startSync();
             engine2.stop();
             engine1.quorate(false);
             // The next ring forms before the votes are counted.
-            engine1.synchronise();
+            engine1.startSync();
             engine3.stop();
             engine3.start();
             pollAll(gatun3);
             engine1.quorate(false);
-            engine1.synchronise();
+            engine1.startSync();
             engine2.start();
             pollAll(gatun2);
             engine1.quorate(true);
             engine3.stop();
             pollAll(gatun1);
             assertEquals(List.of("[1, 2, 3] +[3] -[]", "[1, 3] +[] -[2]", "[1] +[] -[3]", "[1, 3] +[3] -[]",
-                "[1, 2, 3] +[2] -[]", "[1, 2] +[] -[3]"), told.take());
-            assertEquals(List.of(true, true, true, false, false, false, true, true), told.quorum());
+                "[1, 2, 3] +[2] -[]", "[1, 2] +[] -[3]"), recorded.take());
+            assertEquals(List.of(true, true, true, false, false, false, true, true), recorded.quorum());
         }
     }
 
     @Test
-    void shouldWaitOnceForALateVerdictHoweverManyGroupsThereAre() {
-        final List<Told> told = List.of(new Told(), new Told(), new Told(), new Told());
+    void shouldWaitForLateQuorumStateOnceForAllGroups() {
+        final List<RecordingListener> recorded = List.of(new RecordingListener(), new RecordingListener(), new RecordingListener(), new RecordingListener());
         try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2)) {
-            for (int i = 0; i < told.size(); i++) {
-                gatun1.join("g" + i, told.get(i));
-                gatun2.join("g" + i, new Told());
+            for (int i = 0; i < recorded.size(); i++) {
+                gatun1.join("g" + i, recorded.get(i));
+                gatun2.join("g" + i, new RecordingListener());
             }
             pollAll(gatun1);
-            told.forEach(Told::take);
-            engine1.synchronise();
+            recorded.forEach(RecordingListener::take);
+            engine1.startSync();
             engine2.stop();
             final long beganNs = System.nanoTime();
             pollAll(gatun1);
-            assertTrue(System.nanoTime() - beganNs < TimeUnit.SECONDS.toNanos(told.size() - 1));
-            told.forEach(one -> assertFalse(one.views.getLast().isQuorate()));
+            assertTrue(System.nanoTime() - beganNs < TimeUnit.SECONDS.toNanos(recorded.size() - 1));
+            recorded.forEach(one -> assertFalse(one.views.getLast().isQuorate()));
             engine1.quorate(true);
             pollAll(gatun1);
-            told.forEach(one -> assertEquals(List.of("[1] +[] -[2]", "[1] quorate"), one.take()));
+            recorded.forEach(one -> assertEquals(List.of("[1] +[] -[2]", "[1] quorate"), one.take()));
             // The next ring's quorum state is awaited again.
-            engine1.synchronise();
+            engine1.startSync();
             engine1.gather();
             engine2.start();
             pollAll(gatun2);
             engine1.form();
             later(Duration.ofMillis(50), () -> engine1.quorate(true));
             pollAll(gatun1);
-            told.forEach(one -> assertEquals(List.of("[1, 2] +[2] -[]"), one.take()));
+            recorded.forEach(one -> assertEquals(List.of("[1, 2] +[2] -[]"), one.take()));
         }
     }
 
     /** The ring changes, but no member of the group joins or leaves. */
     @Test
-    void shouldTellTheVerdictBeforeWhatComesInTheNextRing() {
-        final Told told = new Told();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", told)) {
-            told.take();
-            engine1.synchronise();
+    void shouldReportQuorumBeforeMessagesOfNewRing() {
+        final RecordingListener recorded = new RecordingListener();
+        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", recorded)) {
+            recorded.take();
+            engine1.startSync();
             engine1.form();
             group.send("a");
             later(Duration.ofMillis(50), () -> engine1.quorate(false));
             pollAll(gatun);
-            assertEquals(List.of("[1] not quorate", "1: a"), told.take());
+            assertEquals(List.of("[1] not quorate", "1: a"), recorded.take());
         }
     }
 
@@ -757,9 +757,9 @@ class SessionTest {
      * since.
      */
     @Test
-    void shouldGiveAListenerTheViewOfItsPlaceInTheOrder() {
+    void shouldGiveListenerViewAtItsDeliveryPosition() {
         final AtomicReference<Group> joined = new AtomicReference<>();
-        final List<Boolean> mayWork = new ArrayList<>();
+        final List<Boolean> quorateFlags = new ArrayList<>();
         try (Gatun gatun = polled(engine1); Group group = gatun.join("g", new GroupListener() {
             @Override
             public void onJoin(final Group one) {
@@ -768,91 +768,91 @@ class SessionTest {
 
             @Override
             public void onMessage(final Member from, final ByteBuffer message) {
-                mayWork.add(joined.get().view().isQuorate());
+                quorateFlags.add(joined.get().view().isQuorate());
             }
         })) {
             group.send("a");
             engine1.form();
             group.send("b");
-            engine1.synchronise();
+            engine1.startSync();
             engine1.form();
             engine1.quorate(false);
             group.send("c");
             pollAll(gatun);
-            assertEquals(List.of(true, true, false), mayWork);
+            assertEquals(List.of(true, true, false), quorateFlags);
         }
     }
 
     /** Worker threads check the view before each task. */
     @Test
-    void shouldHaveNoQuorateViewHoweverFarTheListenerHasCome() {
-        final Told told = new Told();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", told)) {
-            for (int i = 0; i < 2 * Subscription.EVENTS_A_TURN; i++) {
+    void shouldReturnInquorateViewEvenWhenListenerLags() {
+        final RecordingListener recorded = new RecordingListener();
+        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", recorded)) {
+            for (int i = 0; i < 2 * Subscription.MAX_EVENTS_PER_STEP; i++) {
                 group.send("a");
             }
-            final List<Boolean> mayWork = new ArrayList<>();
-            final Group other = gatun.join("other", (from, message) -> mayWork.add(group.view().isQuorate()));
+            final List<Boolean> quorateFlags = new ArrayList<>();
+            final Group other = gatun.join("other", (from, message) -> quorateFlags.add(group.view().isQuorate()));
             engine1.form();
             engine1.quorate(false);
             other.send("b");
             assertTrue(group.view().isQuorate());
-            gatun.poll(PATIENCE);
-            assertEquals(List.of(false), mayWork, "the listener of another group has no place in this one's order");
+            gatun.poll(WAIT_TIMEOUT);
+            assertEquals(List.of(false), quorateFlags, "the listener of another group has no place in this one's order");
             assertFalse(group.view().isQuorate());
-            assertFalse(told.all.contains("[1] not quorate"));
+            assertFalse(recorded.all.contains("[1] not quorate"));
             pollAll(gatun);
-            assertEquals("[1] not quorate", told.all.getLast());
+            assertEquals("[1] not quorate", recorded.all.getLast());
         }
     }
 
     @Test
-    void shouldTellQuorumBetweenMessages() {
-        final Told told = new Told();
-        try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2); Group group = gatun1.join("g", told)) {
-            gatun2.join("g", new Told());
+    void shouldReportQuorumBetweenMessages() {
+        final RecordingListener recorded = new RecordingListener();
+        try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2); Group group = gatun1.join("g", recorded)) {
+            gatun2.join("g", new RecordingListener());
             pollAll(gatun1);
-            told.take();
+            recorded.take();
             engine1.quorate(false);
             group.send("a");
-            gatun1.poll(PATIENCE);
-            assertEquals(List.of("1: a", "[1, 2] not quorate"), told.take());
-            for (int i = 0; i < 2 * Subscription.EVENTS_A_TURN; i++) {
+            gatun1.poll(WAIT_TIMEOUT);
+            assertEquals(List.of("1: a", "[1, 2] not quorate"), recorded.take());
+            for (int i = 0; i < 2 * Subscription.MAX_EVENTS_PER_STEP; i++) {
                 group.send("a");
             }
-            engine1.synchronise();
+            engine1.startSync();
             engine2.stop();
             engine1.quorate(true);
             pollAll(gatun1);
-            told.all.removeIf("1: a"::equals);
-            assertEquals(List.of("[1] +[] -[2]"), told.take(), "a view tells it, also where it comes late");
-            assertTrue(told.views.getLast().isQuorate());
+            recorded.all.removeIf("1: a"::equals);
+            assertEquals(List.of("[1] +[] -[2]"), recorded.take(), "a view tells it, also where it comes late");
+            assertTrue(recorded.views.getLast().isQuorate());
         }
     }
 
     /** A listener may lag behind the senders indefinitely. */
     @Test
-    void shouldTellQuorumWhereMessagesAlwaysWait() {
-        final Told told = new Told();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", told)) {
+    void shouldReportQuorumDespitePermanentBacklog() {
+        final RecordingListener recorded = new RecordingListener();
+        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", recorded)) {
             for (final boolean isQuorate : List.of(false, true)) {
                 engine1.quorate(isQuorate);
-                for (int i = 0; i < 3 * Subscription.EVENTS_A_TURN; i++) {
+                for (int i = 0; i < 3 * Subscription.MAX_EVENTS_PER_STEP; i++) {
                     group.send("a");
                 }
-                gatun.poll(PATIENCE);
-                gatun.poll(PATIENCE);
+                gatun.poll(WAIT_TIMEOUT);
+                gatun.poll(WAIT_TIMEOUT);
                 assertEquals(isQuorate, group.view().isQuorate());
             }
-            told.all.removeIf("1: a"::equals);
-            assertEquals(List.of("[1] +[1] -[]", "[1] not quorate", "[1] quorate"), told.take());
+            recorded.all.removeIf("1: a"::equals);
+            assertEquals(List.of("[1] +[1] -[]", "[1] not quorate", "[1] quorate"), recorded.take());
         }
     }
 
     @Test
-    void shouldNotAnswerWithTheVerdictOnTheRingBefore() {
+    void shouldNotReturnQuorumStateOfPreviousRing() {
         try (Gatun gatun = polled(engine1)) {
-            engine1.synchronise();
+            engine1.startSync();
             engine1.form();
             later(Duration.ofMillis(50), () -> engine1.quorate(false));
             assertFalse(gatun.quorum().state().isQuorate());
@@ -860,7 +860,7 @@ class SessionTest {
     }
 
     @Test
-    void shouldWaitForAnEngineThatCountsVotes() {
+    void shouldWaitForEngineWhenQueryingVotes() {
         final Gatun gatun = polled(engine1);
         engine1.stop();
         startLater(Duration.ofMillis(50));
@@ -870,7 +870,7 @@ class SessionTest {
     }
 
     @Test
-    void shouldTellNodes() {
+    void shouldReturnNodeStates() {
         try (Gatun gatun = polled(engine1)) {
             gatun.keys().set("nodelist.node.0.nodeid", CmapValue.ofU32(2));
             gatun.keys().set("nodelist.node.1.nodeid", CmapValue.ofU32(1));
@@ -888,54 +888,54 @@ class SessionTest {
     }
 
     @Test
-    void shouldGiveEachOrderOnce() throws InterruptedException {
+    void shouldExecuteEachAdminCommandOnce() throws InterruptedException {
         try (Gatun gatun = polled(engine1)) {
             gatun.nodes().reload();
-            cluster.refuse(CsError.TRY_AGAIN);
+            cluster.failWith(CsError.TRY_AGAIN);
             final Thread killer = Thread.ofVirtual().start(() -> gatun.nodes().kill(2, "disk full"));
             assertFalse(killer.join(Duration.ofMillis(50)));
             cluster.accept();
-            assertTrue(killer.join(PATIENCE));
+            assertTrue(killer.join(WAIT_TIMEOUT));
             assertEquals(CsError.NOT_EXIST, error(() -> gatun.nodes().kill(3, "disk full")));
             assertEquals(CsError.LIBRARY, error(() -> gatun.nodes().kill(1, "itself")));
         }
-        assertEquals(List.of("1: reload", "1: kill 2, disk full", "1: kill 1, itself"), cluster.orders());
+        assertEquals(List.of("1: reload", "1: kill 2, disk full", "1: kill 1, itself"), cluster.commands());
     }
 
     @Test
-    void shouldAskWatchersBeforeAShutdown() {
-        final List<CfgShutdown> asked = Collections.synchronizedList(new ArrayList<>());
+    void shouldConsultWatchersBeforeShutdown() {
+        final List<CfgShutdown> requests = Collections.synchronizedList(new ArrayList<>());
         try (Gatun gatun = threaded(engine1)) {
-            gatun.nodes().watchShutdown(asked::add);
-            final Watch refuses = gatun.nodes().watchShutdown(kind -> false);
+            gatun.nodes().watchShutdown(requests::add);
+            final Watch veto = gatun.nodes().watchShutdown(kind -> false);
             assertFalse(gatun.nodes().shutDown(CfgShutdown.REQUEST));
-            refuses.close();
+            veto.close();
             assertTrue(gatun.nodes().shutDown(CfgShutdown.REGARDLESS));
-            assertEquals(List.of(CfgShutdown.REQUEST, CfgShutdown.REGARDLESS), asked);
+            assertEquals(List.of(CfgShutdown.REQUEST, CfgShutdown.REGARDLESS), requests);
         }
-        assertEquals(List.of("1: shut down"), cluster.orders());
+        assertEquals(List.of("1: shut down"), cluster.commands());
     }
 
     @Test
-    void shouldAskForSafeDelivery() {
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", new Told());
-            Group safe = gatun.join("safe", Delivery.SAFE, new Told())) {
+    void shouldRequestSafeDelivery() {
+        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", new RecordingListener());
+            Group safe = gatun.join("safe", DeliveryGuarantee.SAFE, new RecordingListener())) {
             group.send("a");
-            assertEquals(Delivery.AGREED, cluster.lastDelivery());
+            assertEquals(DeliveryGuarantee.AGREED, cluster.lastDelivery());
             safe.send("b");
-            assertEquals(Delivery.SAFE, cluster.lastDelivery());
+            assertEquals(DeliveryGuarantee.SAFE, cluster.lastDelivery());
             // C corosync has no such key.
-            assertEquals(Delivery.AGREED, safe.delivery());
+            assertEquals(DeliveryGuarantee.AGREED, safe.deliveryGuarantee());
             gatun.keys().set("runtime.safe_delivery", CmapValue.ofU8(1));
-            assertEquals(Delivery.SAFE, safe.delivery());
-            assertEquals(Delivery.AGREED, group.delivery());
+            assertEquals(DeliveryGuarantee.SAFE, safe.deliveryGuarantee());
+            assertEquals(DeliveryGuarantee.AGREED, group.deliveryGuarantee());
             gatun.keys().set("runtime.safe_delivery", CmapValue.ofU8(0));
-            assertEquals(Delivery.AGREED, safe.delivery());
+            assertEquals(DeliveryGuarantee.AGREED, safe.deliveryGuarantee());
         }
     }
 
     @Test
-    void shouldNotShutDownWhereAWatcherFails() {
+    void shouldVetoShutdownWhenWatcherThrows() {
         final CountDownLatch failures = new CountDownLatch(2);
         final Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, e) -> failures.countDown());
@@ -949,11 +949,11 @@ class SessionTest {
         } finally {
             Thread.setDefaultUncaughtExceptionHandler(before);
         }
-        assertEquals(List.of(), cluster.orders());
+        assertEquals(List.of(), cluster.commands());
     }
 
     @Test
-    void shouldAskItsOwnWatchersWhereTheCallerPolls() {
+    void shouldConsultOwnWatchersWhenCallerPolls() {
         try (Gatun gatun = polled(engine1)) {
             final Watch watch = gatun.nodes().watchShutdown(kind -> false);
             assertFalse(gatun.nodes().shutDown(CfgShutdown.REQUEST));
@@ -961,34 +961,34 @@ class SessionTest {
             gatun.nodes().watchShutdown(kind -> true);
             assertTrue(gatun.nodes().shutDown(CfgShutdown.REQUEST));
         }
-        assertEquals(List.of("1: shut down"), cluster.orders());
+        assertEquals(List.of("1: shut down"), cluster.commands());
     }
 
     @Test
-    void shouldNotLetAListenerWaitForItsOwnAnswer() {
+    void shouldRejectShutdownRequestFromListener() {
         try (Gatun gatun = polled(engine1); Group group = gatun.join("g", (from, message) ->
             assertThrows(IllegalStateException.class, () -> gatun.nodes().shutDown(CfgShutdown.REQUEST)))) {
             gatun.nodes().watchShutdown(kind -> true);
             group.send("a");
             pollAll(gatun);
         }
-        assertEquals(List.of(), cluster.orders());
+        assertEquals(List.of(), cluster.commands());
     }
 
     @Test
-    void shouldAnswerWhoWaitsWhenItIsClosed() {
+    void shouldFailPendingRequestOnClose() {
         try (Gatun silent = polled(engine1)) {
             silent.nodes().watchShutdown(kind -> true);
             final Gatun gatun = threaded(engine1);
-            final CompletableFuture<CsError> answer =
+            final CompletableFuture<CsError> result =
                 CompletableFuture.supplyAsync(() -> error(() -> gatun.nodes().shutDown(CfgShutdown.REQUEST)));
             while (engine1.connections() < 2) {
                 Thread.onSpinWait();
             }
             gatun.close();
-            assertEquals(CsError.BAD_HANDLE, answer.join());
+            assertEquals(CsError.BAD_HANDLE, result.join());
         }
-        assertEquals(List.of(), cluster.orders());
+        assertEquals(List.of(), cluster.commands());
     }
 
     /** The hung engine is a listening socket that never responds. */
@@ -997,7 +997,7 @@ class SessionTest {
         try (ServerSocketChannel hung = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             hung.bind(UnixDomainSocketAddress.of(directory.resolve("cmap")));
             assertEquals(CsError.TRY_AGAIN, error(() -> Gatun.builder().endpoint(IpcEndpoint.filesystem(directory))
-                .patience(Duration.ZERO).connect()));
+                .timeout(Duration.ZERO).connect()));
         }
     }
 }

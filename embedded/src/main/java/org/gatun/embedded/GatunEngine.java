@@ -62,8 +62,8 @@ public final class GatunEngine implements AutoCloseable {
      * after {@link #close} or a shutdown by {@code corosync-cfgtool}, and exceptionally if the engine failed or another
      * node killed it. Dependent actions must not block.
      */
-    public CompletionStage<Void> ended() {
-        return engine.ended();
+    public CompletionStage<Void> terminated() {
+        return engine.terminated();
     }
 
     /** Leaves the cluster, which takes up to half a second, and releases all threads, sockets and files. Idempotent. */

@@ -34,7 +34,7 @@ public final class GatunEngineBuilder {
     private static final String DAEMON = "it applies only to the daemon";
     private static final List<KeySection> KEYS = KeySection.all();
     /** Prefixes of the keys that have no effect in an embedded engine, each with the reason. */
-    private static final Map<String, String> NO_SETTINGS = Map.ofEntries(
+    private static final Map<String, String> UNSUPPORTED_KEYS = Map.ofEntries(
         Map.entry("nodelist.", "use node(…) instead"),
         Map.entry("totem.key", "use key(…) instead"),
         Map.entry("totem.interface.mcastport", "use port(…) instead"),
@@ -52,13 +52,13 @@ public final class GatunEngineBuilder {
     private final Map<Integer, String[]> nodes = new LinkedHashMap<>();
     private final Map<String, String> settings = new LinkedHashMap<>();
     /** The builder methods called so far that conflict with a configuration file. */
-    private final Set<String> said = new TreeSet<>();
+    private final Set<String> calledMethods = new TreeSet<>();
     private Path file;
     private Path stateDirectory;
     private int self;
     private int port = 5405;
     private byte[] key;
-    private boolean servesPrograms;
+    private boolean servesLocalClients;
 
     GatunEngineBuilder() {
         settings.put("totem.version", "2");
@@ -94,7 +94,7 @@ public final class GatunEngineBuilder {
             });
         }
         nodes.put(nodeId, addresses.clone());
-        said.add("node");
+        calledMethods.add("node");
         return this;
     }
 
@@ -121,7 +121,7 @@ public final class GatunEngineBuilder {
     public GatunEngineBuilder port(final int number) {
         checkNumber("port", number);
         port = number;
-        said.add("port");
+        calledMethods.add("port");
         return this;
     }
 
@@ -136,7 +136,7 @@ public final class GatunEngineBuilder {
                 + CryptoReader.KEY_LENGTH_MAX + " bytes: length=" + secret.length);
         }
         key = secret.clone();
-        said.add("key");
+        calledMethods.add("key");
         settings.putIfAbsent("totem.crypto_cipher", "aes256");
         settings.putIfAbsent("totem.crypto_hash", "sha256");
         return this;
@@ -157,13 +157,13 @@ public final class GatunEngineBuilder {
         if (!KeySection.isListed(KEYS, name)) {
             throw new IllegalArgumentException("corosync.conf has no such setting: name=" + name);
         }
-        NO_SETTINGS.forEach((start, reason) -> {
+        UNSUPPORTED_KEYS.forEach((start, reason) -> {
             if (name.startsWith(start)) {
                 throw new IllegalArgumentException("setting not supported by the builder, " + reason + ": name=" + name);
             }
         });
         settings.put(name, value);
-        said.add("set");
+        calledMethods.add("set");
         return this;
     }
 
@@ -185,7 +185,7 @@ public final class GatunEngineBuilder {
      */
     public GatunEngineBuilder stateDirectory(final Path directory) {
         stateDirectory = Objects.requireNonNull(directory);
-        said.add("stateDirectory");
+        calledMethods.add("stateDirectory");
         return this;
     }
 
@@ -194,7 +194,7 @@ public final class GatunEngineBuilder {
      * can use the default socket names; others must {@link #set} {@code gatun.ipc_name_suffix}.
      */
     public GatunEngineBuilder serveLocalClients() {
-        servesPrograms = true;
+        servesLocalClients = true;
         return this;
     }
 
@@ -207,8 +207,8 @@ public final class GatunEngineBuilder {
      * @throws IllegalStateException if {@link #configuration} is combined with an option that the file replaces
      */
     public GatunEngine start() {
-        if (file != null && !said.isEmpty()) {
-            throw new IllegalStateException("configuration(…) cannot be combined with: " + said);
+        if (file != null && !calledMethods.isEmpty()) {
+            throw new IllegalStateException("configuration(…) cannot be combined with: " + calledMethods);
         }
         if (file == null && nodes.isEmpty()) {
             throw new GatunException("start engine: neither node(…) nor configuration(…) was called",
@@ -216,7 +216,7 @@ public final class GatunEngineBuilder {
         }
         try {
             return new GatunEngine(EmbeddedEngine.start(source(), self, file != null
-                || stateDirectory != null, servesPrograms));
+                || stateDirectory != null, servesLocalClients));
         } catch (final ConfigurationException e) {
             throw new GatunException("start engine: " + e.getMessage(), CsError.INVALID_PARAM, e);
         } catch (final ServiceStartException | TransportFailedException | LinuxException | IpcException e) {
@@ -252,7 +252,7 @@ public final class GatunEngineBuilder {
             .collect(Collectors.joining("\n")));
         section(text, "system",
             "state_dir: " + (stateDirectory == null ? System.getProperty("java.io.tmpdir") : stateDirectory));
-        if (servesPrograms) {
+        if (servesLocalClients) {
             section(text, "uidgid", "uid: " + Processes.geteuid());
         }
         return text.toString();

@@ -22,7 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.gatun.Delivery;
+import org.gatun.DeliveryGuarantee;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GatunEngineTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int LONG = 1000;
 
     private final int port = freePort();
@@ -90,7 +90,7 @@ class GatunEngineTest {
     }
 
     private static void await(final String what, final BooleanSupplier condition) {
-        final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+        final long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() - deadlineNs < 0, () -> "not in time: " + what + ", threads=" + threads());
             Thread.yield();
@@ -98,7 +98,7 @@ class GatunEngineTest {
     }
 
     /** A listener that records messages and the latest view. */
-    private static final class Told implements GroupListener {
+    private static final class RecordingGroupListener implements GroupListener {
         private final List<String> messages = Collections.synchronizedList(new ArrayList<>());
         private volatile View view;
 
@@ -125,12 +125,12 @@ class GatunEngineTest {
         Arrays.fill(key, (byte)5);
         final List<GatunEngine> three =
             Stream.of(1, 2, 3).map(id -> start(builder(id).key(key).set("gatun.threading", threading))).toList();
-        final Told[] told = {new Told(), new Told(), new Told()};
+        final RecordingGroupListener[] listener = {new RecordingGroupListener(), new RecordingGroupListener(), new RecordingGroupListener()};
         try (Gatun gatun1 = three.get(0).connect(); Gatun gatun2 = three.get(1).connect();
             Gatun gatun3 = three.get(2).connect();
-            Group group1 = gatun1.join("g", told[0]); Group group2 = gatun2.join("g", told[1]); Group group3 =
-                gatun3.join("g", told[2])) {
-            await("one group", () -> Stream.of(told).allMatch(one -> one.nodes().equals(List.of(1, 2, 3))));
+            Group group1 = gatun1.join("g", listener[0]); Group group2 = gatun2.join("g", listener[1]); Group group3 =
+                gatun3.join("g", listener[2])) {
+            await("one group", () -> Stream.of(listener).allMatch(one -> one.nodes().equals(List.of(1, 2, 3))));
             for (int i = 0; i < 100; i++) {
                 group1.send("a" + i);
                 group2.send("b" + i);
@@ -139,14 +139,14 @@ class GatunEngineTest {
             final byte[] large = new byte[3_000_000];
             Arrays.fill(large, (byte)7);
             group1.send(large);
-            await("all messages", () -> Stream.of(told).allMatch(one -> one.messages.size() == 301));
-            assertTrue(told[1].messages.contains("1: " + Arrays.hashCode(large)));
-            assertEquals(told[0].messages, told[1].messages);
-            assertEquals(told[0].messages, told[2].messages);
+            await("all messages", () -> Stream.of(listener).allMatch(one -> one.messages.size() == 301));
+            assertTrue(listener[1].messages.contains("1: " + Arrays.hashCode(large)));
+            assertEquals(listener[0].messages, listener[1].messages);
+            assertEquals(listener[0].messages, listener[2].messages);
             gatun1.quorum().await();
 
             three.get(2).close();
-            await("two members", () -> told[0].nodes().equals(List.of(1, 2)) && told[1].nodes().equals(List.of(1, 2)));
+            await("two members", () -> listener[0].nodes().equals(List.of(1, 2)) && listener[1].nodes().equals(List.of(1, 2)));
             await("the group closes with its engine", group3::isClosed);
             await("quorum of two", () -> gatun1.quorum().state().equals(new QuorumState(true, List.of(1, 2))));
             three.get(1).close();
@@ -161,18 +161,18 @@ class GatunEngineTest {
 
     /** Groups learn about new nodes before their votes are counted. */
     @Test
-    void shouldTellAViewWhetherItsNodesAreQuorate() {
-        final Told told = new Told();
-        try (Gatun gatun = start(builder(1)).connect(); Group group = gatun.join("g", told)) {
-            assertFalse(told.view.isQuorate());
+    void shouldReportQuorumInView() {
+        final RecordingGroupListener listener = new RecordingGroupListener();
+        try (Gatun gatun = start(builder(1)).connect(); Group group = gatun.join("g", listener)) {
+            assertFalse(listener.view.isQuorate());
             for (int i = 0; i < 3; i++) {
                 final GatunEngine second = start(builder(2));
                 try (Gatun other = second.connect()) {
-                    other.join("g", new Told());
-                    await("two members", () -> told.nodes().equals(List.of(1, 2)));
-                    assertTrue(told.view.isQuorate());
+                    other.join("g", new RecordingGroupListener());
+                    await("two members", () -> listener.nodes().equals(List.of(1, 2)));
+                    assertTrue(listener.view.isQuorate());
                     second.close();
-                    await("alone", () -> told.nodes().equals(List.of(1)) && !group.view().isQuorate());
+                    await("alone", () -> listener.nodes().equals(List.of(1)) && !group.view().isQuorate());
                 }
             }
         }
@@ -182,40 +182,40 @@ class GatunEngineTest {
     void shouldNotWaitForASlowListener() throws InterruptedException {
         final GatunEngine engine = start(builder(1));
         final CountDownLatch isBusy = new CountDownLatch(1);
-        final CountDownLatch mayGoOn = new CountDownLatch(1);
-        final Told told = new Told();
+        final CountDownLatch mayContinue = new CountDownLatch(1);
+        final RecordingGroupListener listener = new RecordingGroupListener();
         try (Gatun slow = engine.connect(); Gatun quick = engine.connect(); Gatun keys = engine.connect()) {
             final List<Integer> lengths = Collections.synchronizedList(new ArrayList<>());
             slow.join("slow", (from, message) -> {
                 lengths.add(message.remaining());
                 isBusy.countDown();
                 try {
-                    mayGoOn.await();
+                    mayContinue.await();
                 } catch (final InterruptedException e) {
                     throw new AssertionError(e);
                 }
             }).send(new byte[1]);
             isBusy.await();
-            final Group group = quick.join("quick", told);
-            final Group sender = keys.join("other", told);
+            final Group group = quick.join("quick", listener);
+            final Group sender = keys.join("other", listener);
             // A process can join a group only once, so the slow listener has a group to itself.
-            assertEquals(CsError.EXIST, assertThrows(GatunException.class, () -> keys.join("slow", told)).error());
+            assertEquals(CsError.EXIST, assertThrows(GatunException.class, () -> keys.join("slow", listener)).error());
             sender.send("x");
             group.send("y");
-            await("both messages", () -> told.messages.size() == 2);
+            await("both messages", () -> listener.messages.size() == 2);
             keys.keys().set("test.key", "1");
-            mayGoOn.countDown();
+            mayContinue.countDown();
             await("the slow one", () -> lengths.size() == 1);
         }
     }
 
     @Test
-    void shouldReleaseEverything() throws IOException {
+    void shouldReleaseThreadsAndDescriptorsOnClose() throws IOException {
         int before = 0;
         for (int round = 0; round < 50; round++) {
             try (GatunEngine engine = GatunEngine.builder().node(1, "127.0.0.1").port(port)
                 .set("totem.token", "1000").start();
-                Gatun gatun = engine.connect(); Group group = gatun.join("g", new Told())) {
+                Gatun gatun = engine.connect(); Group group = gatun.join("g", new RecordingGroupListener())) {
                 group.send("hello");
             }
             await("threads end", () -> threads().isEmpty());
@@ -228,7 +228,7 @@ class GatunEngineTest {
 
     /** Each query opens a connection, and most are closed long before the next garbage collection. */
     @Test
-    void shouldGiveTheMemoryOfConnectionsBack() throws IOException {
+    void shouldFreeMemoryOfClosedConnections() throws IOException {
         try (Gatun gatun = start(builder(1)).connect()) {
             gatun.nodes().self();
             final long before = memoryKb();
@@ -252,7 +252,7 @@ class GatunEngineTest {
     }
 
     @Test
-    void shouldServeOtherProgramsWhenToldSo() throws CsException {
+    void shouldServeLocalClientsOnlyWhenEnabled() throws CsException {
         final String suffix = "-embedded-" + port;
         final IpcEndpoint sockets = IpcEndpoint.standard().withNames("", suffix);
         final GatunEngine closed = start(builder(1).set("gatun.ipc_name_suffix", suffix));
@@ -263,7 +263,7 @@ class GatunEngineTest {
         final GatunEngine engine = start(open);
         engine.connect().close();
         try (Gatun gatun = Gatun.builder().endpoint(sockets).connect()) {
-            assertEquals(2, gatun.join("g", new Told()).self().nodeId());
+            assertEquals(2, gatun.join("g", new RecordingGroupListener()).self().nodeId());
         }
         assertEquals(CsError.INIT,
             assertThrows(GatunException.class, () -> builder(3).set("gatun.ipc_name_suffix", suffix).serveLocalClients()
@@ -271,8 +271,8 @@ class GatunEngineTest {
     }
 
     @Test
-    void shouldTellWhyItCannotStart() {
-        assertRefusal("start engine: neither node(…) nor configuration(…)", () -> GatunEngine.builder().start());
+    void shouldRejectInvalidBuilderOptions() {
+        assertFailsWith("start engine: neither node(…) nor configuration(…)", () -> GatunEngine.builder().start());
         assertEquals(CsError.INVALID_PARAM, assertThrows(GatunException.class, () -> builder(4).start()).error());
         assertThrows(IllegalArgumentException.class, () -> builder(1).set("totem.token", "1\n}"));
         assertThrows(IllegalArgumentException.class, () -> builder(1).key(new byte[5]));
@@ -289,14 +289,14 @@ class GatunEngineTest {
     @CsvSource({"totem.tokne, corosync.conf has no such setting", "nodelist.node.name, node(…)",
         "totem.keyfile, key(…)", "totem.interface.mcastport, port(…)", "system.state_dir, stateDirectory(…)",
         "logging.debug, SLF4J", "system.priority, only to the daemon"})
-    void shouldTakeNoSettingThatChangesNothing(final String name, final String reason) {
+    void shouldRejectSettingsThatHaveNoEffect(final String name, final String reason) {
         final String message =
             assertThrows(IllegalArgumentException.class, () -> builder(1).set(name, "1")).getMessage();
         assertTrue(message.contains(reason), message);
     }
 
     @Test
-    void shouldNotTakeAFileAndWhatItIsInPlaceOf(@TempDir final Path directory) throws IOException {
+    void shouldRejectFileCombinedWithBuilderOptions(@TempDir final Path directory) throws IOException {
         final Path file = file(directory);
         final String message = assertThrows(IllegalStateException.class,
             () -> GatunEngine.builder().key(new byte[128]).port(port).configuration(file).start()).getMessage();
@@ -304,7 +304,7 @@ class GatunEngineTest {
     }
 
     @Test
-    void shouldTrackVotesOverRestartsWhereItHasAStateDirectory(@TempDir final Path directory) {
+    void shouldTrackVotesAcrossRestartsWithStateDirectory(@TempDir final Path directory) {
         final String tracking = "quorum.expected_votes_tracking";
         start(builder(1).set(tracking, "1")).close();
         final GatunEngineBuilder one = GatunEngine.builder().node(1, "127.0.0.1").port(port).set(tracking, "1");
@@ -320,7 +320,7 @@ class GatunEngineTest {
     }
 
     @Test
-    void shouldBeQuorateWhereNobodyCountsVotes(@TempDir final Path directory) throws CsException, IOException {
+    void shouldBeQuorateWithoutQuorumProvider(@TempDir final Path directory) throws CsException, IOException {
         final GatunEngine engine = start(GatunEngine.builder().configuration(file(directory)).self(7));
         engine.connect().close();
         try (Cmap statistics = Cmap.open(engine.endpoint(), CmapMap.STATS)) {
@@ -366,15 +366,15 @@ class GatunEngineTest {
     }
 
     @Test
-    void shouldEndWhenAToolShutsTheNodeDown(@TempDir final Path directory) throws CsException, IOException {
+    void shouldTerminateOnCfgShutdown(@TempDir final Path directory) throws CsException, IOException {
         final GatunEngine engine = start(GatunEngine.builder().configuration(file(directory)).self(7));
         final Gatun gatun = engine.connect();
         assertTrue(Files.exists(directory.resolve("ringid_7")));
-        assertFalse(engine.ended().toCompletableFuture().isDone());
+        assertFalse(engine.terminated().toCompletableFuture().isDone());
         try (Cfg cfg = Cfg.open(engine.endpoint(), (kind, error) -> { })) {
             cfg.tryShutdown(CfgShutdown.IMMEDIATE);
         }
-        engine.ended().toCompletableFuture().join();
+        engine.terminated().toCompletableFuture().join();
         assertEquals(CsError.BAD_HANDLE,
             assertThrows(GatunException.class, () -> gatun.keys().get("totem.version")).error());
         gatun.close();
@@ -383,7 +383,7 @@ class GatunEngineTest {
 
     /** The sending thread is the one that would detect the engine's shutdown. */
     @Test
-    void shouldNotLetAListenerWaitForAnEngineThatHasEnded() {
+    void shouldFailSendInListenerAfterEngineStops() {
         final GatunEngine engine = start(builder(1));
         final CompletableFuture<CsError> error = new CompletableFuture<>();
         final Group[] group = new Group[1];
@@ -401,17 +401,17 @@ class GatunEngineTest {
     }
 
     @Test
-    void shouldNotLetAListenerWaitForQuorumWithoutAnEngine() throws InterruptedException {
+    void shouldFailQuorumWaitInListenerWhenEngineStops() throws InterruptedException {
         final GatunEngine engine = start(builder(1));
-        final CountDownLatch isAsking = new CountDownLatch(1);
+        final CountDownLatch isWaiting = new CountDownLatch(1);
         final CompletableFuture<CsError> error = new CompletableFuture<>();
         try (Gatun gatun = engine.connect()) {
             final Group group = gatun.join("g", (from, message) -> {
-                isAsking.countDown();
+                isWaiting.countDown();
                 error.complete(assertThrows(GatunException.class, () -> gatun.quorum().await()).error());
             });
             group.send("a");
-            isAsking.await();
+            isWaiting.await();
             engine.close();
             assertEquals(CsError.BAD_HANDLE, error.join());
             group.awaitClosed();
@@ -419,53 +419,53 @@ class GatunEngineTest {
     }
 
     @Test
-    void shouldKeepWhatIsInForceWhenAKeyHasAnotherType() {
-        final String inForce = "runtime.config.totem.window_size";
+    void shouldKeepEffectiveValueWhenKeyHasWrongType() {
+        final String effectiveKey = "runtime.config.totem.window_size";
         try (Gatun gatun = start(builder(1).set("totem.window_size", "40")).connect()) {
             gatun.keys().set("totem.window_size", "30");
-            assertEquals(40, gatun.keys().get(inForce).orElseThrow().asLong());
+            assertEquals(40, gatun.keys().get(effectiveKey).orElseThrow().asLong());
             gatun.keys().set("totem.window_size", CmapValue.ofU32(30));
-            assertEquals(30, gatun.keys().get(inForce).orElseThrow().asLong());
+            assertEquals(30, gatun.keys().get(effectiveKey).orElseThrow().asLong());
         }
     }
 
     @Test
-    void shouldSayWhyNot() {
+    void shouldExplainFailuresInExceptionMessages() {
         try (Gatun gatun = start(builder(1)).connect()) {
-            assertRefusal("set totem.version: the key is read-only", () -> gatun.keys().set("totem.version", "3"));
-            assertRefusal("set my key: a key name must have 3 to 255 characters", () -> gatun.keys().set("my key", "1"));
-            assertRefusal("set my.key: the value is too long", () -> gatun.keys().set("my.key", "x".repeat(100_000)));
-            assertRefusal("state of node 9: no such node in the configuration", () -> gatun.nodes().state(9));
-            assertRefusal("kill node 2: it is not reachable from this node", () -> gatun.nodes().kill(2, "test"));
+            assertFailsWith("set totem.version: the key is read-only", () -> gatun.keys().set("totem.version", "3"));
+            assertFailsWith("set my key: a key name must have 3 to 255 characters", () -> gatun.keys().set("my key", "1"));
+            assertFailsWith("set my.key: the value is too long", () -> gatun.keys().set("my.key", "x".repeat(100_000)));
+            assertFailsWith("state of node 9: no such node in the configuration", () -> gatun.nodes().state(9));
+            assertFailsWith("kill node 2: it is not reachable from this node", () -> gatun.nodes().kill(2, "test"));
         }
     }
 
-    private static void assertRefusal(final String start, final Executable call) {
+    private static void assertFailsWith(final String start, final Executable call) {
         final String message = assertThrows(GatunException.class, call).getMessage();
         assertTrue(message.startsWith(start), message);
     }
 
     @Test
-    void shouldLetItsNodesBeRuled() {
+    void shouldSupportNodeAdministration() {
         final GatunEngine one = start(builder(1));
         final GatunEngine two = start(builder(2));
-        try (Gatun gatun = one.connect(); Group group = gatun.join("g", Delivery.SAFE, new Told())) {
+        try (Gatun gatun = one.connect(); Group group = gatun.join("g", DeliveryGuarantee.SAFE, new RecordingGroupListener())) {
             await("two nodes", () -> gatun.nodes().all().stream().map(NodeState::isReachable).toList()
                 .equals(List.of(true, true, false)));
             assertEquals(1, gatun.nodes().self());
             assertEquals("127.0.0.2", gatun.nodes().state(2).links().getFirst().address());
-            await("a ring of Gatuns", () -> group.delivery() == Delivery.SAFE);
+            await("a ring of Gatuns", () -> group.deliveryGuarantee() == DeliveryGuarantee.SAFE);
             gatun.nodes().reload();
             gatun.quorum().await();
             gatun.nodes().kill(2, "test");
             assertEquals("the engine was stopped: killed by node 1: test",
-                assertThrows(CompletionException.class, two.ended().toCompletableFuture()::join).getCause()
+                assertThrows(CompletionException.class, two.terminated().toCompletableFuture()::join).getCause()
                 .getMessage());
             final Watch watch = gatun.nodes().watchShutdown(kind -> false);
             assertFalse(gatun.nodes().shutDown(CfgShutdown.REQUEST));
             watch.close();
             assertTrue(gatun.nodes().shutDown(CfgShutdown.REQUEST));
-            one.ended().toCompletableFuture().join();
+            one.terminated().toCompletableFuture().join();
         }
     }
 }

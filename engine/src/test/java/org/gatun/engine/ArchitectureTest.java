@@ -93,7 +93,7 @@ final class ArchitectureTest {
         classes().that().resideInAPackage(KNET).should().onlyDependOnClassesThat(
             describe(KNET_MAY_USE.getDescription(), type -> KNET_MAY_USE.test(type.getBaseComponentType())));
 
-    private static final ArchRule CORE_STARTS_NOTHING_AND_DRAWS_NOTHING =
+    private static final ArchRule CORE_USES_NO_THREADS_OR_RANDOMNESS =
         noClasses().that().resideInAnyPackage(TOTEM, KNET).should()
         .dependOnClassesThat().belongToAnyOf(Thread.class, ThreadLocal.class, Runtime.class,
         ProcessBuilder.class, UUID.class,
@@ -110,7 +110,7 @@ final class ArchitectureTest {
             (final JavaAccess<?> call) -> call.getTargetOwner().isEquivalentTo(System.class)
             && !call.getName().equals("arraycopy")));
 
-    private static final ArchRule CORE_HAS_NO_COLLECTION_OF_RANDOM_ORDER =
+    private static final ArchRule CORE_HAS_DETERMINISTIC_ITERATION_ORDER =
         noClasses().that().resideInAnyPackage(TOTEM, KNET).should()
         .callMethodWhere(describe("owner is Set or Map and the order changes from run to run",
             (final JavaMethodCall call) -> (call.getTargetOwner().isEquivalentTo(Set.class)
@@ -134,15 +134,15 @@ final class ArchitectureTest {
         .dependOnClassesThat().resideInAnyPackage(TRANSPORT, RUNTIME);
 
     static Stream<ArchRule> rules() {
-        return Stream.of(CORE_IS_PURE, KNET_IS_PURE, CORE_STARTS_NOTHING_AND_DRAWS_NOTHING,
+        return Stream.of(CORE_IS_PURE, KNET_IS_PURE, CORE_USES_NO_THREADS_OR_RANDOMNESS,
             CORE_READS_NO_CLOCK_AND_NO_ENVIRONMENT,
-            CORE_HAS_NO_COLLECTION_OF_RANDOM_ORDER, EACH_FIELD_OF_THE_RING_HAS_ONE_WRITER, CONFIG_USES_NO_OTHER_PART,
+            CORE_HAS_DETERMINISTIC_ITERATION_ORDER, EACH_FIELD_OF_THE_RING_HAS_ONE_WRITER, CONFIG_USES_NO_OTHER_PART,
             TRANSPORT_KNOWS_NO_SERVICE, SERVICE_KNOWS_NO_SOCKET);
     }
 
     @ParameterizedTest
     @MethodSource("rules")
-    void shouldKeepTheRule(final ArchRule rule) {
+    void shouldSatisfyArchitectureRule(final ArchRule rule) {
         rule.check(CLASSES);
     }
 }

@@ -7,7 +7,7 @@ import java.util.Arrays;
 /** Reads fuzzer input as little-endian numbers, returning zero once it is exhausted. */
 public final class FuzzInput {
     private static final int PATCHES_MAX = 4;
-    private static final int CUT = 16;
+    private static final int TRUNCATE = 16;
 
     private final ByteBuffer bytes;
 
@@ -41,12 +41,12 @@ public final class FuzzInput {
     /**
      * Returns a corrupted copy of {@code original}, with up to three integers overwritten and optionally truncated.
      *
-     * @param how bits 0 and 1 give the number of integers, and bit 4 enables truncation
+     * @param flags bits 0 and 1 give the number of integers, and bit 4 enables truncation
      */
-    public byte[] patched(final byte[] original, final int how) {
+    public byte[] patched(final byte[] original, final int flags) {
         final byte[] patched = original.clone();
         final ByteBuffer view = ByteBuffer.wrap(patched).order(ByteOrder.LITTLE_ENDIAN);
-        for (int i = how & PATCHES_MAX - 1; i > 0 && patched.length > 0; i--) {
+        for (int i = flags & PATCHES_MAX - 1; i > 0 && patched.length > 0; i--) {
             final int at = u16() % patched.length;
             final int value = i32();
             if (at + Integer.BYTES <= patched.length) {
@@ -55,6 +55,6 @@ public final class FuzzInput {
                 patched[at] = (byte)value;
             }
         }
-        return (how & CUT) == 0 ? patched : Arrays.copyOf(patched, u16() % (patched.length + 1));
+        return (flags & TRUNCATE) == 0 ? patched : Arrays.copyOf(patched, u16() % (patched.length + 1));
     }
 }

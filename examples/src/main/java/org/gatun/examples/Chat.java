@@ -15,12 +15,21 @@ public final class Chat {
     }
 
     public static void main(final String[] arguments) {
-        try (Gatun gatun = Gatun.connect();                              // waits for the engine, or throws with the reason
-             Group chat = gatun.join("chat", new GroupListener() {       // returns once this process is a member
-                 @Override public void onMessage(Member from, ByteBuffer text) { System.out.println(from + ": " + UTF_8.decode(text)); }
-                 @Override public void onView(View view) { System.out.println("now " + view.members() + ", left " + view.left()); }
-             })) {
-            chat.send("hello");                                          // blocks under back pressure; offer(…) does not
+        final GroupListener listener = new GroupListener() {
+            @Override
+            public void onMessage(final Member from, final ByteBuffer text) {
+                System.out.println(from + ": " + UTF_8.decode(text));
+            }
+
+            @Override
+            public void onView(final View view) {
+                System.out.println("now " + view.members() + ", left " + view.left());
+            }
+        };
+        // connect() waits for the engine, and join() returns once this process is a member.
+        try (Gatun gatun = Gatun.connect();
+                Group chat = gatun.join("chat", listener)) {
+            chat.send("hello"); // blocks under backpressure; offer() does not
             chat.awaitClosed();
         }
     }

@@ -17,7 +17,7 @@ public final class Lock implements StateMachine {
     /** The current holder, or empty if the lock is free. */
     private String holder = "";
     /** The fencing token: the number of times that the lock has been acquired. */
-    private long number;
+    private long fencingToken;
 
     /** Applies "take HOLDER" or "release TOKEN", and returns the resulting fencing token and holder. */
     @Override
@@ -25,8 +25,8 @@ public final class Lock implements StateMachine {
         final String text = UTF_8.decode(command).toString();
         if (text.startsWith("take ") && holder.isEmpty()) {
             holder = text.substring("take ".length());
-            number++;
-        } else if (text.equals("release " + number)) {
+            fencingToken++;
+        } else if (text.equals("release " + fencingToken)) {
             holder = "";
         }
         return snapshot();
@@ -34,13 +34,13 @@ public final class Lock implements StateMachine {
 
     @Override
     public byte[] snapshot() {
-        return (number + " " + holder).getBytes(UTF_8);
+        return (fencingToken + " " + holder).getBytes(UTF_8);
     }
 
     @Override
     public void restore(final ByteBuffer snapshot) {
         final String[] parts = UTF_8.decode(snapshot).toString().split(" ", 2);
-        number = Long.parseLong(parts[0]);
+        fencingToken = Long.parseLong(parts[0]);
         holder = parts[1];
     }
 

@@ -17,14 +17,14 @@ final class ChannelDirectory {
     private static final int MODE = 0770;
 
     private final String path;
-    private final Peer peer;
+    private final PeerCredentials peer;
 
-    private ChannelDirectory(final String path, final Peer peer) {
+    private ChannelDirectory(final String path, final PeerCredentials peer) {
         this.path = path;
         this.peer = peer;
     }
 
-    static ChannelDirectory create(final Peer peer, final int socket) throws IpcException {
+    static ChannelDirectory create(final PeerCredentials peer, final int socket) throws IpcException {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment name = arena.allocateFrom(IpcEndpoint.SHARED_MEMORY + "/qb-" + Processes.getpid() + "-"
                 + peer.pid() + "-" + socket + "-XXXXXX");
@@ -44,7 +44,7 @@ final class ChannelDirectory {
      * Transfers ownership of the directory to the client. An engine that is not allowed to do so can serve only its own
      * user.
      */
-    void handOver() throws IpcException {
+    void transferOwnership() throws IpcException {
         final int rc = Files.chmod(path, MODE);
         if (rc < 0) {
             throw new IpcException("chmod " + path, rc);

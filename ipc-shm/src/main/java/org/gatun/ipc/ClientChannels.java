@@ -45,7 +45,7 @@ interface ClientChannels {
 
     /**
      * Wakes threads blocked on these channels, which then see a broken connection. Call after shutting down the
-     * {@link Lifeline}. Thread-safe.
+     * {@link ControlChannel}. Thread-safe.
      */
     void interrupt();
 

@@ -19,7 +19,7 @@ public interface ClientEndpoint {
      * Returns an equivalent endpoint whose {@link #connect} throws an {@link IpcException} with ETIMEDOUT if the engine
      * does not respond in time.
      */
-    default ClientEndpoint answeringWithin(final int timeoutMs) {
+    default ClientEndpoint withConnectTimeout(final int timeoutMs) {
         return this;
     }
 

@@ -42,7 +42,7 @@ final class ConnectionList<T extends IpcConnection> {
     }
 
     /** Removes the items from index {@code from}, inclusive, to {@code to}, exclusive. */
-    void cut(final int from, final int to) {
+    void removeRange(final int from, final int to) {
         System.arraycopy(items, to, items, from, size - to);
         Arrays.fill(items, size - (to - from), size, null);
         size -= to - from;

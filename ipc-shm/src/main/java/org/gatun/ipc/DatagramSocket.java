@@ -42,8 +42,8 @@ final class DatagramSocket {
         if (passCredentials) {
             Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 1);
         }
-        widen(fd, SocketOptions.SO_SNDBUF, SocketOptions.SO_SNDBUFFORCE, maxMessageSize);
-        widen(fd, SocketOptions.SO_RCVBUF, SocketOptions.SO_RCVBUFFORCE, maxMessageSize);
+        growBuffer(fd, SocketOptions.SO_SNDBUF, SocketOptions.SO_SNDBUFFORCE, maxMessageSize);
+        growBuffer(fd, SocketOptions.SO_RCVBUF, SocketOptions.SO_RCVBUFFORCE, maxMessageSize);
         final DatagramSocket socket = new DatagramSocket(fd, peerName);
         final MemorySegment address = socket.arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
         final int rc = Sockets.bind(fd, address, SocketAddresses.setUnixAbstract(address, 0, name));
@@ -54,7 +54,7 @@ final class DatagramSocket {
         return socket;
     }
 
-    private static void widen(final int fd, final int option, final int force, final int size) {
+    private static void growBuffer(final int fd, final int option, final int force, final int size) {
         if (Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, option) <= size
             && Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, force, size) < 0) {
             // Without privileges the size is capped at the system limit; longer messages then fail with EMSGSIZE.

@@ -27,7 +27,7 @@ final class Handshake implements Pollable {
     private final long deadlineNs;
     private final byte[] request = new byte[SetupMessages.REQUEST_LENGTH];
     private int received;
-    private Peer peer;
+    private PeerCredentials peer;
 
     /** @param uid the user id of the connecting process */
     Handshake(final IpcServer server, final IpcService service, final int socket, final int uid, final long nowNs) {
@@ -36,7 +36,7 @@ final class Handshake implements Pollable {
         this.socket = socket;
         this.uid = uid;
         deadlineNs = nowNs + TIMEOUT_NS;
-        pollData = server.polls().enter(this);
+        pollData = server.polls().allocateSlot(this);
     }
 
     /**
@@ -44,7 +44,7 @@ final class Handshake implements Pollable {
      *
      * @return false if that fails
      */
-    boolean watch() {
+    boolean register() {
         return server.polls().add(socket, Epoll.EPOLLIN, pollData) == 0;
     }
 
@@ -85,11 +85,11 @@ final class Handshake implements Pollable {
             }
         }
         if (received == request.length) {
-            answer(buffers);
+            respond(buffers);
         }
     }
 
-    private void answer(final SetupBuffers buffers) {
+    private void respond(final SetupBuffers buffers) {
         Sockets.setsockopt(socket, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 0);
         final MemorySegment message = MemorySegment.ofArray(request);
         if (RequestHeader.id(message, 0) != SetupMessages.AUTHENTICATE) {
@@ -98,18 +98,18 @@ final class Handshake implements Pollable {
         }
         final int accepted = service.handler().accept(peer.pid(), peer.uid(), peer.gid());
         if (accepted < 0) {
-            refuse(buffers, accepted);
+            reject(buffers, accepted);
             return;
         }
-        final int wanted = SetupMessages.requestedSize(message);
-        final int size = wanted < 0 ? MAX_MESSAGE_SIZE : Math.clamp(wanted, MIN_MESSAGE_SIZE, MAX_MESSAGE_SIZE);
-        final String refusal = server.shares().refusal(peer.uid(), server.transport(), size);
-        if (refusal == null) {
+        final int requested = SetupMessages.requestedSize(message);
+        final int size = requested < 0 ? MAX_MESSAGE_SIZE : Math.clamp(requested, MIN_MESSAGE_SIZE, MAX_MESSAGE_SIZE);
+        final String rejection = server.quotas().rejectionReason(peer.uid(), server.transport(), size);
+        if (rejection == null) {
             connect(buffers, size);
         } else {
-            server.reports().failed(service.name(), peer.uid(),
-                "user " + Integer.toUnsignedString(peer.uid()) + ": " + refusal);
-            refuse(buffers, -Errno.EAGAIN);
+            server.listener().failed(service.name(), peer.uid(),
+                "user " + Integer.toUnsignedString(peer.uid()) + ": " + rejection);
+            reject(buffers, -Errno.EAGAIN);
         }
     }
 
@@ -120,12 +120,12 @@ final class Handshake implements Pollable {
                 ? ShmConnection.create(server, service, peer, size, socket, buffers.response())
                 : SocketConnection.create(server, service, peer, size, socket, buffers.response());
         } catch (final IpcException e) {
-            server.reports().failed(service.name(), peer.uid(), "pid " + peer.pid() + ": " + e.getMessage()
+            server.listener().failed(service.name(), peer.uid(), "pid " + peer.pid() + ": " + e.getMessage()
                 + HostLimits.remedy(e.errno()));
-            refuse(buffers, -e.errno());
+            reject(buffers, -e.errno());
             return;
         }
-        leave();
+        unregister();
         if (buffers.sendResponse(socket)) {
             server.connected(connection);
         } else {
@@ -133,20 +133,20 @@ final class Handshake implements Pollable {
         }
     }
 
-    private void refuse(final SetupBuffers buffers, final int error) {
-        SetupMessages.putRefusal(buffers.response(), error);
+    private void reject(final SetupBuffers buffers, final int error) {
+        SetupMessages.putRejection(buffers.response(), error);
         buffers.sendResponse(socket);
         close();
     }
 
-    private void leave() {
-        server.polls().leave(pollData);
-        server.handshakeEnded(this);
+    private void unregister() {
+        server.polls().freeSlot(pollData);
+        server.removeHandshake(this);
     }
 
     /** Closes the socket without sending a response. */
     void close() {
-        leave();
+        unregister();
         server.closeSocket(socket);
     }
 }

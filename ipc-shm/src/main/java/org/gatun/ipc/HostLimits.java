@@ -13,7 +13,7 @@ import org.gatun.natives.linux.Errno;
 /** Reads the host's resource limits for this process at startup. Stateless and thread-safe. */
 final class HostLimits {
     /** File descriptors reserved for the engine itself: links, log files and files that it reads. */
-    private static final int OWN_DESCRIPTORS = 128;
+    private static final int RESERVED_DESCRIPTORS = 128;
     /** Number of memory mappings for a connection's three queues. */
     private static final int MAPPINGS = 9;
     private static final long MEMORY_SHARE = 4;
@@ -28,9 +28,9 @@ final class HostLimits {
      * hard limit.
      */
     static int clientDescriptors() {
-        final long descriptors = number("/proc/self/limits", "Max open files +(\\d+)", 1024);
-        final long mappings = number("/proc/sys/vm/max_map_count", "(\\d+)", 65_530);
-        return (int)Math.min(descriptors - Math.min(OWN_DESCRIPTORS, descriptors / 2), mappings / 2 / MAPPINGS);
+        final long descriptors = readNumber("/proc/self/limits", "Max open files +(\\d+)", 1024);
+        final long mappings = readNumber("/proc/sys/vm/max_map_count", "(\\d+)", 65_530);
+        return (int)Math.min(descriptors - Math.min(RESERVED_DESCRIPTORS, descriptors / 2), mappings / 2 / MAPPINGS);
     }
 
     /**
@@ -38,8 +38,8 @@ final class HostLimits {
      * because its memory is locked and cannot be swapped.
      */
     static long eventMemory() {
-        return Math.min(number("/proc/meminfo", "MemTotal: +(\\d+) kB", Long.MAX_VALUE / KIB) * KIB,
-            groupMemory(Path.of("/proc/self/cgroup"), Path.of("/sys/fs/cgroup"))) / MEMORY_SHARE;
+        return Math.min(readNumber("/proc/meminfo", "MemTotal: +(\\d+) kB", Long.MAX_VALUE / KIB) * KIB,
+            cgroupMemoryLimit(Path.of("/proc/self/cgroup"), Path.of("/sys/fs/cgroup"))) / MEMORY_SHARE;
     }
 
     /**
@@ -50,15 +50,15 @@ final class HostLimits {
      * @param mounts the cgroup mount point. In a container this is the container's own group, while the listed paths
      *     may be the host's.
      */
-    static long groupMemory(final Path groups, final Path mounts) {
+    static long cgroupMemoryLimit(final Path groups, final Path mounts) {
         long least = Long.MAX_VALUE;
         try {
             for (final String line : Files.readAllLines(groups)) {
                 final String[] parts = line.split(":", 3);
                 if (parts[1].equals("memory")) {
-                    least = Math.min(least, leastAround(mounts.resolve("memory"), parts[2], "memory.limit_in_bytes"));
+                    least = Math.min(least, lowestLimitInHierarchy(mounts.resolve("memory"), parts[2], "memory.limit_in_bytes"));
                 } else if (parts[1].isEmpty()) {
-                    least = Math.min(least, leastAround(mounts, parts[2], "memory.max"));
+                    least = Math.min(least, lowestLimitInHierarchy(mounts, parts[2], "memory.max"));
                 }
             }
         } catch (final IOException e) {
@@ -67,25 +67,25 @@ final class HostLimits {
         return least;
     }
 
-    private static long leastAround(final Path top, final String group, final String file) {
+    private static long lowestLimitInHierarchy(final Path top, final String group, final String file) {
         long least = Long.MAX_VALUE;
         for (Path directory = top.resolve(group.substring(1)); directory.startsWith(top);
             directory = directory.getParent()) {
-            least = Math.min(least, number(directory.resolve(file).toString(), "(\\d+)", Long.MAX_VALUE));
+            least = Math.min(least, readNumber(directory.resolve(file).toString(), "(\\d+)", Long.MAX_VALUE));
         }
         return least;
     }
 
-    private static long number(final String file, final String pattern, final long otherwise) {
+    private static long readNumber(final String file, final String pattern, final long defaultValue) {
         try (InputStream in = new FileInputStream(file)) {
             // Use a single read: a second read of a /proc/sys file returns EOF.
             final byte[] bytes = new byte[READ_MAX];
             final Matcher matcher = Pattern.compile(pattern).matcher(new String(bytes, 0, Math.max(0, in.read(bytes)),
                 StandardCharsets.US_ASCII));
-            return matcher.find() ? Long.parseLong(matcher.group(1)) : otherwise;
+            return matcher.find() ? Long.parseLong(matcher.group(1)) : defaultValue;
         } catch (final IOException | NumberFormatException e) {
             // /proc is not mounted, or the value is unlimited.
-            return otherwise;
+            return defaultValue;
         }
     }
 

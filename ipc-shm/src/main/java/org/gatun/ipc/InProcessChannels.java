@@ -14,16 +14,16 @@ final class InProcessChannels implements ClientChannels {
 
     InProcessChannels(final InProcessLink link) {
         this.link = link;
-        eventPoll = new PollFd(link.news.fd());
+        eventPoll = new PollFd(link.eventSignal.fd());
     }
 
-    private boolean isOver() {
-        return link.isGone() || link.hasClientLeft();
+    private boolean isDisconnected() {
+        return link.isPeerClosed() || link.hasClientLeft();
     }
 
     @Override
     public int flowControl() {
-        return isOver() ? -Errno.ENOTCONN : link.flowControl();
+        return isDisconnected() ? -Errno.ENOTCONN : link.flowControl();
     }
 
     @Override
@@ -31,14 +31,14 @@ final class InProcessChannels implements ClientChannels {
         final MemorySegment body, final long bodyOffset, final int bodyLength) {
         final int rc = link.requests.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
         if (rc == 0) {
-            link.callServer();
+            link.wakeServer();
         }
         return rc;
     }
 
     @Override
     public int receiveResponse(final MemorySegment buffer, final long offset, final int capacity, final int timeoutMs) {
-        final int rc = QueueSemaphore.take(link.semaphore, 0, timeoutMs, deadline);
+        final int rc = QueueSemaphore.acquire(link.semaphore, 0, timeoutMs, deadline);
         if (rc < 0) {
             return rc;
         }
@@ -61,17 +61,17 @@ final class InProcessChannels implements ClientChannels {
         int length = link.events.peek();
         while (length < 0) {
             // Order matters: consume the signal first, so that the state it announced is visible to the checks below.
-            final boolean wasRung = link.news.hear();
-            final boolean wasOver = isOver();
+            final boolean wasSignalled = link.eventSignal.consume();
+            final boolean wasDisconnected = isDisconnected();
             length = link.events.peek();
             if (length >= 0) {
-                if (wasRung) {
+                if (wasSignalled) {
                     // Keep the descriptor readable, because more events may be pending.
-                    link.news.ring();
+                    link.eventSignal.signal();
                 }
-            } else if (wasOver) {
+            } else if (wasDisconnected) {
                 return -Errno.ENOTCONN;
-            } else if (!wasRung && (timeoutMs == 0 || eventPoll.poll(Files.POLLIN, timeoutMs) == 0)) {
+            } else if (!wasSignalled && (timeoutMs == 0 || eventPoll.poll(Files.POLLIN, timeoutMs) == 0)) {
                 return -Errno.EAGAIN;
             }
         }
@@ -95,7 +95,7 @@ final class InProcessChannels implements ClientChannels {
 
     @Override
     public int fd() {
-        return link.news.fd();
+        return link.eventSignal.fd();
     }
 
     @Override

@@ -8,7 +8,7 @@ final class InProcessConnection extends IpcConnection {
     private final InProcessEndpoint endpoint;
     private final InProcessLink link;
 
-    InProcessConnection(final IpcServer server, final IpcService service, final Peer peer, final int maxMessageSize,
+    InProcessConnection(final IpcServer server, final IpcService service, final PeerCredentials peer, final int maxMessageSize,
         final InProcessEndpoint endpoint, final InProcessLink link) {
         super(server, service, Transport.IN_PROCESS, peer, maxMessageSize);
         this.endpoint = endpoint;
@@ -16,9 +16,9 @@ final class InProcessConnection extends IpcConnection {
     }
 
     /** Checks for requests or a disconnect, after any in-process client has signalled the server. */
-    void look() {
+    void poll() {
         if (link.hasClientLeft()) {
-            hungUp();
+            onHangUp();
         } else if (!link.requests.isEmpty()) {
             serveNow();
         }
@@ -38,14 +38,14 @@ final class InProcessConnection extends IpcConnection {
                 link.requests.release();
             }
             served++;
-            if (isTurnOver(served)) {
+            if (isCycleBudgetSpent(served)) {
                 return;
             }
         }
     }
 
     @Override
-    boolean requestsWaiting() {
+    boolean hasPendingRequests() {
         return !link.requests.isEmpty();
     }
 
@@ -66,7 +66,7 @@ final class InProcessConnection extends IpcConnection {
         }
         final int rc = link.events.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
         if (rc == 0) {
-            link.news.ring();
+            link.eventSignal.signal();
         }
         return rc;
     }
@@ -77,7 +77,7 @@ final class InProcessConnection extends IpcConnection {
     }
 
     @Override
-    int watch() {
+    int register() {
         return 0;
     }
 
@@ -88,7 +88,7 @@ final class InProcessConnection extends IpcConnection {
 
     @Override
     void hangUp() {
-        link.endServer();
+        link.closeServerSide();
     }
 
     @Override

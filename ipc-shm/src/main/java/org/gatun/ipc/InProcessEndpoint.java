@@ -16,27 +16,27 @@ import org.gatun.natives.linux.Processes;
  */
 public final class InProcessEndpoint implements ClientEndpoint {
     private final IpcServer server;
-    private final Peer self = new Peer(Processes.getpid(), Processes.geteuid(), Processes.getegid());
-    private final Bell bell = new Bell();
+    private final PeerCredentials self = new PeerCredentials(Processes.getpid(), Processes.geteuid(), Processes.getegid());
+    private final EventFdSignal wakeUp = new EventFdSignal();
     private final long pollData;
-    private final Queue<Caller> callers = new ConcurrentLinkedQueue<>();
+    private final Queue<ConnectRequest> connectRequests = new ConcurrentLinkedQueue<>();
     private final ConnectionList<InProcessConnection> connections = new ConnectionList<>();
     private volatile boolean isClosed;
 
     /** A pending connection request. */
-    private record Caller(String service, int maxMessageSize, CompletableFuture<Answer> answer) {
+    private record ConnectRequest(String service, int maxMessageSize, CompletableFuture<ConnectResult> result) {
     }
 
     /** The result of a connection request: either a link or a negative errno. */
-    private record Answer(InProcessLink link, int error) {
+    private record ConnectResult(InProcessLink link, int error) {
     }
 
     InProcessEndpoint(final IpcServer server) throws IpcException {
         this.server = server;
-        pollData = server.polls().enter(this::ready);
-        final int rc = server.polls().add(bell.fd(), Epoll.EPOLLIN | Epoll.EPOLLET, pollData);
+        pollData = server.polls().allocateSlot(this::ready);
+        final int rc = server.polls().add(wakeUp.fd(), Epoll.EPOLLIN | Epoll.EPOLLET, pollData);
         if (rc < 0) {
-            bell.close();
+            wakeUp.close();
             throw new IpcException("epoll_ctl", rc);
         }
     }
@@ -44,20 +44,20 @@ public final class InProcessEndpoint implements ClientEndpoint {
     @Override
     public IpcClient connect(final String service, final int maxMessageSize) throws IpcException {
         final int size = Math.clamp(maxMessageSize, SetupMessages.RESPONSE_LENGTH, Handshake.MAX_MESSAGE_SIZE);
-        final Caller caller = new Caller(service, size, new CompletableFuture<>());
-        callers.add(caller);
-        if (isClosed && callers.remove(caller)) {
-            throw refusal(service, -Errno.ECONNREFUSED);
+        final ConnectRequest request = new ConnectRequest(service, size, new CompletableFuture<>());
+        connectRequests.add(request);
+        if (isClosed && connectRequests.remove(request)) {
+            throw connectFailure(service, -Errno.ECONNREFUSED);
         }
-        bell.ring();
-        final Answer answer = caller.answer().join();
-        if (answer.link() == null) {
-            throw refusal(service, answer.error());
+        wakeUp.signal();
+        final ConnectResult result = request.result().join();
+        if (result.link() == null) {
+            throw connectFailure(service, result.error());
         }
-        return new IpcClient(answer.link(), size, new InProcessChannels(answer.link()));
+        return new IpcClient(result.link(), size, new InProcessChannels(result.link()));
     }
 
-    private static IpcException refusal(final String service, final int error) {
+    private static IpcException connectFailure(final String service, final int error) {
         return new IpcException("connect to service " + service + " of an engine in this process", error);
     }
 
@@ -68,41 +68,41 @@ public final class InProcessEndpoint implements ClientEndpoint {
     }
 
     private void ready(final int events, final long nowNs) {
-        bell.answer();
-        for (Caller caller = callers.poll(); caller != null; caller = callers.poll()) {
+        wakeUp.reset();
+        for (ConnectRequest request = connectRequests.poll(); request != null; request = connectRequests.poll()) {
             try {
-                caller.answer().complete(answer(caller));
+                request.result().complete(result(request));
             } finally {
                 // If the call above threw, do not leave the client blocked forever.
-                caller.answer().complete(new Answer(null, -Errno.ENOMEM));
+                request.result().complete(new ConnectResult(null, -Errno.ENOMEM));
             }
         }
         for (int i = 0; i < connections.size(); i++) {
-            connections.get(i).look();
+            connections.get(i).poll();
         }
     }
 
-    private Answer answer(final Caller caller) {
-        final IpcService service = server.service(caller.service());
+    private ConnectResult result(final ConnectRequest request) {
+        final IpcService service = server.service(request.service());
         if (service == null) {
-            return new Answer(null, -Errno.ECONNREFUSED);
+            return new ConnectResult(null, -Errno.ECONNREFUSED);
         }
         final int accepted = service.handler().accept(self.pid(), self.uid(), self.gid());
         if (accepted < 0) {
-            return new Answer(null, accepted);
+            return new ConnectResult(null, accepted);
         }
         final InProcessLink link;
         try {
-            link = new InProcessLink(caller.maxMessageSize(), bell);
+            link = new InProcessLink(request.maxMessageSize(), wakeUp);
         } catch (final IpcException e) {
-            server.reports().failed(service.name(), self.uid(), e.getMessage() + HostLimits.remedy(e.errno()));
-            return new Answer(null, -e.errno());
+            server.listener().failed(service.name(), self.uid(), e.getMessage() + HostLimits.remedy(e.errno()));
+            return new ConnectResult(null, -e.errno());
         }
         final InProcessConnection connection =
-            new InProcessConnection(server, service, self, caller.maxMessageSize(), this, link);
+            new InProcessConnection(server, service, self, request.maxMessageSize(), this, link);
         connections.add(connection);
         server.connected(connection);
-        return new Answer(link, 0);
+        return new ConnectResult(link, 0);
     }
 
     void remove(final InProcessConnection connection) {
@@ -112,10 +112,10 @@ public final class InProcessEndpoint implements ClientEndpoint {
     /** Closes the endpoint and rejects pending requests. Must be called after the services have been closed. */
     void close() {
         isClosed = true;
-        for (Caller caller = callers.poll(); caller != null; caller = callers.poll()) {
-            caller.answer().complete(new Answer(null, -Errno.ECONNREFUSED));
+        for (ConnectRequest request = connectRequests.poll(); request != null; request = connectRequests.poll()) {
+            request.result().complete(new ConnectResult(null, -Errno.ECONNREFUSED));
         }
-        server.polls().leave(pollData);
-        bell.close();
+        server.polls().freeSlot(pollData);
+        wakeUp.close();
     }
 }

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.gatun.natives.linux.LinuxException;
 
 /** The state shared by the client and server sides of an in-process connection. Each field names its writer. */
-final class InProcessLink implements Lifeline {
+final class InProcessLink implements ControlChannel {
     /** The request queue, written by the client. */
     final MessageQueue requests;
     /** The response queue, written by the server. */
@@ -16,24 +16,24 @@ final class InProcessLink implements Lifeline {
     /** Counts pending responses and wakes the thread that waits for one. */
     final MemorySegment semaphore = Arena.ofAuto().allocate(QueueSemaphore.SIZE, Long.BYTES);
     /** Signalled by the server when it sends an event or disconnects. */
-    final Bell news;
+    final EventFdSignal eventSignal;
     /** Wakes the server's thread. */
-    private final Bell server;
+    private final EventFdSignal server;
     /** The flow control value, written by the server. */
     private volatile int flowControl;
     private volatile boolean hasServerLeft;
     private volatile boolean hasClientLeft;
     /** The number of sides that may still use the queues. */
-    private final AtomicInteger ends = new AtomicInteger(2);
+    private final AtomicInteger references = new AtomicInteger(2);
 
-    InProcessLink(final int maxMessageSize, final Bell server) throws IpcException {
+    InProcessLink(final int maxMessageSize, final EventFdSignal server) throws IpcException {
         requests = MessageQueue.create(maxMessageSize);
         responses = MessageQueue.create(maxMessageSize);
         events = MessageQueue.create(maxMessageSize);
         QueueSemaphore.initialise(semaphore, 0);
         this.server = server;
         try {
-            news = new Bell();
+            eventSignal = new EventFdSignal();
         } catch (final LinuxException e) {
             throw new IpcException("eventfd", -e.errno());
         }
@@ -48,18 +48,18 @@ final class InProcessLink implements Lifeline {
     }
 
     /** Notifies the server that the client has sent a request. */
-    void callServer() {
-        server.ring();
+    void wakeServer() {
+        server.signal();
     }
 
     /** Wakes all client threads that wait for a response or an event. */
     void wakeClient() {
         QueueSemaphore.post(semaphore, 0);
-        news.ring();
+        eventSignal.signal();
     }
 
     /** Marks the server side as closed and wakes the client. */
-    void endServer() {
+    void closeServerSide() {
         hasServerLeft = true;
         wakeClient();
     }
@@ -69,10 +69,10 @@ final class InProcessLink implements Lifeline {
      * account for their native memory.
      */
     void release() {
-        if (ends.decrementAndGet() == 0) {
-            requests.giveBack();
-            responses.giveBack();
-            events.giveBack();
+        if (references.decrementAndGet() == 0) {
+            requests.freeMemory();
+            responses.freeMemory();
+            events.freeMemory();
         }
     }
 
@@ -81,7 +81,7 @@ final class InProcessLink implements Lifeline {
     }
 
     @Override
-    public boolean isGone() {
+    public boolean isPeerClosed() {
         return hasServerLeft;
     }
 
@@ -96,15 +96,15 @@ final class InProcessLink implements Lifeline {
     }
 
     @Override
-    public void cut() {
+    public void shutdown() {
         hasClientLeft = true;
-        server.ring();
+        server.signal();
     }
 
     @Override
     public void close() {
-        cut();
-        news.close();
+        shutdown();
+        eventSignal.close();
         release();
     }
 }

@@ -24,24 +24,24 @@ public final class IpcClient implements AutoCloseable {
 
     private static final int LIVENESS_MS = 2000;
 
-    private final Lifeline lifeline;
+    private final ControlChannel controlChannel;
     private final int maxMessageSize;
     private final ClientChannels channels;
-    private final Gate requests = new Gate();
-    private final Gate events = new Gate();
+    private final RefCount requests = new RefCount();
+    private final RefCount events = new RefCount();
     private final AtomicBoolean isClosed = new AtomicBoolean();
     /**
      * References to the channels: one for the request side, one for the event side and one for the closing thread. The
      * last to be released frees the channels.
      */
-    private final AtomicInteger users = new AtomicInteger(3);
+    private final AtomicInteger references = new AtomicInteger(3);
     private int flowControlMax = 1;
     private volatile boolean isBroken;
-    /** The response timeout during shutdown in milliseconds, or negative before {@link #hurry} is called. */
-    private volatile int lastWaitMs = -1;
+    /** The response timeout during shutdown in milliseconds, or negative before {@link #setShutdownTimeout} is called. */
+    private volatile int shutdownTimeoutMs = -1;
 
-    IpcClient(final Lifeline lifeline, final int maxMessageSize, final ClientChannels channels) {
-        this.lifeline = lifeline;
+    IpcClient(final ControlChannel controlChannel, final int maxMessageSize, final ClientChannels channels) {
+        this.controlChannel = controlChannel;
         this.maxMessageSize = maxMessageSize;
         this.channels = channels;
     }
@@ -58,7 +58,7 @@ public final class IpcClient implements AutoCloseable {
 
     /** Returns the engine's process id, or 0 if it is in another PID namespace. */
     public int serverPid() {
-        return lifeline.serverPid();
+        return controlChannel.serverPid();
     }
 
     /**
@@ -74,13 +74,13 @@ public final class IpcClient implements AutoCloseable {
      * Thread-safe.
      */
     public boolean isConnected() {
-        if (isClosed.get() || isBroken || !events.enter()) {
+        if (isClosed.get() || isBroken || !events.tryRetain()) {
             return false;
         }
         try {
-            return !lifeline.isGone();
+            return !controlChannel.isPeerClosed();
         } finally {
-            leave(events);
+            releaseRef(events);
         }
     }
 
@@ -102,8 +102,8 @@ public final class IpcClient implements AutoCloseable {
      *
      * @param timeoutMs at most 2000
      */
-    public void hurry(final int timeoutMs) {
-        lastWaitMs = timeoutMs;
+    public void setShutdownTimeout(final int timeoutMs) {
+        shutdownTimeoutMs = timeoutMs;
     }
 
     /**
@@ -114,13 +114,13 @@ public final class IpcClient implements AutoCloseable {
      */
     public int send(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
         final long bodyOffset, final int bodyLength) {
-        if (!requests.enter()) {
+        if (!requests.tryRetain()) {
             return -Errno.EBADF;
         }
         try {
             return trySend(head, headOffset, headLength, body, bodyOffset, bodyLength);
         } finally {
-            leave(requests);
+            releaseRef(requests);
         }
     }
 
@@ -132,14 +132,14 @@ public final class IpcClient implements AutoCloseable {
     public int call(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
         final long bodyOffset, final int bodyLength, final MemorySegment response, final long responseOffset,
         final int responseCapacity) {
-        if (!requests.enter()) {
+        if (!requests.tryRetain()) {
             return -Errno.EBADF;
         }
         try {
             final int rc = trySend(head, headOffset, headLength, body, bodyOffset, bodyLength);
             return rc < 0 ? rc : awaitResponse(response, responseOffset, responseCapacity);
         } finally {
-            leave(requests);
+            releaseRef(requests);
         }
     }
 
@@ -150,13 +150,13 @@ public final class IpcClient implements AutoCloseable {
      *     with the shared-memory transport; -EBADMSG; or -ENOTCONN
      */
     public int receiveResponse(final MemorySegment response, final long offset, final int capacity) {
-        if (!requests.enter()) {
+        if (!requests.tryRetain()) {
             return -Errno.EBADF;
         }
         try {
             return awaitResponse(response, offset, capacity);
         } finally {
-            leave(requests);
+            releaseRef(requests);
         }
     }
 
@@ -168,27 +168,27 @@ public final class IpcClient implements AutoCloseable {
         }
         final int flowControl = channels.flowControl();
         if (flowControl < 0) {
-            return broken(flowControl);
+            return checkBroken(flowControl);
         }
         if (flowControl > 0 && flowControl <= flowControlMax) {
             return -Errno.EAGAIN;
         }
-        return broken(channels.send(head, headOffset, headLength, body, bodyOffset, bodyLength));
+        return checkBroken(channels.send(head, headOffset, headLength, body, bodyOffset, bodyLength));
     }
 
     private int awaitResponse(final MemorySegment response, final long offset, final int capacity) {
         while (true) {
-            final int waitMs = lastWaitMs;
+            final int waitMs = shutdownTimeoutMs;
             final int length =
                 channels.receiveResponse(response, offset, capacity, waitMs < 0 ? LIVENESS_MS : waitMs);
             if (length >= 0) {
-                return length >= ResponseHeader.LENGTH ? length : broken(-Errno.EBADMSG);
+                return length >= ResponseHeader.LENGTH ? length : checkBroken(-Errno.EBADMSG);
             }
             if (length != -Errno.ETIMEDOUT && length != -Errno.EAGAIN) {
-                return broken(length);
+                return checkBroken(length);
             }
-            if (waitMs >= 0 || lifeline.isGone()) {
-                return broken(-Errno.ENOTCONN);
+            if (waitMs >= 0 || controlChannel.isPeerClosed()) {
+                return checkBroken(-Errno.ENOTCONN);
             }
         }
     }
@@ -201,15 +201,15 @@ public final class IpcClient implements AutoCloseable {
      * @return the event length; -EAGAIN on timeout; -ENOTCONN if disconnected and no events remain; or -EBADMSG
      */
     public int peekEvent(final int timeoutMs) {
-        if (!events.enter()) {
+        if (!events.tryRetain()) {
             return -Errno.EBADF;
         }
         int length = -Errno.EBADF;
         try {
-            length = broken(channels.peekEvent(timeoutMs));
+            length = checkBroken(channels.peekEvent(timeoutMs));
         } finally {
             if (length < 0) {
-                leave(events);
+                releaseRef(events);
             }
         }
         return length;
@@ -233,11 +233,11 @@ public final class IpcClient implements AutoCloseable {
         try {
             channels.releaseEvent();
         } finally {
-            leave(events);
+            releaseRef(events);
         }
     }
 
-    private int broken(final int result) {
+    private int checkBroken(final int result) {
         if (result < 0) {
             switch (-result) {
                 case Errno.EAGAIN, Errno.ETIMEDOUT, Errno.EINTR, Errno.EMSGSIZE, Errno.ENOMSG, Errno.EINVAL,
@@ -255,8 +255,8 @@ public final class IpcClient implements AutoCloseable {
         return result;
     }
 
-    private void leave(final Gate gate) {
-        if (gate.leave()) {
+    private void releaseRef(final RefCount refCount) {
+        if (refCount.release()) {
             release(1);
         }
     }
@@ -279,20 +279,20 @@ public final class IpcClient implements AutoCloseable {
         if (!isClosed.compareAndSet(false, true)) {
             return;
         }
-        isBroken |= lifeline.isGone();
-        final boolean nobodyAsks = requests.close();
-        if (nobodyAsks && !isBroken && lastRequest >= 0) {
-            ask(lastRequest);
+        isBroken |= controlChannel.isPeerClosed();
+        final boolean requestsIdle = requests.close();
+        if (requestsIdle && !isBroken && lastRequest >= 0) {
+            sendLastRequest(lastRequest);
         }
-        final boolean nobodyListens = events.close();
-        if (!nobodyAsks || !nobodyListens) {
-            lifeline.cut();
+        final boolean eventsIdle = events.close();
+        if (!requestsIdle || !eventsIdle) {
+            controlChannel.shutdown();
             channels.interrupt();
         }
-        release(1 + (nobodyAsks ? 1 : 0) + (nobodyListens ? 1 : 0));
+        release(1 + (requestsIdle ? 1 : 0) + (eventsIdle ? 1 : 0));
     }
 
-    private void ask(final int id) {
+    private void sendLastRequest(final int id) {
         final MemorySegment request = Arena.ofAuto().allocate(RequestHeader.LENGTH, 8);
         final MemorySegment response = Arena.ofAuto().allocate(ResponseHeader.LENGTH, 8);
         RequestHeader.put(request, 0, id, RequestHeader.LENGTH);
@@ -301,10 +301,10 @@ public final class IpcClient implements AutoCloseable {
         }
     }
 
-    private void release(final int gone) {
-        if (users.addAndGet(-gone) == 0) {
-            channels.close(isBroken && lifeline.isServerDead());
-            lifeline.close();
+    private void release(final int count) {
+        if (references.addAndGet(-count) == 0) {
+            channels.close(isBroken && controlChannel.isServerDead());
+            controlChannel.close();
         }
     }
 }

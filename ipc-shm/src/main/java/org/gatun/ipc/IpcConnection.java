@@ -13,7 +13,7 @@ import org.gatun.natives.linux.Errno;
  * the thread that drives the {@link IpcServer}.
  *
  * <p>Events are delivered in order. While the client does not read them, they are queued in memory up to the server's
- * limit. A client that exceeds the limit is disconnected and reported to {@link IpcReports}. Responses use a separate
+ * limit. A client that exceeds the limit is disconnected and reported to {@link IpcServerListener}. Responses use a separate
  * channel.
  */
 public abstract class IpcConnection {
@@ -22,9 +22,9 @@ public abstract class IpcConnection {
      * How long the remaining requests of a disconnected client are still served. Other clients learn of the disconnect
      * only afterwards.
      */
-    private static final long LAST_REQUESTS_NS = 100_000_000L;
+    private static final long DRAIN_TIMEOUT_NS = 100_000_000L;
     /** Number of requests served between two checks of the clock. */
-    private static final int REQUESTS_A_LOOK = 4;
+    private static final int REQUESTS_PER_CLOCK_CHECK = 4;
 
     final IpcServer server;
     final IpcService service;
@@ -40,13 +40,13 @@ public abstract class IpcConnection {
     private Object attachment;
     private int flowControl;
     private boolean connected;
-    private boolean ended;
-    private boolean gone;
-    private long goneNs;
+    private boolean closed;
+    private boolean clientGone;
+    private long clientGoneNs;
     private boolean inReady;
     private boolean inQueueing;
 
-    IpcConnection(final IpcServer server, final IpcService service, final Transport transport, final Peer peer,
+    IpcConnection(final IpcServer server, final IpcService service, final Transport transport, final PeerCredentials peer,
         final int maxMessageSize) {
         this.server = server;
         this.service = service;
@@ -57,7 +57,7 @@ public abstract class IpcConnection {
         gid = peer.gid();
         procName = procName(pid);
         overflow = new OverflowQueue(server.eventMemory(), server.sharedEvents(), server.queueLimit());
-        server.shares().take(uid, transport, maxMessageSize);
+        server.quotas().acquire(uid, transport, maxMessageSize);
     }
 
     private static String procName(final int pid) {
@@ -120,7 +120,7 @@ public abstract class IpcConnection {
     }
 
     public final boolean isOpen() {
-        return !ended;
+        return !closed;
     }
 
     /** Returns the negotiated maximum message size in bytes. */
@@ -135,14 +135,14 @@ public abstract class IpcConnection {
 
     /** Publishes a flow control value to the client. Its requests are not read while the value is nonzero. */
     public final void setFlowControl(final int value) {
-        if (ended || value == flowControl) {
+        if (closed || value == flowControl) {
             return;
         }
         flowControl = value;
         statistics.flowControlCount++;
         try {
             publishFlowControl(value);
-            MappedFaults.settle();
+            MappedFaults.throwIfPending();
         } catch (final InternalError e) {
             fault(e);
             return;
@@ -154,13 +154,13 @@ public abstract class IpcConnection {
 
     /** Sends the response to a request. The bytes are copied. */
     public final void respond(final MemorySegment message, final long offset, final int length) {
-        if (ended || gone) {
+        if (closed || clientGone) {
             return;
         }
         final int rc;
         try {
             rc = sendResponse(message, offset, length);
-            MappedFaults.settle();
+            MappedFaults.throwIfPending();
         } catch (final InternalError e) {
             fault(e);
             return;
@@ -176,7 +176,7 @@ public abstract class IpcConnection {
     /** Sends an event made of a head and a body. The body may be {@code null} with length 0. The bytes are copied. */
     public final void event(final MemorySegment head, final long headOffset,
         final int headLength, final MemorySegment body, final long bodyOffset, final int bodyLength) {
-        if (ended || gone) {
+        if (closed || clientGone) {
             return;
         }
         if (overflow.isEmpty()) {
@@ -188,11 +188,11 @@ public abstract class IpcConnection {
             queuedSinceEmpty = 0;
         }
         int queued = overflow.append(head, headOffset, headLength, body, bodyOffset, bodyLength);
-        while (queued == -Errno.ENOMEM && server.dropWhoHoldsMoreThan(this)) {
+        while (queued == -Errno.ENOMEM && server.evictLargestBacklog(this)) {
             queued = overflow.append(head, headOffset, headLength, body, bodyOffset, bodyLength);
         }
         if (queued < 0) {
-            dropReader();
+            evictSlowConsumer();
             return;
         }
         queuedSinceEmpty++;
@@ -207,7 +207,7 @@ public abstract class IpcConnection {
         return overflow.held();
     }
 
-    final void dropReader() {
+    final void evictSlowConsumer() {
         drop("client is not reading its events: queued=" + overflow.count() + ", bytes=" + overflow.held());
     }
 
@@ -221,7 +221,7 @@ public abstract class IpcConnection {
         final int rc;
         try {
             rc = sendEvent(head, headOffset, headLength, body, bodyOffset, bodyLength);
-            MappedFaults.settle();
+            MappedFaults.throwIfPending();
         } catch (final InternalError e) {
             fault(e);
             return -Errno.EFAULT;
@@ -246,7 +246,7 @@ public abstract class IpcConnection {
      */
     final boolean flushQueue() {
         // Send at most one channel's capacity, because a fast reader could keep this loop running indefinitely.
-        for (long left = maxMessageSize; left > 0 && !ended && !overflow.isEmpty(); ) {
+        for (long left = maxMessageSize; left > 0 && !closed && !overflow.isEmpty(); ) {
             left -= overflow.length();
             final long retries = statistics.sendRetries;
             final int rc = trySendEvent(overflow.segment(), overflow.offset(), overflow.length(), null, 0, 0);
@@ -256,30 +256,30 @@ public abstract class IpcConnection {
             }
             overflow.remove();
         }
-        if (!ended && !overflow.isEmpty()) {
+        if (!closed && !overflow.isEmpty()) {
             return true;
         }
         inQueueing = false;
-        if (!ended) {
-            server.reports().queueEmpty(this, queuedSinceEmpty, (int)statistics.sent);
+        if (!closed) {
+            server.listener().queueEmpty(this, queuedSinceEmpty, (int)statistics.sent);
         }
         return false;
     }
 
     /** Closes the connection. {@link IpcHandler#disconnected} is called after the current callback returns. */
     public final void close() {
-        if (!ended) {
-            ended = true;
+        if (!closed) {
+            closed = true;
             overflow.clear();
-            server.ended(this);
+            server.closing(this);
         }
     }
 
-    /** Closes the connection and reports the reason to {@link IpcReports}. */
+    /** Closes the connection and reports the reason to {@link IpcServerListener}. */
     final void drop(final String reason) {
-        if (!ended) {
+        if (!closed) {
             close();
-            server.reports().dropped(this, reason);
+            server.listener().dropped(this, reason);
         }
     }
 
@@ -306,16 +306,16 @@ public abstract class IpcConnection {
             try {
                 service.handler().disconnected(this);
             } catch (final RuntimeException e) {
-                server.reports().dropped(this, "the service failed to clean up the connection: error=" + e);
+                server.listener().dropped(this, "the service failed to clean up the connection: error=" + e);
             }
         }
         release();
-        server.shares().giveBack(uid, transport, maxMessageSize);
+        server.quotas().release(uid, transport, maxMessageSize);
     }
 
     /** Schedules the connection to be served in the server's next duty cycle. */
     final void markReady() {
-        if (!inReady && !ended) {
+        if (!inReady && !closed) {
             inReady = true;
             server.readyLater(this);
         }
@@ -326,48 +326,48 @@ public abstract class IpcConnection {
      *
      * @return true if it should be served again
      */
-    final boolean turn() {
-        if (!ended && flowControl == 0) {
+    final boolean serveBatch() {
+        if (!closed && flowControl == 0) {
             serve(batch());
-            if (!ended && flowControl == 0 && hasRequests() && !isOverdue()) {
+            if (!closed && flowControl == 0 && hasRequests() && !isOverdue()) {
                 return true;
             }
         }
         inReady = false;
-        if (gone) {
+        if (clientGone) {
             close();
         }
         return false;
     }
 
     private boolean isOverdue() {
-        return gone && System.nanoTime() - goneNs > LAST_REQUESTS_NS;
+        return clientGone && System.nanoTime() - clientGoneNs > DRAIN_TIMEOUT_NS;
     }
 
     /** Serves a batch of requests now if the duty cycle has time left, and schedules the rest for later cycles. */
     final void serveNow() {
-        if (!ended && flowControl == 0 && !inReady) {
+        if (!closed && flowControl == 0 && !inReady) {
             if (server.budget().isSpent()) {
                 markReady();
                 return;
             }
             serve(batch());
-            if (!ended && hasRequests()) {
+            if (!closed && hasRequests()) {
                 markReady();
             }
         }
     }
 
     /** Returns whether the cycle budget is spent, so that the rest of the batch must wait for the next duty cycle. */
-    final boolean isTurnOver(final int served) {
-        return served % REQUESTS_A_LOOK == REQUESTS_A_LOOK - 1 && server.budget().isSpent();
+    final boolean isCycleBudgetSpent(final int served) {
+        return served % REQUESTS_PER_CLOCK_CHECK == REQUESTS_PER_CLOCK_CHECK - 1 && server.budget().isSpent();
     }
 
     /** Periodic maintenance: calls {@link #clearWakeUps} and schedules requests whose wake-up was lost. */
     final void refresh() {
-        if (!ended) {
+        if (!closed) {
             clearWakeUps();
-            if (!ended && flowControl == 0 && hasRequests()) {
+            if (!closed && flowControl == 0 && hasRequests()) {
                 markReady();
             }
         }
@@ -380,10 +380,10 @@ public abstract class IpcConnection {
      * Handles a client that closed the connection or crashed. Programs often send and exit, so pending requests are
      * still served for a short time, subject to flow control. Responses are discarded.
      */
-    final void hungUp() {
-        if (!gone) {
-            gone = true;
-            goneNs = System.nanoTime();
+    final void onHangUp() {
+        if (!clientGone) {
+            clientGone = true;
+            clientGoneNs = System.nanoTime();
             overflow.clear();
             markReady();
         }
@@ -397,10 +397,10 @@ public abstract class IpcConnection {
         return Math.max(1, service.rate().batch());
     }
 
-    private void serve(final int most) {
+    private void serve(final int maxRequests) {
         try {
-            serveRequests(most);
-            MappedFaults.settle();
+            serveRequests(maxRequests);
+            MappedFaults.throwIfPending();
         } catch (final InternalError e) {
             fault(e);
         }
@@ -408,8 +408,8 @@ public abstract class IpcConnection {
 
     final boolean hasRequests() {
         try {
-            final boolean waiting = requestsWaiting();
-            MappedFaults.settle();
+            final boolean waiting = hasPendingRequests();
+            MappedFaults.throwIfPending();
             return waiting;
         } catch (final InternalError e) {
             fault(e);
@@ -465,16 +465,16 @@ public abstract class IpcConnection {
      * Reads and {@linkplain #dispatch dispatches} up to {@code most} requests. Stops early if none is left or reading
      * must pause.
      */
-    abstract void serveRequests(int most);
+    abstract void serveRequests(int maxRequests);
 
-    abstract boolean requestsWaiting();
+    abstract boolean hasPendingRequests();
 
     /**
      * Registers the connection's descriptors with epoll, after the handshake response has been sent.
      *
      * @return 0, or a negative errno
      */
-    abstract int watch();
+    abstract int register();
 
     /** Closes the channel through which the client detects the disconnect. */
     abstract void hangUp();

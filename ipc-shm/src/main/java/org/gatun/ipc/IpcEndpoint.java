@@ -28,13 +28,13 @@ public final class IpcEndpoint implements ClientEndpoint {
     private final String prefix;
     private final String suffix;
     /** The connect timeout in milliseconds, or -1 to wait indefinitely, as the C libraries do. */
-    private final int answerMs;
+    private final int connectTimeoutMs;
 
-    private IpcEndpoint(final Path socketDirectory, final String prefix, final String suffix, final int answerMs) {
+    private IpcEndpoint(final Path socketDirectory, final String prefix, final String suffix, final int connectTimeoutMs) {
         this.socketDirectory = socketDirectory;
         this.prefix = Objects.requireNonNull(prefix);
         this.suffix = Objects.requireNonNull(suffix);
-        this.answerMs = answerMs;
+        this.connectTimeoutMs = connectTimeoutMs;
     }
 
     /** Returns the endpoint that this host's C libraries use, honoring {@link #FORCE_FILESYSTEM_SOCKETS}. */
@@ -53,18 +53,18 @@ public final class IpcEndpoint implements ClientEndpoint {
     }
 
     /** Returns a copy of this endpoint with the given prefix and suffix around service names. */
-    public IpcEndpoint withNames(final String before, final String behind) {
-        return new IpcEndpoint(socketDirectory, before, behind, answerMs);
+    public IpcEndpoint withNames(final String newPrefix, final String newSuffix) {
+        return new IpcEndpoint(socketDirectory, newPrefix, newSuffix, connectTimeoutMs);
     }
 
     @Override
-    public IpcEndpoint answeringWithin(final int timeoutMs) {
+    public IpcEndpoint withConnectTimeout(final int timeoutMs) {
         return new IpcEndpoint(socketDirectory, prefix, suffix, timeoutMs);
     }
 
     @Override
     public IpcClient connect(final String service, final int maxMessageSize) throws IpcException {
-        return SetupSocket.connect(this, service, maxMessageSize, answerMs);
+        return SetupSocket.connect(this, service, maxMessageSize, connectTimeoutMs);
     }
 
     /** Returns false, because another engine may later bind the same addresses. */

@@ -25,8 +25,8 @@ import org.gatun.natives.linux.Sockets;
  * }</pre>
  *
  * <p>No method blocks. A duty cycle lasts from one {@link #doWork} to the next, and clients cannot prolong it beyond
- * the {@link TurnBudget}; remaining work is deferred to the next cycle. A misbehaving client never causes an exception:
- * its connection is closed and reported to {@link IpcReports}. Not thread-safe.
+ * the {@link CycleBudget}; remaining work is deferred to the next cycle. A misbehaving client never causes an exception:
+ * its connection is closed and reported to {@link IpcServerListener}. Not thread-safe.
  */
 public final class IpcServer implements AutoCloseable {
     /** Default limit of the events queued for one slow client, in bytes. */
@@ -42,20 +42,20 @@ public final class IpcServer implements AutoCloseable {
     private final PollTable polls;
     private final IpcEndpoint endpoint;
     private final Transport transport;
-    private final IpcReports reports;
+    private final IpcServerListener listener;
     private final long queueLimit;
     private final List<IpcService> services = new ArrayList<>();
     private final List<IpcService> paused = new ArrayList<>();
     private final ArrayDeque<IpcConnection> ready = new ArrayDeque<>();
     private final ArrayDeque<IpcConnection> queueing = new ArrayDeque<>();
     private final ArrayDeque<ShmConnection> wakes = new ArrayDeque<>();
-    private final ArrayDeque<IpcConnection> ended = new ArrayDeque<>();
+    private final ArrayDeque<IpcConnection> closing = new ArrayDeque<>();
     private final ArrayDeque<IpcConnection> toRefresh = new ArrayDeque<>();
-    private final TurnBudget budget = new TurnBudget();
-    private final EventMemory eventMemory;
+    private final CycleBudget budget = new CycleBudget();
+    private final EventChunkPool eventMemory;
     private final SharedEvents sharedEvents;
-    private final ClientShares shares;
-    private final Handshakes handshakes;
+    private final ConnectionQuotas quotas;
+    private final PendingHandshakes handshakes;
     private final SetupBuffers setupBuffers = new SetupBuffers();
     private final MemorySegment zeros = Arena.ofAuto().allocate(WAKE_BYTES);
     private final MemorySegment wakeBytes = Arena.ofAuto().allocate(WAKE_BYTES);
@@ -66,7 +66,7 @@ public final class IpcServer implements AutoCloseable {
     private long resumeNs;
     private int activeConnections;
     private long events;
-    private long turn;
+    private long cycle;
     private long closedConnections;
 
     /**
@@ -77,7 +77,7 @@ public final class IpcServer implements AutoCloseable {
      * @param closer deletes the files of closed connections, which is slow if the client has enlarged them
      */
     public IpcServer(final int epollFd, final int group, final IpcEndpoint endpoint, final Transport transport,
-        final long queueLimit, final IpcReports reports, final Executor closer) {
+        final long queueLimit, final IpcServerListener listener, final Executor closer) {
         if (group < 1 || group > 0xffff) {
             throw new IllegalArgumentException("group out of range 1..65535: group=" + group);
         }
@@ -85,13 +85,13 @@ public final class IpcServer implements AutoCloseable {
         this.endpoint = Objects.requireNonNull(endpoint);
         this.transport = Objects.requireNonNull(transport);
         this.queueLimit = queueLimit;
-        eventMemory = new EventMemory(Math.min(QUEUE_LIMITS * queueLimit, HostLimits.eventMemory()));
+        eventMemory = new EventChunkPool(Math.min(QUEUE_LIMITS * queueLimit, HostLimits.eventMemory()));
         sharedEvents = new SharedEvents(eventMemory);
         final File sharedMemory = new File(IpcEndpoint.SHARED_MEMORY);
-        shares = new ClientShares(HostLimits.clientDescriptors(), sharedMemory::getTotalSpace,
+        quotas = new ConnectionQuotas(HostLimits.clientDescriptors(), sharedMemory::getTotalSpace,
             sharedMemory::getUsableSpace);
-        handshakes = new Handshakes(shares.descriptors());
-        this.reports = Objects.requireNonNull(reports);
+        handshakes = new PendingHandshakes(quotas.descriptors());
+        this.listener = Objects.requireNonNull(listener);
         this.closer = Objects.requireNonNull(closer);
     }
 
@@ -142,7 +142,7 @@ public final class IpcServer implements AutoCloseable {
     public void onReady(final long data, final int events, final long nowNs) {
         final Pollable pollable = polls.find(data);
         if (pollable != null) {
-            budget.goOn(nowNs);
+            budget.resume(nowNs);
             pollable.ready(events, nowNs);
         }
     }
@@ -154,14 +154,14 @@ public final class IpcServer implements AutoCloseable {
      * @return the amount of work done, or 0 if idle
      */
     public int doWork(final long nowNs) {
-        budget.renew(nowNs);
+        budget.reset(nowNs);
         int done = serveReady();
-        done += moveQueues();
+        done += flushOverflowQueues();
         done += wakeClients();
-        turn++;
-        done += finishEnded();
-        done += tidy(nowNs);
-        budget.renew(nowNs);
+        cycle++;
+        done += finishClosing();
+        done += doHousekeeping(nowNs);
+        budget.reset(nowNs);
         return done;
     }
 
@@ -176,7 +176,7 @@ public final class IpcServer implements AutoCloseable {
      * @return {@code nowNs} if work is pending, or {@link Long#MAX_VALUE} if nothing is scheduled
      */
     public long nextDeadlineNs(final long nowNs) {
-        if (!ready.isEmpty() || !wakes.isEmpty() || !ended.isEmpty() || !toRefresh.isEmpty() || eventMemory.hasSurplus()
+        if (!ready.isEmpty() || !wakes.isEmpty() || !closing.isEmpty() || !toRefresh.isEmpty() || eventMemory.hasSurplus()
             || handshakes.isOverdue(nowNs)) {
             return nowNs;
         }
@@ -194,7 +194,7 @@ public final class IpcServer implements AutoCloseable {
         int done = 0;
         for (int left = ready.size(); left > 0 && mayDoMore(done); left--) {
             final IpcConnection connection = ready.remove();
-            if (connection.turn()) {
+            if (connection.serveBatch()) {
                 ready.add(connection);
             }
             done++;
@@ -202,7 +202,7 @@ public final class IpcServer implements AutoCloseable {
         return done;
     }
 
-    private int moveQueues() {
+    private int flushOverflowQueues() {
         int tried = 0;
         int emptied = 0;
         for (int left = queueing.size(); left > 0 && mayDoMore(tried); left--) {
@@ -222,7 +222,7 @@ public final class IpcServer implements AutoCloseable {
      * the next {@link #doWork}.
      */
     public void wakeClients(final long nowNs) {
-        budget.goOn(nowNs);
+        budget.resume(nowNs);
         wakeClients();
     }
 
@@ -235,17 +235,17 @@ public final class IpcServer implements AutoCloseable {
         return done;
     }
 
-    private int finishEnded() {
+    private int finishClosing() {
         int done = 0;
-        while (!ended.isEmpty() && mayDoMore(done)) {
-            ended.remove().finish();
+        while (!closing.isEmpty() && mayDoMore(done)) {
+            closing.remove().finish();
             done++;
         }
         return done;
     }
 
     /** Runs low-priority housekeeping and returns the amount of work done. */
-    private int tidy(final long nowNs) {
+    private int doHousekeeping(final long nowNs) {
         int done = 0;
         while (eventMemory.hasSurplus() && mayDoMore(done)) {
             eventMemory.unmapOne();
@@ -269,7 +269,7 @@ public final class IpcServer implements AutoCloseable {
         }
         if (!paused.isEmpty() && resumeNs - nowNs < 0) {
             resumeNs = nowNs + PAUSE_NS;
-            paused.removeIf(service -> !service.isOpen() || service.watch());
+            paused.removeIf(service -> !service.isOpen() || service.register());
         }
         return done;
     }
@@ -279,17 +279,17 @@ public final class IpcServer implements AutoCloseable {
      *
      * @return false, without disconnecting it, if that client is {@code reader}
      */
-    boolean dropWhoHoldsMoreThan(final IpcConnection reader) {
-        IpcConnection most = reader;
+    boolean evictLargestBacklog(final IpcConnection reader) {
+        IpcConnection largest = reader;
         for (final IpcConnection other : queueing) {
-            if (other.heldMemory() > most.heldMemory()) {
-                most = other;
+            if (other.heldMemory() > largest.heldMemory()) {
+                largest = other;
             }
         }
-        if (most == reader) {
+        if (largest == reader) {
             return false;
         }
-        most.dropReader();
+        largest.evictSlowConsumer();
         return true;
     }
 
@@ -319,8 +319,8 @@ public final class IpcServer implements AutoCloseable {
             while (!services.isEmpty()) {
                 services.getLast().close();
             }
-            while (!ended.isEmpty()) {
-                ended.remove().finish();
+            while (!closing.isEmpty()) {
+                closing.remove().finish();
             }
         } finally {
             if (inProcess != null) {
@@ -338,19 +338,19 @@ public final class IpcServer implements AutoCloseable {
         return transport;
     }
 
-    IpcReports reports() {
-        return reports;
+    IpcServerListener listener() {
+        return listener;
     }
 
-    TurnBudget budget() {
+    CycleBudget budget() {
         return budget;
     }
 
-    ClientShares shares() {
-        return shares;
+    ConnectionQuotas quotas() {
+        return quotas;
     }
 
-    EventMemory eventMemory() {
+    EventChunkPool eventMemory() {
         return eventMemory;
     }
 
@@ -384,8 +384,8 @@ public final class IpcServer implements AutoCloseable {
     }
 
     /** Returns whether a file descriptor is available for another connection. */
-    boolean hasRoom() {
-        return shares.hasRoom(handshakes.size());
+    boolean canAccept() {
+        return quotas.hasFreeDescriptor(handshakes.size());
     }
 
     /**
@@ -394,19 +394,19 @@ public final class IpcServer implements AutoCloseable {
     void accepted(final IpcService service, final int socket, final long nowNs) {
         final Handshake handshake = new Handshake(this, service, socket, setupBuffers.connectedUser(socket), nowNs);
         handshakes.add(handshake);
-        if (handshake.watch()) {
+        if (handshake.register()) {
             handshake.ready(Epoll.EPOLLIN, nowNs);
         } else {
             handshake.close();
         }
     }
 
-    void handshakeEnded(final Handshake handshake) {
+    void removeHandshake(final Handshake handshake) {
         handshakes.remove(handshake);
     }
 
     void connected(final IpcConnection connection) {
-        final int rc = connection.watch();
+        final int rc = connection.register();
         if (rc < 0) {
             connection.drop(Errno.describe("epoll_ctl", rc) + HostLimits.remedy(-rc));
         } else {
@@ -414,11 +414,11 @@ public final class IpcServer implements AutoCloseable {
         }
     }
 
-    void joined() {
+    void onConnectionAdded() {
         activeConnections++;
     }
 
-    void parted() {
+    void onConnectionRemoved() {
         activeConnections--;
         closedConnections++;
     }
@@ -442,16 +442,16 @@ public final class IpcServer implements AutoCloseable {
     }
 
     /** Returns the number of the current duty cycle, which {@link #doWork} increments. */
-    long turn() {
-        return turn;
+    long cycle() {
+        return cycle;
     }
 
     void wakeLater(final ShmConnection connection) {
         wakes.add(connection);
     }
 
-    void ended(final IpcConnection connection) {
-        ended.add(connection);
+    void closing(final IpcConnection connection) {
+        closing.add(connection);
     }
 
     /**

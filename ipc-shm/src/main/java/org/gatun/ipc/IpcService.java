@@ -43,10 +43,10 @@ public final class IpcService implements AutoCloseable {
         }
         socketFile = endpoint.socketFile(name);
         socket = listen(endpoint);
-        pollData = server.polls().enter(this::acceptReady);
+        pollData = server.polls().allocateSlot(this::acceptReady);
         final int watched = server.polls().add(socket, Epoll.EPOLLIN, pollData);
         if (watched < 0) {
-            server.polls().leave(pollData);
+            server.polls().freeSlot(pollData);
             Files.close(socket);
         }
         check("epoll_ctl", watched);
@@ -101,7 +101,7 @@ public final class IpcService implements AutoCloseable {
      *
      * @return true on success
      */
-    boolean watch() {
+    boolean register() {
         return server.polls().add(socket, Epoll.EPOLLIN, pollData) == 0;
     }
 
@@ -141,7 +141,7 @@ public final class IpcService implements AutoCloseable {
 
     private void acceptReady(final int events, final long nowNs) {
         while (!server.budget().isSpent()) {
-            if (!server.hasRoom()) {
+            if (!server.canAccept()) {
                 pause("all file descriptors for clients are in use" + HostLimits.remedy(Errno.EMFILE), nowNs);
                 return;
             }
@@ -161,19 +161,19 @@ public final class IpcService implements AutoCloseable {
 
     /** Stops accepting for a short time to avoid a busy loop. New clients wait in the listen backlog. */
     private void pause(final String reason, final long nowNs) {
-        server.reports().failed(name, IpcReports.NOBODY, reason);
+        server.listener().failed(name, IpcServerListener.NO_USER, reason);
         server.polls().remove(socket);
         server.paused(this, nowNs);
     }
 
     void add(final IpcConnection connection) {
         connections.add(connection);
-        server.joined();
+        server.onConnectionAdded();
     }
 
     void remove(final IpcConnection connection) {
         connections.remove(connection);
-        server.parted();
+        server.onConnectionRemoved();
     }
 
     boolean isOpen() {
@@ -188,7 +188,7 @@ public final class IpcService implements AutoCloseable {
         }
         isOpen = false;
         if (socket >= 0) {
-            server.polls().leave(pollData);
+            server.polls().freeSlot(pollData);
             Sockets.shutdown(socket, Sockets.SHUT_RDWR);
             Files.close(socket);
         }

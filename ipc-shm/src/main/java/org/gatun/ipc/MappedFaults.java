@@ -15,7 +15,7 @@ public final class MappedFaults {
      * Throws the pending error of an earlier shared-memory access, if any. Call this last in every {@code try} block
      * that accesses shared memory. It works because the JVM checks for such errors on return from a native method.
      */
-    public static void settle() {
+    public static void throwIfPending() {
         Thread.holdsLock(NOTHING);
     }
 }

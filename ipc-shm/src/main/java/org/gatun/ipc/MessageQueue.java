@@ -21,7 +21,7 @@ final class MessageQueue {
     private static final int HEADER = 8;
     private static final int SKIP = -1;
     /** Beyond this offset, an empty queue wraps to the start, so that the same pages and cache lines are reused. */
-    private static final int WARM = 32 * 1024;
+    private static final int REWIND_THRESHOLD = 32 * 1024;
     /** Indexes of the counters, spaced apart to avoid false sharing. */
     private static final int WRITTEN = 16;
     private static final int READ = 32;
@@ -32,12 +32,12 @@ final class MessageQueue {
     /** The total numbers of bytes written and read. */
     private final AtomicLongArray counters = new AtomicLongArray(COUNTERS);
     /** The producer's cached copy of the read counter. */
-    private long readSeen;
+    private long cachedRead;
     /**
      * Offset of the peeked record. This field and the next, the bytes that the record occupies, belong to the consumer.
      */
     private int peeked;
-    private int taken;
+    private int peekedSize;
 
     private MessageQueue(final MemorySegment bytes) {
         this.bytes = bytes;
@@ -45,7 +45,7 @@ final class MessageQueue {
     }
 
     /**
-     * Creates a queue. Its pages are allocated on first use, and freed by {@link #giveBack} or after the queue is
+     * Creates a queue. Its pages are allocated on first use, and freed by {@link #freeMemory} or after the queue is
      * garbage collected.
      *
      * @param lengthMax the maximum message length in bytes; such a message always fits once the queue has drained
@@ -66,7 +66,7 @@ final class MessageQueue {
      * Frees the queue's pages. Call only after the producer has stopped. The address range stays mapped and reads as
      * zeros, but no longer counts as committed memory.
      */
-    void giveBack() {
+    void freeMemory() {
         Memory.mmap(bytes.address(), capacity, Memory.PROT_READ,
             Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS | Memory.MAP_FIXED, -1, 0);
         // Otherwise the cleaner could unmap the queue first, and the fixed mapping could overwrite unrelated memory.
@@ -88,12 +88,12 @@ final class MessageQueue {
         final int size = HEADER + padded(length);
         final long written = counters.getPlain(WRITTEN);
         int at = (int)(written % capacity);
-        if (at >= WARM || written + 2L * size - readSeen > capacity) {
-            readSeen = counters.getAcquire(READ);
+        if (at >= REWIND_THRESHOLD || written + 2L * size - cachedRead > capacity) {
+            cachedRead = counters.getAcquire(READ);
         }
-        final boolean beginsAnew = at >= WARM && readSeen == written && size <= at;
-        final int skipped = beginsAnew || capacity - at < size ? capacity - at : 0;
-        if (written + skipped + size - readSeen > capacity) {
+        final boolean rewinds = at >= REWIND_THRESHOLD && cachedRead == written && size <= at;
+        final int skipped = rewinds || capacity - at < size ? capacity - at : 0;
+        if (written + skipped + size - cachedRead > capacity) {
             return -Errno.EAGAIN;
         }
         if (skipped > 0) {
@@ -127,13 +127,13 @@ final class MessageQueue {
         final int length = bytes.get(ValueLayout.JAVA_INT, at);
         if (length == SKIP) {
             peeked = 0;
-            taken = capacity - at;
+            peekedSize = capacity - at;
         } else {
             peeked = at;
-            taken = 0;
+            peekedSize = 0;
         }
         final int found = length == SKIP ? bytes.get(ValueLayout.JAVA_INT, 0) : length;
-        taken += HEADER + padded(found);
+        peekedSize += HEADER + padded(found);
         return found;
     }
 
@@ -149,6 +149,6 @@ final class MessageQueue {
 
     /** Removes the peeked message and frees its space. */
     void release() {
-        counters.setRelease(READ, counters.getPlain(READ) + taken);
+        counters.setRelease(READ, counters.getPlain(READ) + peekedSize);
     }
 }

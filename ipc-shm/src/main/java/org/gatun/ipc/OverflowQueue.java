@@ -19,11 +19,11 @@ final class OverflowQueue {
     private static final int HEADER = 8;
     private static final long SKIP = 0;
 
-    private final EventMemory memory;
+    private final EventChunkPool memory;
     private final SharedEvents shared;
     private final long limit;
-    private EventMemory.Chunk first;
-    private EventMemory.Chunk last;
+    private EventChunkPool.Chunk first;
+    private EventChunkPool.Chunk last;
     private int head;
     private int tail;
     private long held;
@@ -32,7 +32,7 @@ final class OverflowQueue {
     private final ArrayDeque<Integer> blocks = new ArrayDeque<>();
 
     /** @param limit the maximum memory for this client, in bytes */
-    OverflowQueue(final EventMemory memory, final SharedEvents shared, final long limit) {
+    OverflowQueue(final EventChunkPool memory, final SharedEvents shared, final long limit) {
         this.memory = memory;
         this.shared = shared;
         this.limit = limit;
@@ -64,20 +64,20 @@ final class OverflowQueue {
             return -Errno.ENOBUFS;
         }
         final boolean isShared = length >= SharedEvents.LENGTH_MIN;
-        final int rc = makeRoom(HEADER + (isShared ? Long.BYTES : padded(length)));
+        final int rc = ensureCapacity(HEADER + (isShared ? Long.BYTES : padded(length)));
         if (rc < 0) {
             return rc;
         }
         final MemorySegment bytes = last.bytes();
         if (isShared) {
-            final long place = shared.add(start, startOffset, startLength, rest, restOffset, restLength);
-            if (place < 0) {
-                return (int)place;
+            final long handle = shared.add(start, startOffset, startLength, rest, restOffset, restLength);
+            if (handle < 0) {
+                return (int)handle;
             }
             bytes.set(ValueLayout.JAVA_LONG, tail, -length);
-            bytes.set(ValueLayout.JAVA_LONG, tail + HEADER, place);
+            bytes.set(ValueLayout.JAVA_LONG, tail + HEADER, handle);
             tail += HEADER + Long.BYTES;
-            hold(SharedEvents.block(place));
+            retain(SharedEvents.block(handle));
         } else {
             bytes.set(ValueLayout.JAVA_LONG, tail, length);
             MemorySegment.copy(start, startOffset, bytes, tail + HEADER, startLength);
@@ -94,18 +94,18 @@ final class OverflowQueue {
         return length + 7 & ~7;
     }
 
-    private int makeRoom(final int needed) {
+    private int ensureCapacity(final int needed) {
         if (last != null && last.size() - tail >= needed) {
             return 0;
         }
         // Grow by doubling, so that many slightly slow clients use little memory.
         final int size =
             Integer.highestOneBit(Math.clamp(held - (long)blocks.size() * SharedEvents.BLOCK,
-            EventMemory.SMALLEST, EventMemory.LARGEST));
+            EventChunkPool.MIN_CHUNK_SIZE, EventChunkPool.MAX_CHUNK_SIZE));
         if (held + size > limit) {
             return -Errno.ENOBUFS;
         }
-        final EventMemory.Chunk chunk = memory.take(size);
+        final EventChunkPool.Chunk chunk = memory.acquire(size);
         if (chunk == null) {
             return -Errno.ENOMEM;
         }
@@ -124,10 +124,10 @@ final class OverflowQueue {
         return 0;
     }
 
-    private void hold(final int block) {
+    private void retain(final int block) {
         if (blocks.isEmpty() || blocks.getLast() != block) {
             blocks.add(block);
-            shared.hold(block);
+            shared.retain(block);
             held += SharedEvents.BLOCK;
         }
     }
@@ -141,18 +141,18 @@ final class OverflowQueue {
         return first.bytes().get(ValueLayout.JAVA_LONG, head);
     }
 
-    private long place() {
+    private long handle() {
         return first.bytes().get(ValueLayout.JAVA_LONG, head + HEADER);
     }
 
     /** Returns the segment that holds the oldest message. The queue must not be empty. */
     MemorySegment segment() {
-        return entry() < 0 ? shared.segment(place()) : first.bytes();
+        return entry() < 0 ? shared.segment(handle()) : first.bytes();
     }
 
     /** Returns the offset of the oldest message in {@link #segment}. */
     int offset() {
-        return entry() < 0 ? SharedEvents.offset(place()) : head + HEADER;
+        return entry() < 0 ? SharedEvents.offset(handle()) : head + HEADER;
     }
 
     /** Returns the length of the oldest message. */
@@ -169,7 +169,7 @@ final class OverflowQueue {
         }
         if (entry() < 0) {
             // Messages are in block order, so earlier blocks are no longer needed.
-            while (blocks.getFirst() != SharedEvents.block(place())) {
+            while (blocks.getFirst() != SharedEvents.block(handle())) {
                 releaseBlock();
             }
             head += HEADER + Long.BYTES;
@@ -182,11 +182,11 @@ final class OverflowQueue {
     }
 
     private void removeChunk() {
-        final EventMemory.Chunk chunk = first;
+        final EventChunkPool.Chunk chunk = first;
         first = chunk.next();
         head = 0;
         held -= chunk.size();
-        memory.giveBack(chunk);
+        memory.release(chunk);
     }
 
     /** Removes all messages and releases their memory. */

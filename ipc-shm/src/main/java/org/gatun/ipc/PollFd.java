@@ -7,7 +7,7 @@ import org.gatun.natives.linux.Files;
 
 /** Calls {@code poll} on a single file descriptor. Not thread-safe. */
 final class PollFd {
-    private static final int GONE = Files.POLLHUP | Files.POLLERR | Files.POLLNVAL;
+    private static final int HANG_UP_EVENTS = Files.POLLHUP | Files.POLLERR | Files.POLLNVAL;
 
     private final int fd;
     private final MemorySegment descriptor = Arena.ofAuto().allocate(Files.POLLFD_SIZE, 4);
@@ -27,11 +27,11 @@ final class PollFd {
     }
 
     /** Returns whether the peer has closed the stream. */
-    boolean isGone() {
-        return (poll(Files.POLLIN, 0) & GONE) != 0;
+    boolean isHungUp() {
+        return (poll(Files.POLLIN, 0) & HANG_UP_EVENTS) != 0;
     }
 
-    static boolean isGone(final int events) {
-        return (events & GONE) != 0;
+    static boolean isHungUp(final int events) {
+        return (events & HANG_UP_EVENTS) != 0;
     }
 }

@@ -15,13 +15,13 @@ import org.gatun.natives.linux.Epoll;
  * </pre>
  */
 final class PollTable {
-    private static final int PLACE_BITS = 24;
+    private static final int SLOT_BITS = 24;
     private static final int GROUP_SHIFT = 48;
-    private static final int PLACE_MASK = (1 << PLACE_BITS) - 1;
+    private static final int SLOT_MASK = (1 << SLOT_BITS) - 1;
 
     private final int epollFd;
     private final long group;
-    private final List<Pollable> places = new ArrayList<>();
+    private final List<Pollable> slots = new ArrayList<>();
     private final List<Integer> free = new ArrayList<>();
     private int[] generations = new int[64];
 
@@ -35,35 +35,35 @@ final class PollTable {
     }
 
     /** Allocates a slot for a handler and returns the user data to register with epoll. */
-    long enter(final Pollable pollable) {
-        final int place;
+    long allocateSlot(final Pollable pollable) {
+        final int slot;
         if (free.isEmpty()) {
-            place = places.size();
-            places.add(pollable);
-            if (place == generations.length) {
-                generations = java.util.Arrays.copyOf(generations, 2 * place);
+            slot = slots.size();
+            slots.add(pollable);
+            if (slot == generations.length) {
+                generations = java.util.Arrays.copyOf(generations, 2 * slot);
             }
         } else {
-            place = free.removeLast();
-            places.set(place, pollable);
+            slot = free.removeLast();
+            slots.set(slot, pollable);
         }
-        return group | (long)(generations[place] & PLACE_MASK) << PLACE_BITS | place;
+        return group | (long)(generations[slot] & SLOT_MASK) << SLOT_BITS | slot;
     }
 
     /** Frees a slot. Later events with this {@code data} are ignored. */
-    void leave(final long data) {
-        final int place = (int)data & PLACE_MASK;
+    void freeSlot(final long data) {
+        final int slot = (int)data & SLOT_MASK;
         if (find(data) != null) {
-            places.set(place, null);
-            generations[place]++;
-            free.add(place);
+            slots.set(slot, null);
+            generations[slot]++;
+            free.add(slot);
         }
     }
 
     Pollable find(final long data) {
-        final int place = (int)data & PLACE_MASK;
-        return place < places.size() && (data >>> PLACE_BITS & PLACE_MASK) == (generations[place] & PLACE_MASK)
-            ? places.get(place) : null;
+        final int slot = (int)data & SLOT_MASK;
+        return slot < slots.size() && (data >>> SLOT_BITS & SLOT_MASK) == (generations[slot] & SLOT_MASK)
+            ? slots.get(slot) : null;
     }
 
     int add(final int fd, final int events, final long data) {

@@ -55,7 +55,7 @@ final class QueueSemaphore {
      * Decrements the semaphore if it is positive, and returns whether it did. Wait-free, because the other process
      * could make a CAS loop fail indefinitely.
      */
-    static boolean tryTake(final MemorySegment segment, final long offset) {
+    static boolean tryAcquire(final MemorySegment segment, final long offset) {
         if (value(segment, offset) == 0) {
             return false;
         }
@@ -73,8 +73,8 @@ final class QueueSemaphore {
      * @param timespec a 16-byte scratch buffer for the deadline
      * @return 0, -ETIMEDOUT (-EAGAIN if {@code timeoutMs} is 0), or another error from the futex call
      */
-    static int take(final MemorySegment segment, final long offset, final int timeoutMs, final MemorySegment timespec) {
-        if (tryTake(segment, offset)) {
+    static int acquire(final MemorySegment segment, final long offset, final int timeoutMs, final MemorySegment timespec) {
+        if (tryAcquire(segment, offset)) {
             return 0;
         }
         if (timeoutMs == 0) {

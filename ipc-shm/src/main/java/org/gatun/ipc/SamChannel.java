@@ -30,7 +30,7 @@ public final class SamChannel implements AutoCloseable {
     /**
      * Guards the socket against being closed while in use. Senders do not hold it, because they may block on the peer.
      */
-    private final Object closing = new Object();
+    private final Object closeLock = new Object();
     private volatile boolean isClosed;
 
     private SamChannel(final int socket, final int peerPid) {
@@ -40,7 +40,7 @@ public final class SamChannel implements AutoCloseable {
 
     /** Creates a socket that listens on an abstract name, and returns its descriptor for {@link #accept}. */
     public static int listen(final String name) throws IpcException {
-        return make(name, (socket, address) -> {
+        return createSocket(name, (socket, address) -> {
             final int rc = Sockets.bind(socket, address, SocketAddresses.SOCKADDR_UN_SIZE);
             return rc < 0 ? rc : Sockets.listen(socket, BACKLOG);
         });
@@ -54,7 +54,7 @@ public final class SamChannel implements AutoCloseable {
 
     /** Connects to the supervisor at an abstract name. */
     public static SamChannel connect(final String name) throws IpcException {
-        return of(make(name, (socket, address) -> Sockets.connect(socket, address, SocketAddresses.SOCKADDR_UN_SIZE)));
+        return of(createSocket(name, (socket, address) -> Sockets.connect(socket, address, SocketAddresses.SOCKADDR_UN_SIZE)));
     }
 
     /** A setup operation on a new socket and an address. Returns a non-negative value, or a negative errno. */
@@ -62,7 +62,7 @@ public final class SamChannel implements AutoCloseable {
         int run(int socket, MemorySegment address);
     }
 
-    private static int make(final String name, final Step step) throws IpcException {
+    private static int createSocket(final String name, final Step step) throws IpcException {
         final int socket = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_CLOEXEC, 0);
         int rc = socket;
         if (rc >= 0) {
@@ -123,7 +123,7 @@ public final class SamChannel implements AutoCloseable {
      */
     public MemorySegment receive() {
         final MemorySegment header = MemorySegment.ofArray(new byte[RequestHeader.LENGTH]);
-        if (!fill(header, 0)) {
+        if (!readFully(header, 0)) {
             return null;
         }
         final int size = RequestHeader.size(header, 0);
@@ -132,10 +132,10 @@ public final class SamChannel implements AutoCloseable {
         }
         final MemorySegment message = MemorySegment.ofArray(new byte[size]);
         MemorySegment.copy(header, 0, message, 0, RequestHeader.LENGTH);
-        return fill(message, RequestHeader.LENGTH) ? message : null;
+        return readFully(message, RequestHeader.LENGTH) ? message : null;
     }
 
-    private boolean fill(final MemorySegment message, final int start) {
+    private boolean readFully(final MemorySegment message, final int start) {
         for (long at = start; at < message.byteSize();) {
             final long length = Math.min(message.byteSize() - at, BUFFER_SIZE);
             final long rc = isClosed ? 0 : Sockets.recv(socket, input, 0, length, 0);
@@ -155,7 +155,7 @@ public final class SamChannel implements AutoCloseable {
      * Thread-safe and non-blocking.
      */
     public void shutdown() {
-        synchronized (closing) {
+        synchronized (closeLock) {
             if (!isClosed) {
                 Sockets.shutdown(socket, Sockets.SHUT_RDWR);
             }
@@ -165,7 +165,7 @@ public final class SamChannel implements AutoCloseable {
     /** Closes the socket. Idempotent. */
     @Override
     public synchronized void close() {
-        synchronized (closing) {
+        synchronized (closeLock) {
             if (!isClosed) {
                 isClosed = true;
                 Files.close(socket);

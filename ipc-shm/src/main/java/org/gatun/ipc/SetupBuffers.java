@@ -30,8 +30,8 @@ final class SetupBuffers {
      *
      * @return the number of bytes, or a negative errno
      */
-    long receive(final int socket, final int most) {
-        MessageHeaders.setIovec(iovec, 0, request.address(), most);
+    long receive(final int socket, final int maxBytes) {
+        MessageHeaders.setIovec(iovec, 0, request.address(), maxBytes);
         MessageHeaders.setIovecs(message, 0, iovec.address(), 1);
         MessageHeaders.setControl(message, 0, control.address(), control.byteSize());
         return Sockets.recvmsg(socket, message, Sockets.MSG_DONTWAIT);
@@ -42,12 +42,12 @@ final class SetupBuffers {
     }
 
     /** Returns the credentials attached to the last received data, or {@code null} if there were none. */
-    Peer peer() {
+    PeerCredentials peer() {
         final long at =
             MessageHeaders.findControl(control, MessageHeaders.controlLength(message, 0), SocketOptions.SOL_SOCKET,
             MessageHeaders.SCM_CREDENTIALS, MessageHeaders.UCRED_SIZE);
         return at < 0
-            ? null : new Peer(control.get(ValueLayout.JAVA_INT, at), control.get(ValueLayout.JAVA_INT, at + 4),
+            ? null : new PeerCredentials(control.get(ValueLayout.JAVA_INT, at), control.get(ValueLayout.JAVA_INT, at + 4),
             control.get(ValueLayout.JAVA_INT, at + 8));
     }
 

@@ -53,7 +53,7 @@ final class SetupMessages {
         return Marshal.getInt(segment, MAX_MSG_SIZE);
     }
 
-    static void putRefusal(final MemorySegment segment, final int error) {
+    static void putRejection(final MemorySegment segment, final int error) {
         segment.fill((byte)0);
         ResponseHeader.putRaw(segment, 0, AUTHENTICATE, RESPONSE_LENGTH, error);
     }

@@ -15,7 +15,7 @@ import org.gatun.natives.linux.Sockets;
  * The client side of the stream socket on which a connection is set up. It stays open for the life of the connection,
  * so that each side can detect a disconnect.
  */
-final class SetupSocket implements Lifeline {
+final class SetupSocket implements ControlChannel {
     private static final int SERVER_DEATH_CHECKS = 4;
     private static final int SERVER_DEATH_INTERVAL_MS = 10;
 
@@ -29,7 +29,7 @@ final class SetupSocket implements Lifeline {
 
     /** Connects to a service; see {@link ClientEndpoint#connect}. */
     static IpcClient connect(final IpcEndpoint endpoint, final String service, final int maxMessageSize,
-        final int answerMs) throws IpcException {
+        final int connectTimeoutMs) throws IpcException {
         final int socket = Sockets.socket(Sockets.AF_UNIX,
             Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
         if (socket < 0) {
@@ -44,7 +44,7 @@ final class SetupSocket implements Lifeline {
             check("send to service " + service,
                 (int)Sockets.send(socket, request, 0, SetupMessages.REQUEST_LENGTH, Sockets.MSG_NOSIGNAL));
             final MemorySegment response = arena.allocate(SetupMessages.RESPONSE_LENGTH, 8);
-            receiveAnswer(socket, service, response, answerMs);
+            receiveResponse(socket, service, response, connectTimeoutMs);
             check("connection to service " + service, ResponseHeader.error(response, 0));
             final MemorySegment credentials = arena.allocate(MessageHeaders.UCRED_SIZE, 4);
             check("SO_PEERCRED", Sockets.peerCredentials(socket, credentials));
@@ -56,7 +56,7 @@ final class SetupSocket implements Lifeline {
         }
     }
 
-    private static void receiveAnswer(final int socket, final String service, final MemorySegment response,
+    private static void receiveResponse(final int socket, final String service, final MemorySegment response,
         final int timeoutMs) throws IpcException {
         final PollFd poll = new PollFd(socket);
         int received = 0;
@@ -99,8 +99,8 @@ final class SetupSocket implements Lifeline {
     }
 
     @Override
-    public boolean isGone() {
-        return new PollFd(socket).isGone();
+    public boolean isPeerClosed() {
+        return new PollFd(socket).isHungUp();
     }
 
     @Override
@@ -120,13 +120,13 @@ final class SetupSocket implements Lifeline {
     }
 
     @Override
-    public void cut() {
+    public void shutdown() {
         Sockets.shutdown(socket, Sockets.SHUT_RDWR);
     }
 
     @Override
     public void close() {
-        cut();
+        shutdown();
         Files.close(socket);
     }
 }

@@ -13,10 +13,10 @@ final class SharedEvents {
     /** Minimum length of a shared event in bytes. Shorter events are cheaper to copy. */
     static final int LENGTH_MIN = 4096;
     /** Size of a block in bytes. A block is retained while any client has an event queued in it. */
-    static final int BLOCK = EventMemory.LARGEST;
+    static final int BLOCK = EventChunkPool.MAX_CHUNK_SIZE;
     private static final int ALIGNMENT = 8;
 
-    private final EventMemory memory;
+    private final EventChunkPool memory;
     private final List<Block> blocks = new ArrayList<>();
     private final List<Integer> free = new ArrayList<>();
     private Block current;
@@ -26,21 +26,21 @@ final class SharedEvents {
 
     private static final class Block {
         private final int index;
-        private final EventMemory.Chunk chunk;
+        private final EventChunkPool.Chunk chunk;
         private int references = 1;
 
-        private Block(final int index, final EventMemory.Chunk chunk) {
+        private Block(final int index, final EventChunkPool.Chunk chunk) {
             this.index = index;
             this.chunk = chunk;
         }
     }
 
-    SharedEvents(final EventMemory memory) {
+    SharedEvents(final EventChunkPool memory) {
         this.memory = memory;
     }
 
     /**
-     * Stores an event made of two parts, of at most {@link #BLOCK} bytes. The caller must {@link #hold} its block
+     * Stores an event made of two parts, of at most {@link #BLOCK} bytes. The caller must {@link #retain} its block
      * before the next call.
      *
      * @return a handle for {@link #block}, {@link #segment} and {@link #offset}, or -ENOMEM
@@ -48,8 +48,8 @@ final class SharedEvents {
     long add(final MemorySegment start, final long startOffset, final int startLength,
         final MemorySegment rest, final long restOffset, final int restLength) {
         final int length = startLength + restLength;
-        if (!isLast(start, startOffset, startLength, rest, restOffset, restLength)) {
-            if ((current == null || BLOCK - tail < length) && !begin()) {
+        if (!equalsLastEvent(start, startOffset, startLength, rest, restOffset, restLength)) {
+            if ((current == null || BLOCK - tail < length) && !startBlock()) {
                 return -Errno.ENOMEM;
             }
             final MemorySegment bytes = current.chunk.bytes();
@@ -64,7 +64,7 @@ final class SharedEvents {
         return (long)current.index << Integer.SIZE | lastOffset;
     }
 
-    private boolean isLast(final MemorySegment start, final long startOffset,
+    private boolean equalsLastEvent(final MemorySegment start, final long startOffset,
         final int startLength, final MemorySegment rest, final long restOffset, final int restLength) {
         if (current == null || lastLength != startLength + restLength) {
             return false;
@@ -76,8 +76,8 @@ final class SharedEvents {
             middle, middle + restLength) < 0);
     }
 
-    private boolean begin() {
-        final EventMemory.Chunk chunk = memory.take(BLOCK);
+    private boolean startBlock() {
+        final EventChunkPool.Chunk chunk = memory.acquire(BLOCK);
         if (chunk == null) {
             return false;
         }
@@ -98,21 +98,21 @@ final class SharedEvents {
         return true;
     }
 
-    MemorySegment segment(final long place) {
-        return blocks.get(block(place)).chunk.bytes();
+    MemorySegment segment(final long handle) {
+        return blocks.get(block(handle)).chunk.bytes();
     }
 
-    static int offset(final long place) {
-        return (int)place;
+    static int offset(final long handle) {
+        return (int)handle;
     }
 
     /** Returns the index of the block that holds an event. */
-    static int block(final long place) {
-        return (int)(place >>> Integer.SIZE);
+    static int block(final long handle) {
+        return (int)(handle >>> Integer.SIZE);
     }
 
     /** Increments a block's reference count. */
-    void hold(final int block) {
+    void retain(final int block) {
         blocks.get(block).references++;
     }
 
@@ -128,7 +128,7 @@ final class SharedEvents {
         if (block.references == 0) {
             blocks.set(index, null);
             free.add(index);
-            memory.giveBack(block.chunk);
+            memory.release(block.chunk);
         }
     }
 }

@@ -181,7 +181,7 @@ final class SharedQueue {
      *     is empty; or -EBADMSG if the chunk is invalid, in which case it stays queued
      */
     int peek(final int timeoutMs, final MemorySegment timespec) {
-        final int rc = QueueSemaphore.take(header, QueueLayout.SEMAPHORE, timeoutMs, timespec);
+        final int rc = QueueSemaphore.acquire(header, QueueLayout.SEMAPHORE, timeoutMs, timespec);
         if (rc < 0) {
             return rc;
         }
@@ -263,7 +263,7 @@ final class SharedQueue {
     private void dropReference(final int count) {
         try {
             INT.setVolatile(header, (long)QueueLayout.REF_COUNT, count);
-            MappedFaults.settle();
+            MappedFaults.throwIfPending();
         } catch (final InternalError e) {
             // The peer has truncated the header file, so there is no count left to update.
             return;

@@ -36,7 +36,7 @@ final class ShmChannels implements ClientChannels {
     private final MemorySegment wakeBytes = Arena.ofAuto().allocate(WAKE_BYTES);
     private final MemorySegment deadline = Arena.ofAuto().allocate(Clock.TIMESPEC_SIZE, 8);
     private int eventLength;
-    private int takenBytes;
+    private int undrainedBytes;
 
     @SuppressWarnings("restricted")
     private ShmChannels(final int socket, final String directory, final SharedQueue requests,
@@ -121,27 +121,27 @@ final class ShmChannels implements ClientChannels {
             final int bits = eventPoll.poll(Files.POLLIN, timeoutMs);
             eventLength = events.peek(0, MemorySegment.NULL);
             if (eventLength == -Errno.EAGAIN) {
-                if (PollFd.isGone(bits)) {
+                if (PollFd.isHungUp(bits)) {
                     return -Errno.ENOTCONN;
                 }
                 if (bits == 0) {
                     return -Errno.EAGAIN;
                 }
                 // A stale or surplus wake-up byte would keep the socket readable forever, so drain it.
-                takenBytes = Math.max(1, takenBytes);
+                undrainedBytes = Math.max(1, undrainedBytes);
             }
         }
         return eventLength;
     }
 
     private void drain() {
-        while (takenBytes > 0) {
+        while (undrainedBytes > 0) {
             final long count =
-                Sockets.recv(socket, wakeBytes, 0, Math.min(takenBytes, WAKE_BYTES), Sockets.MSG_DONTWAIT);
+                Sockets.recv(socket, wakeBytes, 0, Math.min(undrainedBytes, WAKE_BYTES), Sockets.MSG_DONTWAIT);
             if (count <= 0) {
                 return;
             }
-            takenBytes -= (int)count;
+            undrainedBytes -= (int)count;
         }
     }
 
@@ -158,7 +158,7 @@ final class ShmChannels implements ClientChannels {
     @Override
     public void releaseEvent() {
         events.reclaim(eventLength);
-        if (++takenBytes >= DRAIN_AT) {
+        if (++undrainedBytes >= DRAIN_AT) {
             drain();
         }
     }
@@ -176,17 +176,17 @@ final class ShmChannels implements ClientChannels {
 
     @Override
     public void close(final boolean serverDied) {
-        end(requests, serverDied);
-        end(responses, serverDied);
-        if (endEventData()) {
-            end(events, serverDied);
+        closeQueue(requests, serverDied);
+        closeQueue(responses, serverDied);
+        if (closeEventArena()) {
+            closeQueue(events, serverDied);
         }
         if (serverDied) {
             Files.rmdir(directory);
         }
     }
 
-    private static void end(final SharedQueue queue, final boolean serverDied) {
+    private static void closeQueue(final SharedQueue queue, final boolean serverDied) {
         if (serverDied) {
             queue.forceClose();
         } else {
@@ -194,7 +194,7 @@ final class ShmChannels implements ClientChannels {
         }
     }
 
-    private boolean endEventData() {
+    private boolean closeEventArena() {
         try {
             eventArena.close();
             return true;

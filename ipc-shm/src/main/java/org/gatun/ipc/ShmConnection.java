@@ -15,9 +15,9 @@ import org.gatun.natives.linux.Sockets;
  */
 final class ShmConnection extends IpcConnection implements Pollable {
     /** The highest number of events per duty cycle that counts as light traffic. */
-    private static final int FEW = 3;
-    private static final int WATCHED = Epoll.EPOLLIN | Epoll.EPOLLRDHUP | Epoll.EPOLLET;
-    private static final int GONE = Epoll.EPOLLHUP | Epoll.EPOLLRDHUP | Epoll.EPOLLERR;
+    private static final int LIGHT_TRAFFIC_EVENTS = 3;
+    private static final int EPOLL_EVENTS = Epoll.EPOLLIN | Epoll.EPOLLRDHUP | Epoll.EPOLLET;
+    private static final int HANG_UP_EVENTS = Epoll.EPOLLHUP | Epoll.EPOLLRDHUP | Epoll.EPOLLERR;
     /** Drain the socket after this many requests. The client's socket buffer holds only about 270 one-byte messages. */
     private static final int DRAIN_AT = 32;
     private static final int FLOW_CONTROL_BYTES = 4;
@@ -29,14 +29,14 @@ final class ShmConnection extends IpcConnection implements Pollable {
     private final SharedQueue responses;
     private final SharedQueue events;
     private int servedBytes;
-    private int owedBytes;
+    private int pendingWakeUps;
     private boolean inWake;
-    private long turn;
-    private int eventsOfTurn;
-    private int eventsBefore;
-    private boolean isWaitingForRoom;
+    private long cycle;
+    private int eventsInCycle;
+    private int eventsInPreviousCycle;
+    private boolean backPressured;
 
-    private ShmConnection(final IpcServer server, final IpcService service, final Peer peer, final int maxMessageSize,
+    private ShmConnection(final IpcServer server, final IpcService service, final PeerCredentials peer, final int maxMessageSize,
         final int socket, final ChannelDirectory directory, final SharedQueue[] queues) {
         super(server, service, Transport.SHM, peer, maxMessageSize);
         this.socket = socket;
@@ -44,12 +44,12 @@ final class ShmConnection extends IpcConnection implements Pollable {
         requests = queues[0];
         responses = queues[1];
         events = queues[2];
-        pollData = server.polls().enter(this);
+        pollData = server.polls().allocateSlot(this);
     }
 
     /** Creates the queues and writes the connection response. */
     static ShmConnection create(final IpcServer server, final IpcService service,
-        final Peer peer, final int maxMessageSize, final int socket, final MemorySegment response) throws IpcException {
+        final PeerCredentials peer, final int maxMessageSize, final int socket, final MemorySegment response) throws IpcException {
         final ChannelDirectory directory = ChannelDirectory.create(peer, socket);
         final String[] bases =
             {directory.path("qb-request-" + service.name()), directory.path("qb-response-" + service.name()),
@@ -59,7 +59,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
             for (int i = 0; i < queues.length; i++) {
                 queues[i] = SharedQueue.create(bases[i], maxMessageSize, FLOW_CONTROL_BYTES, peer.uid(), peer.gid());
             }
-            directory.handOver();
+            directory.transferOwnership();
         } catch (final IpcException e) {
             for (final SharedQueue queue : queues) {
                 if (queue != null) {
@@ -77,17 +77,17 @@ final class ShmConnection extends IpcConnection implements Pollable {
     }
 
     @Override
-    int watch() {
-        return server.polls().change(socket, WATCHED, pollData);
+    int register() {
+        return server.polls().change(socket, EPOLL_EVENTS, pollData);
     }
 
     @Override
     public void ready(final int bits, final long nowNs) {
-        if ((bits & Epoll.EPOLLOUT) != 0 && owedBytes > 0) {
-            sendOwedBytes();
+        if ((bits & Epoll.EPOLLOUT) != 0 && pendingWakeUps > 0) {
+            sendWakeUps();
         }
-        if ((bits & GONE) != 0) {
-            hungUp();
+        if ((bits & HANG_UP_EVENTS) != 0) {
+            onHangUp();
         } else if ((bits & Epoll.EPOLLIN) != 0) {
             if (!hasRequests()) {
                 statistics().recvRetries++;
@@ -98,9 +98,9 @@ final class ShmConnection extends IpcConnection implements Pollable {
     }
 
     @Override
-    void serveRequests(final int most) {
+    void serveRequests(final int maxRequests) {
         int served = 0;
-        while (served < most && isOpen() && flowControl() == 0) {
+        while (served < maxRequests && isOpen() && flowControl() == 0) {
             final int length = requests.peek(0, MemorySegment.NULL);
             if (length == -Errno.EAGAIN) {
                 break;
@@ -123,7 +123,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
             requests.reclaim(length);
             dispatch(copy, 0, length);
             served++;
-            if (isTurnOver(served)) {
+            if (isCycleBudgetSpent(served)) {
                 break;
             }
         }
@@ -139,7 +139,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
     }
 
     @Override
-    boolean requestsWaiting() {
+    boolean hasPendingRequests() {
         return requests.available() != 0;
     }
 
@@ -153,15 +153,15 @@ final class ShmConnection extends IpcConnection implements Pollable {
         if (count > 0) {
             servedBytes = (int)Math.max(0, servedBytes - count);
         } else if (count != -Errno.EAGAIN && count != -Errno.EINTR) {
-            hungUp();
+            onHangUp();
         }
     }
 
     @Override
     int sendResponse(final MemorySegment message, final long offset, final int length) {
-        if (owedBytes > 0 && !isWaitingForRoom) {
+        if (pendingWakeUps > 0 && !backPressured) {
             // Send pending wake-ups first, so that a client that has the response also sees all earlier events.
-            sendOwedBytes();
+            sendWakeUps();
         }
         return responses.write(message, offset, length, null, 0, 0);
     }
@@ -174,10 +174,10 @@ final class ShmConnection extends IpcConnection implements Pollable {
         }
         final int rc = events.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
         if (rc == 0) {
-            owedBytes++;
-            if (isFirstOfFew() && !isWaitingForRoom) {
-                sendOwedBytes();
-            } else if (!inWake && !isWaitingForRoom) {
+            pendingWakeUps++;
+            if (shouldWakeImmediately() && !backPressured) {
+                sendWakeUps();
+            } else if (!inWake && !backPressured) {
                 inWake = true;
                 server.wakeLater(this);
             }
@@ -190,40 +190,40 @@ final class ShmConnection extends IpcConnection implements Pollable {
      * request-reply exchange. Such a client is woken immediately, so that it can reply while the engine is still
      * working. Under heavy traffic, wake-ups are batched.
      */
-    private boolean isFirstOfFew() {
-        final long now = server.turn();
-        if (turn != now) {
-            eventsBefore = turn + 1 == now ? eventsOfTurn : 0;
-            turn = now;
-            eventsOfTurn = 0;
+    private boolean shouldWakeImmediately() {
+        final long now = server.cycle();
+        if (cycle != now) {
+            eventsInPreviousCycle = cycle + 1 == now ? eventsInCycle : 0;
+            cycle = now;
+            eventsInCycle = 0;
         }
-        return ++eventsOfTurn == 1 && eventsBefore <= FEW;
+        return ++eventsInCycle == 1 && eventsInPreviousCycle <= LIGHT_TRAFFIC_EVENTS;
     }
 
     /** Sends the pending wake-up bytes at the end of a duty cycle. */
     void wake() {
         inWake = false;
-        if (isOpen() && owedBytes > 0 && !isWaitingForRoom) {
-            sendOwedBytes();
+        if (isOpen() && pendingWakeUps > 0 && !backPressured) {
+            sendWakeUps();
         }
     }
 
-    private void sendOwedBytes() {
+    private void sendWakeUps() {
         final MemorySegment zeros = server.zeros();
         long sent = 1;
-        while (owedBytes > 0 && sent > 0) {
-            sent = Sockets.send(socket, zeros, 0, Math.min(owedBytes, zeros.byteSize()),
+        while (pendingWakeUps > 0 && sent > 0) {
+            sent = Sockets.send(socket, zeros, 0, Math.min(pendingWakeUps, zeros.byteSize()),
                 Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
-            owedBytes -= (int)Math.max(0, sent);
+            pendingWakeUps -= (int)Math.max(0, sent);
         }
         if (sent < 0 && sent != -Errno.EAGAIN && sent != -Errno.EINTR) {
             // The client has disconnected. The socket's hang-up event closes the connection after its last requests.
-            owedBytes = 0;
+            pendingWakeUps = 0;
         }
-        final boolean isWaiting = owedBytes > 0;
-        if (isWaiting != isWaitingForRoom) {
-            isWaitingForRoom = isWaiting;
-            server.polls().change(socket, isWaiting ? WATCHED | Epoll.EPOLLOUT : WATCHED, pollData);
+        final boolean blocked = pendingWakeUps > 0;
+        if (blocked != backPressured) {
+            backPressured = blocked;
+            server.polls().change(socket, blocked ? EPOLL_EVENTS | Epoll.EPOLLOUT : EPOLL_EVENTS, pollData);
         }
     }
 
@@ -234,7 +234,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
 
     @Override
     void hangUp() {
-        server.polls().leave(pollData);
+        server.polls().freeSlot(pollData);
         server.closeSocket(socket);
     }
 

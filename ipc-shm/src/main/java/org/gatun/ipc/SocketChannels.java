@@ -117,12 +117,12 @@ final class SocketChannels implements ClientChannels {
             if (bits == 0) {
                 leftMs = leftMs < 0 ? leftMs : leftMs - sliceMs;
             }
-            if ((bits == 0 || PollFd.isGone(bits)) && setupPoll.isGone()) {
+            if ((bits == 0 || PollFd.isHungUp(bits)) && setupPoll.isHungUp()) {
                 return -Errno.ENOTCONN;
             }
             eventLength = receiveEvent();
         }
-        return eventLength == -Errno.EAGAIN && setupPoll.isGone() ? -Errno.ENOTCONN : eventLength;
+        return eventLength == -Errno.EAGAIN && setupPoll.isHungUp() ? -Errno.ENOTCONN : eventLength;
     }
 
     private int receiveEvent() {

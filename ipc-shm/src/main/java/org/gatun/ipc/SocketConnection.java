@@ -14,9 +14,9 @@ import org.gatun.natives.linux.Sockets;
  * each request are checked against the connection's user.
  */
 final class SocketConnection extends IpcConnection implements Pollable {
-    private static final int WATCHED = Epoll.EPOLLIN | Epoll.EPOLLET;
-    private static final int WATCHED_SETUP = Epoll.EPOLLIN | Epoll.EPOLLRDHUP | Epoll.EPOLLET;
-    private static final int GONE = Epoll.EPOLLHUP | Epoll.EPOLLRDHUP | Epoll.EPOLLERR;
+    private static final int REQUEST_EVENTS = Epoll.EPOLLIN | Epoll.EPOLLET;
+    private static final int SETUP_EVENTS = Epoll.EPOLLIN | Epoll.EPOLLRDHUP | Epoll.EPOLLET;
+    private static final int HANG_UP_EVENTS = Epoll.EPOLLHUP | Epoll.EPOLLRDHUP | Epoll.EPOLLERR;
 
     private final int setupSocket;
     private final long setupData;
@@ -28,7 +28,7 @@ final class SocketConnection extends IpcConnection implements Pollable {
     private boolean mayHaveRequests;
 
     private SocketConnection(final IpcServer server, final IpcService service,
-        final Peer peer, final int maxMessageSize, final int setupSocket, final ChannelDirectory directory,
+        final PeerCredentials peer, final int maxMessageSize, final int setupSocket, final ChannelDirectory directory,
         final ControlFile control, final DatagramSocket requestSocket, final DatagramSocket eventSocket) {
         super(server, service, Transport.SOCKET, peer, maxMessageSize);
         this.setupSocket = setupSocket;
@@ -36,13 +36,13 @@ final class SocketConnection extends IpcConnection implements Pollable {
         this.control = control;
         this.requestSocket = requestSocket;
         this.eventSocket = eventSocket;
-        setupData = server.polls().enter(this);
-        requestData = server.polls().enter(this::requestsReady);
+        setupData = server.polls().allocateSlot(this);
+        requestData = server.polls().allocateSlot(this::requestsReady);
     }
 
     /** Creates the sockets and the control file, and writes the connection response. */
     static SocketConnection create(final IpcServer server, final IpcService service,
-        final Peer peer, final int maxMessageSize, final int socket, final MemorySegment response) throws IpcException {
+        final PeerCredentials peer, final int maxMessageSize, final int socket, final MemorySegment response) throws IpcException {
         final ChannelDirectory directory = ChannelDirectory.create(peer, socket);
         final String base = directory.path("qb-" + service.name());
         ControlFile control = null;
@@ -54,7 +54,7 @@ final class SocketConnection extends IpcConnection implements Pollable {
             Sockets.setsockopt(requestSocket.fd(), SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSRIGHTS, 0);
             final DatagramSocket eventSocket =
                 DatagramSocket.open(base + "-event-tx", base + "-event", false, maxMessageSize);
-            directory.handOver();
+            directory.transferOwnership();
             final SocketConnection connection =
                 new SocketConnection(server, service, peer, maxMessageSize, socket, directory, control,
                 requestSocket, eventSocket);
@@ -74,16 +74,16 @@ final class SocketConnection extends IpcConnection implements Pollable {
     }
 
     @Override
-    int watch() {
-        final int rc = server.polls().change(setupSocket, WATCHED_SETUP, setupData);
-        return rc < 0 ? rc : server.polls().add(requestSocket.fd(), WATCHED, requestData);
+    int register() {
+        final int rc = server.polls().change(setupSocket, SETUP_EVENTS, setupData);
+        return rc < 0 ? rc : server.polls().add(requestSocket.fd(), REQUEST_EVENTS, requestData);
     }
 
     @Override
     public void ready(final int bits, final long nowNs) {
-        if ((bits & GONE) != 0) {
+        if ((bits & HANG_UP_EVENTS) != 0) {
             mayHaveRequests = true;
-            hungUp();
+            onHangUp();
         }
     }
 
@@ -93,9 +93,9 @@ final class SocketConnection extends IpcConnection implements Pollable {
     }
 
     @Override
-    void serveRequests(final int most) {
+    void serveRequests(final int maxRequests) {
         final MemorySegment message = server.scratch();
-        for (int i = 0; i < most && isOpen() && flowControl() == 0 && !isTurnOver(i); i++) {
+        for (int i = 0; i < maxRequests && isOpen() && flowControl() == 0 && !isCycleBudgetSpent(i); i++) {
             final int length = requestSocket.receiveWithSender(message, maxMessageSize);
             if (length == -Errno.EAGAIN) {
                 mayHaveRequests = false;
@@ -120,7 +120,7 @@ final class SocketConnection extends IpcConnection implements Pollable {
     }
 
     @Override
-    boolean requestsWaiting() {
+    boolean hasPendingRequests() {
         return mayHaveRequests;
     }
 
@@ -151,8 +151,8 @@ final class SocketConnection extends IpcConnection implements Pollable {
 
     @Override
     void hangUp() {
-        server.polls().leave(setupData);
-        server.polls().leave(requestData);
+        server.polls().freeSlot(setupData);
+        server.polls().freeSlot(requestData);
         server.closeSocket(setupSocket);
         requestSocket.close();
         eventSocket.close();

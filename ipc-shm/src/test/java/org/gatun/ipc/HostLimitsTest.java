@@ -23,7 +23,7 @@ final class HostLimitsTest {
         5:memory:/system.slice/corosync.service;0::/    | memory/system.slice/memory.limit_in_bytes   | 1000
         5:cpu,cpuacct:/system.slice;1:name=systemd:/a   | memory/system.slice/memory.limit_in_bytes   | 9223372036854775807
         """, delimiter = '|')
-    void shouldKnowWhatControlGroupsLeaveOfTheMemory(final String groups, final String file, final long expected)
+    void shouldReadCgroupMemoryLimit(final String groups, final String file, final long expected)
     throws IOException {
         final Path limit = directory.resolve(file);
         Files.createDirectories(limit.getParent());
@@ -33,7 +33,7 @@ final class HostLimitsTest {
             Files.writeString(group.resolve("memory.max"), "max\n");
         }
         final Path list = Files.writeString(directory.resolve("cgroup"), groups.replace(';', '\n') + "\n");
-        assertEquals(expected, HostLimits.groupMemory(list, directory));
-        assertEquals(Long.MAX_VALUE, HostLimits.groupMemory(directory.resolve("none"), directory));
+        assertEquals(expected, HostLimits.cgroupMemoryLimit(list, directory));
+        assertEquals(Long.MAX_VALUE, HostLimits.cgroupMemoryLimit(directory.resolve("none"), directory));
     }
 }

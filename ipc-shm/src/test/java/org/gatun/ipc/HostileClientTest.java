@@ -39,7 +39,7 @@ class HostileClientTest {
     private final MemorySegment response = arena.allocate(8192, 8);
 
     @AfterEach
-    void nothingIsLeft() {
+    void assertNoFilesLeft() {
         arena.close();
         TestServer.await("files are removed", () -> TestServer.directories().isEmpty());
     }
@@ -61,7 +61,7 @@ class HostileClientTest {
         }
     }
 
-    private static void cut(final Path file, final long size) throws IOException {
+    private static void truncate(final Path file, final long size) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(size);
         }
@@ -77,7 +77,7 @@ class HostileClientTest {
         }
     }
 
-    private static void ring(final IpcClient client, final MemorySegment anyByte) {
+    private static void sendWakeUp(final IpcClient client, final MemorySegment anyByte) {
         Sockets.send(client.fd(), anyByte, 0, 1, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
     }
 
@@ -103,7 +103,7 @@ class HostileClientTest {
     @ParameterizedTest
     @ValueSource(strings = {"event-data", "event-header", "response-data", "response-header", "request-data",
         "request-header"})
-    void shouldOnlyLoseTheConnectionWhenAFileIsCut(final String part) throws Exception {
+    void shouldDisconnectOnlyClientThatTruncatesFile(final String part) throws Exception {
         try (TestServer server = new TestServer(Transport.SHM)) {
             warmUp(server);
             final IpcClient client = server.connect();
@@ -111,11 +111,11 @@ class HostileClientTest {
             final IpcConnection connection = server.connections.getFirst();
             RequestHeader.put(request, 0, TestServer.ECHO, 100);
             client.call(request, 0, 100, null, 0, 0, response, 0, 8192);
-            cut(file(TestServer.directories().getFirst(), part), 0);
+            truncate(file(TestServer.directories().getFirst(), part), 0);
             if (part.startsWith("request")) {
-                ring(client, request);
+                sendWakeUp(client, request);
                 server.run(() -> connection.setFlowControl(1));
-                ring(client, request);
+                sendWakeUp(client, request);
                 server.run(() -> connection.setFlowControl(0));
             }
             server.run(() -> {
@@ -125,7 +125,7 @@ class HostileClientTest {
             if (part.equals("request-data")) {
                 // Only the next chunk's data is missing, and the server reads it only when the semaphore is positive.
                 write(file(TestServer.directories().getFirst(), "request-header"), QueueLayout.SEMAPHORE, 1);
-                ring(client, request);
+                sendWakeUp(client, request);
             }
             TestServer.await("disconnected", () -> server.disconnects == 2);
             assertTrue(server.reports.getFirst().startsWith("shared memory file was truncated"), server.reports::toString);
@@ -135,7 +135,7 @@ class HostileClientTest {
     }
 
     @Test
-    void shouldSurviveNonsenseInTheRings() throws Exception {
+    void shouldSurviveCorruptQueues() throws Exception {
         final Random random = new Random(42);
         try (TestServer server = new TestServer(Transport.SHM)) {
             for (int round = 0; round < 150; round++) {
@@ -147,19 +147,19 @@ class HostileClientTest {
                 // files.
                 for (final String name : new String[] {"event", "response", "request"}) {
                     final Path header = file(directory, name + "-header");
-                    write(file(directory, name + "-data"), 0, nonsense(random),
-                        random.nextInt(4) == 0 ? nonsense(random) : QueueLayout.MAGIC_COMMITTED,
-                        nonsense(random), nonsense(random), nonsense(random), nonsense(random));
-                    write(header, QueueLayout.WRITE_PT, nonsense(random), nonsense(random), nonsense(random));
-                    write(header, QueueLayout.REF_COUNT, nonsense(random));
+                    write(file(directory, name + "-data"), 0, garbage(random),
+                        random.nextInt(4) == 0 ? garbage(random) : QueueLayout.MAGIC_COMMITTED,
+                        garbage(random), garbage(random), garbage(random), garbage(random));
+                    write(header, QueueLayout.WRITE_PT, garbage(random), garbage(random), garbage(random));
+                    write(header, QueueLayout.REF_COUNT, garbage(random));
                     write(header, QueueLayout.SEMAPHORE, random.nextInt(3), 0);
                 }
-                ring(client, request);
+                sendWakeUp(client, request);
                 server.run(() -> {
                     server.sendEvent(connection, 1, 1000);
                     connection.respond(request, 0, 100);
                 });
-                ring(client, request);
+                sendWakeUp(client, request);
                 Sockets.shutdown(client.fd(), Sockets.SHUT_RDWR);
                 TestServer.await("disconnected", () -> server.connections.isEmpty());
             }
@@ -167,7 +167,7 @@ class HostileClientTest {
         }
     }
 
-    private static int nonsense(final Random random) {
+    private static int garbage(final Random random) {
         return switch (random.nextInt(6)) {
             case 0 -> random.nextInt();
             case 1 -> random.nextInt(64);
@@ -180,7 +180,7 @@ class HostileClientTest {
 
     /** The server checks for missed requests every second, and would otherwise find these forever. */
     @Test
-    void shouldEndTheConnectionWhenTheSemaphorePromisesRequestsThatAreNotThere() throws Exception {
+    void shouldDisconnectWhenSemaphoreCountsMissingRequests() throws Exception {
         try (TestServer server = new TestServer(Transport.SHM)) {
             final List<IpcClient> clients = new ArrayList<>();
             final Set<Path> known = new HashSet<>();
@@ -201,13 +201,13 @@ class HostileClientTest {
 
     @ParameterizedTest
     @EnumSource(Transport.class)
-    void shouldNotWorkForLongForAClientThatHasGone(final Transport transport) throws Exception {
+    void shouldLimitTimeSpentOnDisconnectedClient(final Transport transport) throws Exception {
         try (TestServer server = new TestServer(transport)) {
             server.workNs = 2_000_000;
             int sent = 0;
             final IpcClient client = server.connect();
             try (IpcClient other = server.connect()) {
-                RequestHeader.put(request, 0, TestServer.NO_ANSWER, 16);
+                RequestHeader.put(request, 0, TestServer.NO_RESPONSE, 16);
                 server.run(() -> server.opened().setRate(IpcRate.OFF_2));
                 while (sent < 500 && client.send(request, 0, 16, null, 0, 0) == 0) {
                     sent++;
@@ -216,19 +216,19 @@ class HostileClientTest {
                 client.close();
                 RequestHeader.put(request, 0, TestServer.ECHO, 100);
                 assertEquals(108, other.call(request, 0, 100, null, 0, 0, response, 0, 8192));
-                assertTrue(transport == Transport.SOCKET || server.unanswered < 100,
+                assertTrue(transport == Transport.SOCKET || server.oneWayRequests < 100,
                     "others wait for all of its requests");
             }
             TestServer.await("disconnected", () -> server.disconnects == 2);
-            assertTrue(server.unanswered > 0);
-            assertTrue(transport == Transport.SOCKET || server.unanswered < sent / 2,
+            assertTrue(server.oneWayRequests > 0);
+            assertTrue(transport == Transport.SOCKET || server.oneWayRequests < sent / 2,
                 "all of its requests were served");
         }
     }
 
     /** A rejected client receives the response although its extra bytes are never read, and is then disconnected. */
     @Test
-    void shouldCloseARefusedConnectionWithoutReadingIt() throws Exception {
+    void shouldCloseRejectedConnectionWithoutDrainingIt() throws Exception {
         try (TestServer server = new TestServer(Transport.SHM)) {
             server.acceptResult = -Errno.EACCES;
             final MemorySegment junk = arena.allocate(100_000, 8);
@@ -239,12 +239,12 @@ class HostileClientTest {
                 assertEquals(0, Sockets.connect(fd, address, server.endpoint.address(address, server.service)));
                 assertEquals(junk.byteSize(), Sockets.send(fd, junk, 0, junk.byteSize(), Sockets.MSG_NOSIGNAL));
             });
-            final MemorySegment answer = arena.allocate(SetupMessages.RESPONSE_LENGTH, 8);
+            final MemorySegment setupResponse = arena.allocate(SetupMessages.RESPONSE_LENGTH, 8);
             assertEquals(SetupMessages.RESPONSE_LENGTH,
-                Sockets.recv(fd, answer, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
-            assertEquals(-Errno.EACCES, answer.get(ValueLayout.JAVA_INT, 16));
+                Sockets.recv(fd, setupResponse, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
+            assertEquals(-Errno.EACCES, setupResponse.get(ValueLayout.JAVA_INT, 16));
             // The server shuts down and then closes the socket: EOF first, then a reset because of the unread data.
-            assertTrue(Sockets.recv(fd, answer, 0, 1, 0) <= 0);
+            assertTrue(Sockets.recv(fd, setupResponse, 0, 1, 0) <= 0);
             assertEquals(-Errno.EPIPE, Sockets.send(fd, junk, 0, 1, Sockets.MSG_NOSIGNAL));
             org.gatun.natives.linux.Files.close(fd);
         }
@@ -255,7 +255,7 @@ class HostileClientTest {
      * evicted.
      */
     @Test
-    void shouldEndWhoHoldsMostWhenAllTogetherHoldTooMuch() throws Exception {
+    void shouldEvictLargestBacklogWhenGlobalLimitIsReached() throws Exception {
         final int limit = 16 << 20;
         try (TestServer server = new TestServer(Transport.SHM, IpcEndpoint.abstractNames().withNames("", "-m"),
             limit)) {
@@ -265,15 +265,15 @@ class HostileClientTest {
                 final int connected = i + 1;
                 TestServer.await("connected", () -> server.connections.size() == connected);
             }
-            final IpcConnection most = server.connections.get(1);
+            final IpcConnection largest = server.connections.get(1);
             server.run(() -> {
-                send(server, most, 130);
+                send(server, largest, 130);
                 for (int i = 0; i < 9 && server.reports.isEmpty(); i++) {
                     send(server, server.connections.get(i), i == 1 ? 0 : 90);
                 }
             });
             TestServer.await("one is disconnected", () -> server.disconnects == 1);
-            assertFalse(server.connections.contains(most));
+            assertFalse(server.connections.contains(largest));
             assertTrue(server.reports.getFirst().startsWith("is not reading its events"), server.reports::toString);
             clients.forEach(IpcClient::close);
         }
@@ -286,10 +286,10 @@ class HostileClientTest {
     }
 
     @Test
-    void shouldSwallowWakeUpBytesWithoutRequests() throws Exception {
+    void shouldIgnoreSpuriousWakeUpBytes() throws Exception {
         try (TestServer server = new TestServer(Transport.SHM); IpcClient client = server.connect()) {
             for (int i = 0; i < 2000; i++) {
-                ring(client, request);
+                sendWakeUp(client, request);
             }
             RequestHeader.put(request, 0, TestServer.ECHO, 100);
             for (int i = 0; i < 500; i++) {
@@ -301,7 +301,7 @@ class HostileClientTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 15, -1, Integer.MAX_VALUE, Integer.MIN_VALUE, 101})
-    void shouldRefuseASizeThatIsNotTheMessages(final int size) throws Exception {
+    void shouldDisconnectOnInvalidHeaderSize(final int size) throws Exception {
         try (TestServer server = new TestServer(Transport.SHM); IpcClient client = server.connect()) {
             RequestHeader.put(request, 0, TestServer.ECHO, size);
             final int sent = client.send(request, 0, 100, null, 0, 0);
@@ -314,7 +314,7 @@ class HostileClientTest {
     }
 
     @Test
-    void shouldEndTheConnectionWhenTheClientAsksForIt() throws Exception {
+    void shouldCloseConnectionOnDisconnectRequest() throws Exception {
         try (TestServer server = new TestServer(Transport.SHM); IpcClient client = server.connect()) {
             RequestHeader.put(request, 0, SetupMessages.DISCONNECT, 16);
             assertEquals(0, client.send(request, 0, 16, null, 0, 0));
@@ -324,7 +324,7 @@ class HostileClientTest {
     }
 
     @Test
-    void shouldCloseWithoutAnAnswerWhenTheConnectionRequestIsNone() throws Exception {
+    void shouldCloseWithoutResponseOnInvalidConnectionRequest() throws Exception {
         try (TestServer server = new TestServer(Transport.SHM)) {
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int length = server.endpoint.address(address, server.service);
@@ -357,12 +357,12 @@ class HostileClientTest {
                 assertEquals(1, Sockets.send(fd, request, i, 1, 0));
                 server.run(() -> { });
             }
-            final MemorySegment answer = arena.allocate(SetupMessages.RESPONSE_LENGTH, 8);
+            final MemorySegment setupResponse = arena.allocate(SetupMessages.RESPONSE_LENGTH, 8);
             assertEquals(SetupMessages.RESPONSE_LENGTH,
-                Sockets.recv(fd, answer, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
-            assertEquals(SetupMessages.RESPONSE_LENGTH, answer.get(ValueLayout.JAVA_INT, 8));
-            assertEquals(0, answer.get(ValueLayout.JAVA_INT, 16));
-            assertEquals(SetupMessages.RESPONSE_LENGTH, SetupMessages.agreedSize(answer));
+                Sockets.recv(fd, setupResponse, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
+            assertEquals(SetupMessages.RESPONSE_LENGTH, setupResponse.get(ValueLayout.JAVA_INT, 8));
+            assertEquals(0, setupResponse.get(ValueLayout.JAVA_INT, 16));
+            assertEquals(SetupMessages.RESPONSE_LENGTH, SetupMessages.agreedSize(setupResponse));
             org.gatun.natives.linux.Files.close(fd);
             TestServer.await("disconnected", () -> server.disconnects == 1);
         }

@@ -33,7 +33,7 @@ class IpcClientCloseTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     @AfterEach
-    void nothingIsLeft() {
+    void assertNoFilesLeft() {
         threads.close();
         assertEquals(List.of(), TestServer.directories());
     }
@@ -68,7 +68,7 @@ class IpcClientCloseTest {
 
     @ParameterizedTest
     @EnumSource(Transport.class)
-    void shouldEndAllCallsWhenItIsClosedAmongThem(final Transport transport) throws Exception {
+    void shouldFailConcurrentCallsOnClose(final Transport transport) throws Exception {
         try (TestServer server = new TestServer(transport)) {
             for (int round = 0; round < ROUNDS; round++) {
                 final IpcClient client = server.connect();
@@ -77,14 +77,14 @@ class IpcClientCloseTest {
                 Marshal.putInt(request, 20, BODY);
                 final MemorySegment response = MemorySegment.ofArray(new long[ResponseHeader.LENGTH / 8]);
                 final AtomicInteger taken = new AtomicInteger();
-                final CompletableFuture<Integer> asking = untilItFails(
+                final CompletableFuture<Integer> requester = untilItFails(
                     () -> client.call(request, 0, 24, null, 0, 0, response, 0, ResponseHeader.LENGTH));
-                final CompletableFuture<Integer> taking = untilItFails(() -> takeEvent(client, taken));
+                final CompletableFuture<Integer> eventReader = untilItFails(() -> takeEvent(client, taken));
                 final int enough = round;
                 TestServer.await("events", () -> taken.get() > enough);
                 client.close();
-                assertEquals(-Errno.EBADF, asking.get());
-                assertEquals(-Errno.EBADF, taking.get());
+                assertEquals(-Errno.EBADF, requester.get());
+                assertEquals(-Errno.EBADF, eventReader.get());
                 assertEquals(-1, client.fd());
                 client.close();
             }
@@ -93,20 +93,20 @@ class IpcClientCloseTest {
 
     @ParameterizedTest
     @EnumSource(Transport.class)
-    void shouldWakeThoseWhoWaitForAnAnswerOrAnEvent(final Transport transport) throws Exception {
+    void shouldWakeThreadsBlockedOnResponseOrEventOnClose(final Transport transport) throws Exception {
         try (TestServer server = new TestServer(transport)) {
             final IpcClient client = server.connect();
             final MemorySegment response = MemorySegment.ofArray(new long[ResponseHeader.LENGTH / 8]);
-            final CompletableFuture<Integer> asking = untilItFails(
-                () -> client.call(request(TestServer.NO_ANSWER, 16), 0, 16, null, 0, 0,
+            final CompletableFuture<Integer> requester = untilItFails(
+                () -> client.call(request(TestServer.NO_RESPONSE, 16), 0, 16, null, 0, 0,
                 response, 0, ResponseHeader.LENGTH));
-            final CompletableFuture<Integer> taking = untilItFails(() -> client.peekEvent(-1));
-            TestServer.await("asked", () -> server.unanswered == 1);
-            final long beganNs = System.nanoTime();
+            final CompletableFuture<Integer> eventReader = untilItFails(() -> client.peekEvent(-1));
+            TestServer.await("asked", () -> server.oneWayRequests == 1);
+            final long startNs = System.nanoTime();
             client.close(TestServer.ECHO);
-            assertEquals(-Errno.EBADF, asking.get());
-            assertEquals(-Errno.EBADF, taking.get());
-            assertTrue(System.nanoTime() - beganNs < TimeUnit.MILLISECONDS.toNanos(900),
+            assertEquals(-Errno.EBADF, requester.get());
+            assertEquals(-Errno.EBADF, eventReader.get());
+            assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(900),
                 "nobody waits for the next look at the engine");
             TestServer.await("disconnected", () -> server.disconnects == 1);
         }
@@ -130,19 +130,19 @@ class IpcClientCloseTest {
     }
 
     @Test
-    void shouldNotWaitForAnEngineThatHangsWhenItIsToBeClosed() throws IpcException {
+    void shouldTimeOutOnUnresponsiveEngineDuringShutdown() throws IpcException {
         try (TestServer server = new TestServer(Transport.SHM); IpcClient client = server.connect()) {
-            client.hurry(1);
+            client.setShutdownTimeout(1);
             final MemorySegment response = MemorySegment.ofArray(new long[ResponseHeader.LENGTH / 8]);
-            final long beganNs = System.nanoTime();
-            assertEquals(-Errno.ENOTCONN, client.call(request(TestServer.NO_ANSWER, 16), 0, 16, null, 0, 0,
+            final long startNs = System.nanoTime();
+            assertEquals(-Errno.ENOTCONN, client.call(request(TestServer.NO_RESPONSE, 16), 0, 16, null, 0, 0,
                 response, 0, ResponseHeader.LENGTH));
-            assertTrue(System.nanoTime() - beganNs < TimeUnit.MILLISECONDS.toNanos(1500));
+            assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(1500));
         }
     }
 
     @Test
-    void shouldNotLetKeptEventsBeReadFromMemoryThatIsGone() throws IpcException {
+    void shouldInvalidateEventSegmentOnClose() throws IpcException {
         try (TestServer server = new TestServer(Transport.SHM)) {
             final IpcClient client = server.connect();
             final MemorySegment kept = client.eventSegment();
@@ -154,7 +154,7 @@ class IpcClientCloseTest {
 
     @ParameterizedTest
     @EnumSource(Transport.class)
-    void shouldSendWhatLiesOnTheHeap(final Transport transport) throws IpcException {
+    void shouldSendHeapSegments(final Transport transport) throws IpcException {
         try (TestServer server = new TestServer(transport); IpcClient client = server.connect();
             Arena arena = Arena.ofConfined()) {
             final MemorySegment head = arena.allocate(RequestHeader.LENGTH, 8);

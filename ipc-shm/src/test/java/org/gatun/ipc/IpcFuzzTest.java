@@ -25,7 +25,7 @@ import org.gatun.natives.linux.Sockets;
  * files while the server uses them. The server must not throw, must become idle, and must remove the connection and its
  * files after the client disconnects.
  */
-final class IpcFuzzTest implements IpcHandler, IpcReports {
+final class IpcFuzzTest implements IpcHandler, IpcServerListener {
     private static final int GROUP = 5;
     private static final int STEPS_MAX = 64;
     private static final int ROUNDS_MAX = 20_000;
@@ -83,13 +83,13 @@ final class IpcFuzzTest implements IpcHandler, IpcReports {
             send(fd, put(0, input.consumeBytes(SetupMessages.REQUEST_LENGTH)));
         }
         pump();
-        final MemorySegment answer = arena.allocate(SetupMessages.RESPONSE_LENGTH, 8);
-        final long received = Sockets.recv(fd, answer, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_DONTWAIT);
+        final MemorySegment response = arena.allocate(SetupMessages.RESPONSE_LENGTH, 8);
+        final long received = Sockets.recv(fd, response, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_DONTWAIT);
         assertTrue(received <= 0 || received == SetupMessages.RESPONSE_LENGTH);
         assertTrue(connection == null || received > 0);
         if (connection != null) {
-            queues = new String[] {SetupMessages.requestName(answer), SetupMessages.responseName(answer),
-                SetupMessages.eventName(answer)};
+            queues = new String[] {SetupMessages.requestName(response), SetupMessages.responseName(response),
+                SetupMessages.eventName(response)};
         }
     }
 
@@ -110,7 +110,7 @@ final class IpcFuzzTest implements IpcHandler, IpcReports {
                     connection.setFlowControl(input.consumeInt(0, 2));
                 }
             }
-            default -> cut(input);
+            default -> truncate(input);
         }
     }
 
@@ -149,7 +149,7 @@ final class IpcFuzzTest implements IpcHandler, IpcReports {
         }
     }
 
-    private void cut(final FuzzedDataProvider input) throws IOException {
+    private void truncate(final FuzzedDataProvider input) throws IOException {
         if (isOpen()) {
             try (FileChannel channel = open(input.consumeInt(0, queues.length - 1), FILES[input.consumeInt(0, 1)])) {
                 channel.truncate(input.consumeInt(0, 20_000));

@@ -28,7 +28,7 @@ class IpcServerTest {
     private final MemorySegment response = arena.allocate(IpcClient.DEFAULT_MESSAGE_SIZE, 8);
 
     @AfterEach
-    void nothingIsLeft() {
+    void assertNoFilesLeft() {
         arena.close();
         assertEquals(List.of(), TestServer.directories());
     }
@@ -47,7 +47,7 @@ class IpcServerTest {
         return length;
     }
 
-    private void askForEvents(final IpcClient client, final int count, final int bodyLength) {
+    private void requestEvents(final IpcClient client, final int count, final int bodyLength) {
         RequestHeader.put(request, 0, TestServer.SEND_EVENTS, 24);
         Marshal.putInt(request, 16, count);
         Marshal.putInt(request, 20, bodyLength);
@@ -70,7 +70,7 @@ class IpcServerTest {
 
     @ParameterizedTest
     @EnumSource(Transport.class)
-    void shouldAnswerRequestsOfAnyLength(final Transport transport) throws IpcException {
+    void shouldRespondToRequestsOfAnyLength(final Transport transport) throws IpcException {
         try (TestServer server = new TestServer(transport); IpcClient client = server.connect()) {
             assertEquals(ProcessHandle.current().pid(), client.serverPid());
             for (int i = 0; i < 2000; i++) {
@@ -91,7 +91,7 @@ class IpcServerTest {
     @EnumSource(Transport.class)
     void shouldDeliverEventsInOrderWhenTheReaderIsSlow(final Transport transport) throws IpcException {
         try (TestServer server = new TestServer(transport); IpcClient client = server.connect()) {
-            askForEvents(client, 80, 100_000);
+            requestEvents(client, 80, 100_000);
             final IpcConnection connection = server.connections.getFirst();
             assertTrue(server.call(connection::isQueueing));
             assertTrue(server.call(connection::queued) >= 40);
@@ -101,14 +101,14 @@ class IpcServerTest {
             TestServer.await("queue is empty", () -> !server.call(connection::isQueueing));
             assertEquals(80, server.call(() -> connection.statistics().dispatched()));
             assertTrue(server.reports.getFirst().startsWith("queue empty, queued:"), server.reports::toString);
-            askForEvents(client, 3000, 0);
+            requestEvents(client, 3000, 0);
             takeEvents(client, 3000, 0);
         }
     }
 
     @ParameterizedTest
     @EnumSource(Transport.class)
-    void shouldDisconnectAReaderThatPassesTheLimit(final Transport transport) throws IpcException {
+    void shouldDisconnectSlowClientThatExceedsQueueLimit(final Transport transport) throws IpcException {
         final IpcEndpoint endpoint = IpcEndpoint.abstractNames().withNames("", "-x");
         try (TestServer server = new TestServer(transport, endpoint, 1_000_000); IpcClient client = server.connect()) {
             RequestHeader.put(request, 0, TestServer.SEND_EVENTS, 24);
@@ -126,7 +126,7 @@ class IpcServerTest {
     void shouldHoldRequestsWhileTheServiceIsOff(final Transport transport) throws Exception {
         try (TestServer server = new TestServer(transport); IpcClient client = server.connect()) {
             echo(client, 1, 1);
-            RequestHeader.put(request, 0, TestServer.NO_ANSWER, 16);
+            RequestHeader.put(request, 0, TestServer.NO_RESPONSE, 16);
             server.run(() -> server.opened().setRate(IpcRate.OFF));
             assertEquals(-Errno.EAGAIN, client.send(request, 0, 16, null, 0, 0));
             server.run(() -> server.opened().setRate(IpcRate.OFF_2));
@@ -139,10 +139,10 @@ class IpcServerTest {
             // A duty cycle must not read the pending requests.
             server.run(() -> { });
             server.run(() -> { });
-            assertEquals(0, server.unanswered);
+            assertEquals(0, server.oneWayRequests);
             assertEquals(2, server.connections.getFirst().flowControl());
             server.run(() -> server.opened().setRate(IpcRate.SLOW));
-            TestServer.await("requests are read", () -> server.unanswered == 8);
+            TestServer.await("requests are read", () -> server.oneWayRequests == 8);
             assertEquals(3, server.call(() -> server.connections.getFirst().statistics().flowControlCount()));
             try (IpcClient late = lateClient(server)) {
                 assertTrue(echo(late, 1, 1) > 0);
@@ -157,7 +157,7 @@ class IpcServerTest {
     }
 
     @Test
-    void shouldTellRefusalsAndAbsentServices() throws IpcException {
+    void shouldReportRejectionsAndMissingServices() throws IpcException {
         try (TestServer server = new TestServer(Transport.SHM)) {
             server.acceptResult = -Errno.EACCES;
             assertEquals(CsError.ACCESS, assertThrows(IpcException.class, server::connect).error());
@@ -174,9 +174,9 @@ class IpcServerTest {
 
     @ParameterizedTest
     @EnumSource(Transport.class)
-    void shouldHangUpWhenTheServiceIsWithdrawn(final Transport transport) throws IpcException {
+    void shouldDisconnectClientsWhenServiceCloses(final Transport transport) throws IpcException {
         try (TestServer server = new TestServer(transport); IpcClient client = server.connect()) {
-            askForEvents(client, 1, 8);
+            requestEvents(client, 1, 8);
             server.run(server.opened()::close);
             TestServer.await("disconnected", () -> server.disconnects == 1);
             if (transport == Transport.SHM) {
@@ -197,26 +197,26 @@ class IpcServerTest {
 
     @ParameterizedTest
     @EnumSource(Transport.class)
-    void shouldServeWhatWasSentBeforeTheClientClosed(final Transport transport) throws IpcException {
+    void shouldServeRequestsSentBeforeClientClosed(final Transport transport) throws IpcException {
         try (TestServer server = new TestServer(transport)) {
             for (int round = 1; round <= 20; round++) {
-                final int before = server.unanswered;
+                final int before = server.oneWayRequests;
                 int sent = 0;
                 try (IpcClient client = server.connect()) {
-                    RequestHeader.put(request, 0, TestServer.NO_ANSWER, 16);
+                    RequestHeader.put(request, 0, TestServer.NO_RESPONSE, 16);
                     while (sent < 8 && client.send(request, 0, 16, null, 0, 0) == 0) {
                         sent++;
                     }
                 }
                 final int expected = before + sent;
-                TestServer.await("all are served", () -> server.unanswered == expected);
+                TestServer.await("all are served", () -> server.oneWayRequests == expected);
             }
             TestServer.await("all are disconnected", () -> server.disconnects == 20);
         }
     }
 
     @Test
-    void shouldListenOnAFileWhenSocketsAreForcedThere(@TempDir final Path dir) throws IpcException {
+    void shouldListenOnSocketFileWhenConfigured(@TempDir final Path dir) throws IpcException {
         final IpcEndpoint endpoint = IpcEndpoint.filesystem(dir);
         try (TestServer server = new TestServer(Transport.SHM, endpoint, IpcServer.DEFAULT_QUEUE_LIMIT)) {
             assertTrue(Files.exists(dir.resolve(server.service)));

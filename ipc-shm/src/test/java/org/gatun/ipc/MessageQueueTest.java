@@ -36,7 +36,7 @@ class MessageQueueTest {
     }
 
     @Test
-    void shouldAlwaysHaveRoomForTheLongestWhenItIsEmpty() {
+    void shouldAlwaysFitLargestMessageWhenEmpty() {
         final MemorySegment message = MemorySegment.ofArray(new byte[LENGTH_MAX]);
         for (int length = 0; length < LENGTH_MAX; length += 997) {
             assertEquals(0, write(message, length, length));

@@ -19,7 +19,7 @@ final class OverflowQueueTest {
 
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment message = arena.allocate(MIB, 8);
-    private final EventMemory memory = new EventMemory(32 * MIB);
+    private final EventChunkPool memory = new EventChunkPool(32 * MIB);
     private final SharedEvents shared = new SharedEvents(memory);
 
     @AfterEach
@@ -64,7 +64,7 @@ final class OverflowQueueTest {
      * Twelve group members do not read. Their events fit as 25 MB of shared data, whereas 300 MB of copies would not.
      */
     @Test
-    void shouldKeepWhatAllWaitForOnce() {
+    void shouldStoreSharedEventsOnlyOnce() {
         final List<OverflowQueue> queues =
             Stream.generate(() -> new OverflowQueue(memory, shared, 64 * MIB)).limit(12).toList();
         for (int i = 0; i < 420; i++) {
@@ -92,7 +92,7 @@ final class OverflowQueueTest {
     }
 
     @Test
-    void shouldRefuseWhatPassesALimit() {
+    void shouldRejectMessagesAboveLimits() {
         final OverflowQueue small = new OverflowQueue(memory, shared, MIB);
         final OverflowQueue first = new OverflowQueue(memory, shared, 64 * MIB);
         final OverflowQueue second = new OverflowQueue(memory, shared, 64 * MIB);
@@ -113,7 +113,7 @@ final class OverflowQueueTest {
     }
 
     @Test
-    void shouldGiveMemoryBackToTheSystem() {
+    void shouldUnmapSurplusMemory() {
         final OverflowQueue queue = new OverflowQueue(memory, shared, 32 * MIB);
         for (int i = 0; i < 20; i++) {
             append(queue, i, MIB / 2);

@@ -63,7 +63,7 @@ final class QbClient implements AutoCloseable {
     }
 
     /** Resumes the program where it waits for input. */
-    void goOn() throws IOException {
+    void resume() throws IOException {
         process.getOutputStream().write('\n');
         process.getOutputStream().flush();
     }

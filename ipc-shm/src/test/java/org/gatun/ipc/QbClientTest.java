@@ -22,7 +22,7 @@ class QbClientTest {
     }
 
     @AfterEach
-    void nothingIsLeft() {
+    void assertNoFilesLeft() {
         assertEquals(List.of(), TestServer.directories());
     }
 
@@ -59,7 +59,7 @@ class QbClientTest {
 
     @ParameterizedTest
     @EnumSource(value = Transport.class, names = {"SOCKET", "SHM"})
-    void shouldTellOfEventsBeforeTheResponseThatFollowsThem(final Transport transport) throws Exception {
+    void shouldSignalEventsBeforeFollowingResponse(final Transport transport) throws Exception {
         try (TestServer server = server(transport); QbClient client = new QbClient(server.service, "prompt", "200",
             "3")) {
             assertEquals("connected 1048576", client.line());
@@ -78,26 +78,26 @@ class QbClientTest {
             assertTrue(server.call(connection::isQueueing));
             assertEquals(client.pid(), connection.pid());
             assertEquals("qbclient", connection.procName());
-            client.goOn();
+            client.resume();
             assertEquals("events 60", client.line());
         }
     }
 
     @ParameterizedTest
     @EnumSource(value = Transport.class, names = {"SOCKET", "SHM"})
-    void shouldTellFlowControl(final Transport transport) throws Exception {
+    void shouldPublishFlowControl(final Transport transport) throws Exception {
         try (TestServer server = server(transport); QbClient client = new QbClient(server.service, "limit")) {
             assertEquals("connected 1048576", client.line());
             TestServer.await("connected", () -> server.connections.size() == 1);
             server.run(() -> server.opened().setRate(IpcRate.OFF_2));
-            client.goOn();
+            client.resume();
             assertEquals("one 16", client.line());
             assertEquals("two -" + Errno.EAGAIN, client.line());
         }
     }
 
     @Test
-    void shouldTellRefusals() throws Exception {
+    void shouldReportRejection() throws Exception {
         try (TestServer server = server(Transport.SHM)) {
             server.acceptResult = -Errno.EACCES;
             try (QbClient client = new QbClient(server.service, "wait")) {
@@ -107,7 +107,7 @@ class QbClientTest {
     }
 
     @Test
-    void shouldHangUpOnClientsWhenTheServiceIsWithdrawn() throws Exception {
+    void shouldDisconnectClientsWhenServiceCloses() throws Exception {
         try (TestServer server = server(Transport.SHM); QbClient client = new QbClient(server.service, "wait")) {
             assertEquals("connected 1048576", client.line());
             TestServer.await("connected", () -> server.connections.size() == 1);
@@ -118,14 +118,14 @@ class QbClientTest {
 
     @ParameterizedTest
     @EnumSource(value = Transport.class, names = {"SOCKET", "SHM"})
-    void shouldLeaveNothingWhenTheClientIsKilledWhileItSends(final Transport transport) throws Exception {
+    void shouldRemoveFilesWhenClientIsKilledWhileSending(final Transport transport) throws Exception {
         try (TestServer server = server(transport)) {
             for (int i = 1; i <= 5; i++) {
                 try (QbClient client = new QbClient(server.service, "flood", "0", "3000")) {
                     assertEquals("connected 1048576", client.line());
                     assertEquals("flooding 0", client.line());
-                    final int before = server.unanswered;
-                    TestServer.await("requests arrive", () -> server.unanswered > before + 100);
+                    final int before = server.oneWayRequests;
+                    TestServer.await("requests arrive", () -> server.oneWayRequests > before + 100);
                 }
                 final int killed = i;
                 TestServer.await("disconnected", () -> server.disconnects == killed);
@@ -135,7 +135,7 @@ class QbClientTest {
     }
 
     @Test
-    void shouldMakeTheFilesAsLibqbDoes() throws Exception {
+    void shouldCreateSameFilesAsLibqb() throws Exception {
         try (TestServer server = server(Transport.SHM); QbClient client = new QbClient(server.service, "wait")) {
             assertEquals("connected 1048576", client.line());
             final Path directory = TestServer.directories().getFirst();

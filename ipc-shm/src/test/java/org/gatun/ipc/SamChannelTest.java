@@ -55,7 +55,7 @@ class SamChannelTest {
     }
 
     @Test
-    void shouldCarryWholeMessagesBothWaysAtOnce() {
+    void shouldTransferMessagesInBothDirectionsConcurrently() {
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             final List<Future<?>> ends =
                 List.of(threads.submit(() -> sendAll(program, 1)), threads.submit(() -> sendAll(supervisor, -1)),
@@ -77,7 +77,7 @@ class SamChannelTest {
     }
 
     @Test
-    void shouldTellWhoTheOtherEndIsAndWhenItIsGone() {
+    void shouldReportPeerPidAndDisconnect() {
         assertEquals(Processes.getpid(), supervisor.peerPid());
         assertTrue(program.send(message(1, 100)));
         program.close();
@@ -90,7 +90,7 @@ class SamChannelTest {
     }
 
     @Test
-    void shouldHandOverWhatHasComeWhenShutDown() {
+    void shouldDeliverPendingMessagesAfterShutdown() {
         assertTrue(program.send(message(1, 16)));
         assertTrue(program.send(message(2, 60_000)));
         supervisor.shutdown();
@@ -101,7 +101,7 @@ class SamChannelTest {
     }
 
     @Test
-    void shouldEndAWaitWhenShutDown() throws Exception {
+    void shouldUnblockReceiveOnShutdown() throws Exception {
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             final Future<MemorySegment> waiting = threads.submit(supervisor::receive);
             supervisor.shutdown();
@@ -110,7 +110,7 @@ class SamChannelTest {
     }
 
     @Test
-    void shouldTakeNoMessageOfALengthThatThereIsNot() throws IpcException {
+    void shouldRejectInvalidMessageLengths() throws IpcException {
         for (final int length : new int[] {Integer.MIN_VALUE, -1, 0, 15, ResponseHeader.LENGTH + SamMessages.DATA_MAX
             + 1}) {
             final SamChannel client = SamChannel.connect(name);
@@ -125,7 +125,7 @@ class SamChannelTest {
     }
 
     @Test
-    void shouldNameTheSocketThatIsNotThere() {
+    void shouldIncludeSocketNameInConnectError() {
         final IpcException e = assertThrows(IpcException.class, () -> SamChannel.connect(name + "-none"));
         assertTrue(e.getMessage().contains(name + "-none"), e.getMessage());
         assertEquals(CsError.LIBRARY, e.error());

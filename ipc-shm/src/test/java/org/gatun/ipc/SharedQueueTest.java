@@ -75,7 +75,7 @@ class SharedQueueTest {
     }
 
     @Test
-    void shouldLayTheHeaderOutAsLibqbWhenCreatedAndOpened() throws Exception {
+    void shouldMatchLibqbHeaderLayout() throws Exception {
         final SharedQueue engine = create(SIZE);
         final SharedQueue client = open(SIZE, true);
         assertEquals(1_052_672, Files.size(Path.of(base() + "-data")));
@@ -120,7 +120,7 @@ class SharedQueueTest {
     }
 
     @Test
-    void shouldCarryMessagesOfAllLengthsRoundTheEnd() throws Exception {
+    void shouldWrapAroundWithMessagesOfAllLengths() throws Exception {
         final SharedQueue engine = create(4000);
         final SharedQueue client = open(4000, true);
         final Random random = new Random(7);
@@ -141,7 +141,7 @@ class SharedQueueTest {
     }
 
     @Test
-    void shouldRefuseWhatDoesNotFit() throws Exception {
+    void shouldRejectWritesWhenFull() throws Exception {
         final SharedQueue engine = create(4000);
         final SharedQueue client = open(4000, true);
         assertEquals(4096 - 12, client.capacity());
@@ -166,7 +166,7 @@ class SharedQueueTest {
     }
 
     @Test
-    void shouldNotLeaveTheRingWhateverTheOtherSideWrites() throws Exception {
+    void shouldStayInBoundsWhenPeerCorruptsQueue() throws Exception {
         final SharedQueue engine = create(4000);
         final int semaphore = QueueLayout.SEMAPHORE;
         overwrite("-header", semaphore, 5);
@@ -202,7 +202,7 @@ class SharedQueueTest {
     }
 
     @Test
-    void shouldThrowAnInternalErrorAndNotEndTheVmWhenTheFilesAreCut() throws Exception {
+    void shouldThrowInternalErrorInsteadOfCrashingWhenFilesAreTruncated() throws Exception {
         final SharedQueue engine = create(SIZE);
         try (FileChannel file = FileChannel.open(Path.of(base() + "-data"), java.nio.file.StandardOpenOption.WRITE)) {
             file.truncate(0);
@@ -218,7 +218,7 @@ class SharedQueueTest {
     }
 
     @Test
-    void shouldWakeAReaderThatWaits() throws Exception {
+    void shouldWakeBlockedReader() throws Exception {
         final SharedQueue engine = create(4000);
         final SharedQueue client = open(4000, true);
         final Thread writer = new Thread(() -> {
@@ -245,7 +245,7 @@ class SharedQueueTest {
     }
 
     @Test
-    void shouldNotOpenAFileThatIsThere() throws Exception {
+    void shouldNotOverwriteExistingFile() throws Exception {
         Files.writeString(Path.of(base() + "-data"), "precious");
         assertEquals(Errno.EEXIST, assertThrows(IpcException.class, () -> create(4000)).errno());
         assertEquals("precious", Files.readString(Path.of(base() + "-data")));

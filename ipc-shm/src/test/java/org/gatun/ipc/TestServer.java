@@ -18,16 +18,16 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.natives.linux.Epoll;
-import org.gatun.natives.linux.Events;
+import org.gatun.natives.linux.EventFds;
 
 /**
  * An {@link IpcServer} on its own thread with one test service. Request 0 echoes its body, request 1 sends the
  * requested number and size of events, and request 2 has no response.
  */
-final class TestServer implements AutoCloseable, IpcHandler, IpcReports {
+final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
     static final int ECHO = 0;
     static final int SEND_EVENTS = 1;
-    static final int NO_ANSWER = 2;
+    static final int NO_RESPONSE = 2;
     static final int EVENT = 7;
     private static final int GROUP = 5;
     private static final long STOP = 1;
@@ -39,12 +39,12 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcReports {
     volatile int acceptResult;
     /** Simulated processing time of a request without a response, in nanoseconds. */
     volatile long workNs;
-    volatile int unanswered;
+    volatile int oneWayRequests;
     volatile int disconnects;
     private final Queue<FutureTask<?>> tasks = new ConcurrentLinkedQueue<>();
     private final Arena arena = Arena.ofShared();
     private final MemorySegment message = arena.allocate(2 * IpcClient.DEFAULT_MESSAGE_SIZE, 8);
-    private final int wakeFd = Events.eventfd(0, Events.EFD_NONBLOCK | Events.EFD_CLOEXEC);
+    private final int wakeFd = EventFds.eventfd(0, EventFds.EFD_NONBLOCK | EventFds.EFD_CLOEXEC);
     private final int epollFd = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
     private final IpcServer server;
     private final ClientEndpoint clients;
@@ -82,7 +82,7 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcReports {
                     if (server.owns(data)) {
                         server.onReady(data, Epoll.events(events, i), System.nanoTime());
                     } else {
-                        Events.eventfdRead(wakeFd, counter);
+                        EventFds.eventfdRead(wakeFd, counter);
                         for (FutureTask<?> task = tasks.poll(); task != null; task = tasks.poll()) {
                             task.run();
                         }
@@ -101,7 +101,7 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcReports {
     <T> T call(final Callable<T> action) {
         final FutureTask<T> task = new FutureTask<>(action);
         tasks.add(task);
-        Events.eventfdWrite(wakeFd, 1);
+        EventFds.eventfdWrite(wakeFd, 1);
         try {
             return task.get(10, TimeUnit.SECONDS);
         } catch (final Exception e) {
@@ -158,7 +158,7 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcReports {
                 connection.respond(message, 0, ResponseHeader.LENGTH);
             }
             default -> {
-                unanswered++;
+                oneWayRequests++;
                 LockSupport.parkNanos(workNs);
             }
         }
@@ -226,7 +226,7 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcReports {
     @Override
     public void close() {
         isStopped = true;
-        Events.eventfdWrite(wakeFd, 1);
+        EventFds.eventfdWrite(wakeFd, 1);
         try {
             thread.join(10_000);
         } catch (final InterruptedException e) {

@@ -9,7 +9,7 @@ import java.util.PriorityQueue;
  */
 public final class SimWorld {
     /** Maximum number of steps without the clock advancing. More indicate a livelock. */
-    private static final int STILL_MAX = 10_000;
+    private static final int MAX_STALLED_STEPS = 10_000;
 
     /** A simulated host that runs a node. Its {@code toString()} describes its state for error messages. */
     public interface Host {
@@ -23,19 +23,19 @@ public final class SimWorld {
         void work();
     }
 
-    private record Event(long timeNs, long number, Runnable action) implements Comparable<Event> {
+    private record Event(long timeNs, long sequence, Runnable action) implements Comparable<Event> {
         @Override
         public int compareTo(final Event other) {
             final int order = Long.compare(timeNs, other.timeNs);
-            return order != 0 ? order : Long.compare(number, other.number);
+            return order != 0 ? order : Long.compare(sequence, other.sequence);
         }
     }
 
     private final List<? extends Host> hosts;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private long nowNs;
-    private long numbers;
-    private int still;
+    private long nextSequence;
+    private int stalledSteps;
 
     /**
      * Creates a simulation.
@@ -56,11 +56,11 @@ public final class SimWorld {
      * the same time.
      */
     public void at(final long timeNs, final Runnable arrival) {
-        events.add(new Event(timeNs, numbers++, arrival));
+        events.add(new Event(timeNs, nextSequence++, arrival));
     }
 
     /** Returns the number of frames in flight. */
-    public int underWay() {
+    public int inFlight() {
         return events.size();
     }
 
@@ -80,8 +80,8 @@ public final class SimWorld {
             nowNs = endNs;
             return false;
         }
-        still = next > nowNs ? 0 : still + 1;
-        if (still > STILL_MAX) {
+        stalledSteps = next > nowNs ? 0 : stalledSteps + 1;
+        if (stalledSteps > MAX_STALLED_STEPS) {
             throw new AssertionError("time stands still at " + nowNs + ": " + hosts);
         }
         nowNs = Math.max(nowNs, next);

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * @param errno the error to return, or 0 to only delay the call
  * @param delayMs the delay before the call runs or fails
- * @param left the number of calls still to be affected
+ * @param remaining the number of calls still to be affected
  */
-record ArmedFault(String function, String site, int errno, int delayMs, AtomicInteger left) {
+record ArmedFault(String function, String site, int errno, int delayMs, AtomicInteger remaining) {
     /** Parses {@code arm FUNCTION SITE ERRNO DELAY_MS TIMES}. */
     static ArmedFault parse(final String line) {
         final String[] words = line.split(" ");
@@ -17,7 +17,7 @@ record ArmedFault(String function, String site, int errno, int delayMs, AtomicIn
             new AtomicInteger(Integer.parseInt(words[5])));
     }
 
-    boolean strikes(final String calledFunction, final String callingSite) {
-        return function.equals(calledFunction) && site.equals(callingSite) && left.getAndDecrement() > 0;
+    boolean tryTrigger(final String calledFunction, final String callingSite) {
+        return function.equals(calledFunction) && site.equals(callingSite) && remaining.getAndDecrement() > 0;
     }
 }

@@ -42,40 +42,40 @@ final class FaultInjector implements CallInterceptor {
         final BufferedReader lines = new BufferedReader(Channels.newReader(test, StandardCharsets.US_ASCII));
         String line = lines.readLine();
         while (line != null && !"go".equals(line)) {
-            obey(line);
+            execute(line);
             line = lines.readLine();
         }
-        Thread.ofPlatform().name("faults").daemon().start(() -> obeyAll(lines));
+        Thread.ofPlatform().name("faults").daemon().start(() -> executeAll(lines));
     }
 
     @Override
     public MethodHandle intercept(final String function, final MethodHandle handle) {
-        return test == null ? handle : new InterceptedCall(this, function).before(handle);
+        return test == null ? handle : new InterceptedCall(this, function).wrap(handle);
     }
 
-    private void obeyAll(final BufferedReader lines) {
+    private void executeAll(final BufferedReader lines) {
         try {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                obey(line);
+                execute(line);
             }
         } catch (final IOException e) {
             armed.clear();
         }
     }
 
-    private void obey(final String line) {
+    private void execute(final String line) {
         if ("disarm".equals(line)) {
             armed.clear();
         } else {
             armed.add(ArmedFault.parse(line));
         }
-        tell("done");
+        report("done");
     }
 
     /** Returns the fault to inject into a call, or {@code null} if there is none. */
-    ArmedFault strike(final String function, final String site) {
+    ArmedFault findFault(final String function, final String site) {
         for (final ArmedFault fault : armed) {
-            if (fault.strikes(function, site)) {
+            if (fault.tryTrigger(function, site)) {
                 return fault;
             }
         }
@@ -83,7 +83,7 @@ final class FaultInjector implements CallInterceptor {
     }
 
     /** Sends a line to the test. Thread-safe. */
-    synchronized void tell(final String line) {
+    synchronized void report(final String line) {
         final ByteBuffer bytes = ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.US_ASCII));
         try {
             while (bytes.hasRemaining()) {

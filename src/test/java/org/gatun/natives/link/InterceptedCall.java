@@ -30,7 +30,7 @@ final class InterceptedCall {
     private static final Map<String, Integer> FAILURES =
         Map.of("mkdtemp", 0, "if_nametoindex", 0, "getaddrinfo", -3, "getnameinfo", -3);
     /** The function that returns its error number instead of setting errno. */
-    private static final String NUMBER = "posix_fallocate";
+    private static final String RETURNS_ERRNO = "posix_fallocate";
     /** The function that is still called when it fails, because Linux closes the descriptor regardless. */
     private static final String CLOSE = "close";
 
@@ -46,7 +46,7 @@ final class InterceptedCall {
     }
 
     /** Returns a handle that injects the armed faults and otherwise calls {@code handle}. */
-    MethodHandle before(final MethodHandle handle) {
+    MethodHandle wrap(final MethodHandle handle) {
         try {
             final MethodHandle strikes = LOOKUP.bind(this, "strikes", MethodType.methodType(boolean.class));
             return MethodHandles.guardWithTest(strikes, failure(handle), handle);
@@ -58,7 +58,7 @@ final class InterceptedCall {
     private MethodHandle failure(final MethodHandle handle) throws ReflectiveOperationException {
         final MethodType type = handle.type();
         final Class<?> result = type.returnType();
-        if (function.equals(NUMBER)) {
+        if (function.equals(RETURNS_ERRNO)) {
             final MethodHandle number = LOOKUP.bind(this, "errno", MethodType.methodType(int.class));
             return MethodHandles.dropArguments(number.asType(MethodType.methodType(result)), 0, type.parameterList());
         }
@@ -82,13 +82,13 @@ final class InterceptedCall {
             return false;
         }
         if (sites.add(site)) {
-            injector.tell("seen " + function + " " + site);
+            injector.report("seen " + function + " " + site);
         }
-        final ArmedFault fault = injector.strike(function, site);
+        final ArmedFault fault = injector.findFault(function, site);
         if (fault == null) {
             return false;
         }
-        injector.tell("struck " + function + " " + site);
+        injector.report("struck " + function + " " + site);
         final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(fault.delayMs());
         for (long leftNs = endNs - System.nanoTime(); leftNs > 0; leftNs = endNs - System.nanoTime()) {
             LockSupport.parkNanos(leftNs);

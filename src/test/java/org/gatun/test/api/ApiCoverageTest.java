@@ -46,7 +46,7 @@ class ApiCoverageTest {
         List.of(Cfg.class, Cmap.class, CmapTrack.class, Cpg.class, CpgBuffer.class, Quorum.class,
         Sam.class, VoteQuorum.class);
     private static final List<Class<?>> JAVA_CALLS =
-        List.of(Calls.class, CfgCalls.class, CmapCalls.class, CpgCalls.class, QuorumCalls.class,
+        List.of(LibraryCalls.class, CfgCalls.class, CmapCalls.class, CpgCalls.class, QuorumCalls.class,
         SamCalls.class, VoteQuorumCalls.class);
     /**
      * C functions without a Java equivalent. A Java listener holds its own context, and libcpg always reports the same
@@ -70,7 +70,7 @@ class ApiCoverageTest {
     }
 
     /** Returns the calls that the scripts make with a library. */
-    private static Set<String> made(final Library library) {
+    private static Set<String> scriptedCalls(final Library library) {
         return steps(library).map(step -> step.text().split(" ", 2)[0]).collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -103,18 +103,18 @@ class ApiCoverageTest {
 
     @Test
     void shouldCallEveryFunctionOfTheHeaders() {
-        assertEquals(Set.of(), without(functions(), reached(made(Library.C))));
+        assertEquals(Set.of(), without(functions(), reached(scriptedCalls(Library.C))));
     }
 
     @Test
     void shouldCallTheCounterpartOfEveryFunction() {
-        assertEquals(WITHOUT_COUNTERPART, without(functions(), reached(made(Library.JAVA))));
+        assertEquals(WITHOUT_COUNTERPART, without(functions(), reached(scriptedCalls(Library.JAVA))));
     }
 
     @Test
-    void shouldMakeEveryCallThatADriverHas() {
-        assertEquals(Set.of(), without(cCalls().keySet(), made(Library.C)));
-        assertEquals(Set.of(), without(ApiDriver.names(), made(Library.JAVA)));
+    void shouldUseEveryDriverCall() {
+        assertEquals(Set.of(), without(cCalls().keySet(), scriptedCalls(Library.C)));
+        assertEquals(Set.of(), without(ApiDriver.names(), scriptedCalls(Library.JAVA)));
     }
 
     @Test

@@ -21,8 +21,8 @@ import org.gatun.client.CsException;
  */
 final class ApiDriver {
     private final SamCalls sam;
-    private final List<Calls<?>> libraries;
-    private final Map<String, Calls.Call> calls = new HashMap<>();
+    private final List<LibraryCalls<?>> libraries;
+    private final Map<String, LibraryCalls.Call> calls = new HashMap<>();
 
     private ApiDriver(final SamCalls sam) {
         this.sam = sam;
@@ -40,13 +40,13 @@ final class ApiDriver {
         System.setOut(new PrintStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)),
             false, StandardCharsets.UTF_8));
         final ApiDriver driver = new ApiDriver(new SamCalls(arguments.length > 0 ? Path.of(arguments[0]) : null));
-        if (driver.sam.isAgain()) {
-            driver.answer(driver.sam::registerAgain);
+        if (driver.sam.isRestarted()) {
+            driver.respond(driver.sam::reregister);
         }
         final BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             final Command command = Command.of(line);
-            driver.answer(() -> driver.run(command));
+            driver.respond(() -> driver.run(command));
         }
     }
 
@@ -55,20 +55,20 @@ final class ApiDriver {
         void run() throws CsException;
     }
 
-    private void answer(final Action action) {
+    private void respond(final Action action) {
         try {
             action.run();
         } catch (final CsException e) {
-            Calls.say(e.error());
+            LibraryCalls.printResult(e.error());
         }
         System.out.println(".");
         System.out.flush();
     }
 
     private void run(final Command command) throws CsException {
-        final Calls.Call call = calls.get(command.text(0));
+        final LibraryCalls.Call call = calls.get(command.text(0));
         if ("reset".equals(command.text(0))) {
-            libraries.forEach(Calls::reset);
+            libraries.forEach(LibraryCalls::reset);
         } else if (call == null) {
             System.out.println("no such call");
         } else {

@@ -24,9 +24,9 @@ final class ApiProcess implements AutoCloseable {
         JAVA
     }
 
-    private static final long PATIENCE_S = 40;
+    private static final long TIMEOUT_S = 40;
     private static final String END = ".";
-    private static final String GONE = "the driver has ended";
+    private static final String EXITED = "the driver has ended";
     private static final AtomicInteger NEXT = new AtomicInteger();
 
     private final Process process;
@@ -75,7 +75,7 @@ final class ApiProcess implements AutoCloseable {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 lines.add(line);
             }
-            lines.add(GONE);
+            lines.add(EXITED);
         } catch (final IOException e) {
             lines.add("unreadable: " + e.getMessage());
         }
@@ -94,8 +94,8 @@ final class ApiProcess implements AutoCloseable {
         process.children().findFirst().orElseThrow().destroyForcibly();
     }
 
-    /** Sends a command. Must be followed by {@link #answer}. */
-    void tell(final String command) {
+    /** Sends a command. Must be followed by {@link #readResponse}. */
+    void send(final String command) {
         try {
             commands.write(command);
             commands.newLine();
@@ -106,7 +106,7 @@ final class ApiProcess implements AutoCloseable {
     }
 
     /** Reads all lines of a command's response. */
-    List<String> answer(final String command) {
+    List<String> readResponse(final String command) {
         return linesUpTo(END, command);
     }
 
@@ -114,10 +114,10 @@ final class ApiProcess implements AutoCloseable {
      * Waits for the process to exit. Returns its remaining output, including any incomplete response, and its exit
      * status.
      */
-    List<String> end() {
-        final List<String> all = linesUpTo(GONE, "the end");
+    List<String> readUntilExit() {
+        final List<String> all = linesUpTo(EXITED, "the end");
         all.removeIf(END::equals);
-        all.add("status=" + awaitEnd());
+        all.add("status=" + awaitExit());
         return all;
     }
 
@@ -125,11 +125,11 @@ final class ApiProcess implements AutoCloseable {
         final List<String> all = new ArrayList<>();
         while (true) {
             try {
-                final String line = lines.poll(PATIENCE_S, TimeUnit.SECONDS);
+                final String line = lines.poll(TIMEOUT_S, TimeUnit.SECONDS);
                 if (last.equals(line)) {
                     return all;
                 }
-                if (line == null || GONE.equals(line)) {
+                if (line == null || EXITED.equals(line)) {
                     throw new AssertionError((line == null ? "no answer" : line) + ": " + what
                         + "\n" + String.join("\n", all));
                 }
@@ -141,9 +141,9 @@ final class ApiProcess implements AutoCloseable {
         }
     }
 
-    private int awaitEnd() {
+    private int awaitExit() {
         try {
-            if (!process.waitFor(PATIENCE_S, TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
                 throw new AssertionError("did not end: " + process);
             }
             return process.exitValue();
@@ -158,6 +158,6 @@ final class ApiProcess implements AutoCloseable {
     public void close() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
-        awaitEnd();
+        awaitExit();
     }
 }

@@ -19,11 +19,11 @@ import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Tools;
+import org.gatun.test.engines.CorosyncTools;
 
 /** A ring of one C and one Gatun engine, with drivers for both client libraries on its nodes. Not thread-safe. */
 final class ApiRing implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Pattern RING = Pattern.compile("( ring=\\d+)\\.[1-9]\\d*");
     private static final Pattern PID = Pattern.compile("\\{(\\w+)}");
     private static final Pattern CODE = Pattern.compile("^(\\d+)(?= |$)");
@@ -65,13 +65,13 @@ final class ApiRing implements AutoCloseable {
 
     private List<Line> runToEnd(final Library library, final ApiScript script) {
         final List<Line> transcript = new ArrayList<>();
-        final Map<String, String> begun = new LinkedHashMap<>();
+        final Map<String, String> pendingCalls = new LinkedHashMap<>();
         for (final Step step : script.steps()) {
             if (step.only() == null || step.only() == library) {
                 transcript.add(new Line(step.only(), step.kind() + " " + step.process() + " " + step.text()));
-                final List<String> answer = answer(library, step, begun);
-                answer.forEach(line -> transcript.add(new Line(step.only(), "    " + mask(library, line))));
-                if (answer.stream().anyMatch(line -> line.contains(" gave up: ") || line.equals("no such call"))) {
+                final List<String> response = response(library, step, pendingCalls);
+                response.forEach(line -> transcript.add(new Line(step.only(), "    " + mask(library, line))));
+                if (response.stream().anyMatch(line -> line.contains(" gave up: ") || line.equals("no such call"))) {
                     throw new AssertionError(transcript.stream().map(Line::text).collect(Collectors.joining("\n")));
                 }
             }
@@ -81,18 +81,18 @@ final class ApiRing implements AutoCloseable {
             if (process.isSupervised()) {
                 processes.remove(name).close();
             } else {
-                process.tell("reset");
-                process.answer("reset");
+                process.send("reset");
+                process.readResponse("reset");
             }
         }
         for (final Engine engine : cluster.engines()) {
-            Await.until("no group", PATIENCE, () -> Optional.of(new Tools(engine).groups())
+            Await.until("no group", TIMEOUT, () -> Optional.of(new CorosyncTools(engine).groups())
                 .filter(groups -> groups.chars().anyMatch(Character::isDigit)), cluster::diagnosis);
         }
         return transcript;
     }
 
-    private List<String> answer(final Library library, final Step step, final Map<String, String> begun) {
+    private List<String> response(final Library library, final Step step, final Map<String, String> pendingCalls) {
         if (step.kind() == Kind.ACTION) {
             act(library, step.text());
             return List.of();
@@ -100,12 +100,12 @@ final class ApiRing implements AutoCloseable {
         final ApiProcess process = process(library, step.process());
         return switch (step.kind()) {
             case BEGIN -> {
-                begun.put(step.process(), step.text());
-                process.tell(withPids(library, step.text()));
+                pendingCalls.put(step.process(), step.text());
+                process.send(withPids(library, step.text()));
                 yield List.of();
             }
-            case END -> process.answer("after " + begun.remove(step.process()));
-            case EXIT -> process.end();
+            case END -> process.readResponse("after " + pendingCalls.remove(step.process()));
+            case EXIT -> process.readUntilExit();
             default -> call(process, step, withPids(library, step.text()));
         };
     }
@@ -115,17 +115,17 @@ final class ApiRing implements AutoCloseable {
     }
 
     private List<String> call(final ApiProcess process, final Step step, final String command) {
-        final List<String> answer = new ArrayList<>();
-        Await.until(command + " ~ " + step.until(), PATIENCE, () -> {
-            process.tell(command);
-            answer.clear();
-            answer.addAll(process.answer(command));
-            final boolean isRefused = step.kind() != Kind.REFUSED_CALL && !answer.isEmpty()
-                && answer.getFirst().equals(Integer.toString(CsError.TRY_AGAIN.code()));
-            final String text = String.join("\n", answer);
-            return isRefused || !step.isAnsweredBy(text) ? Optional.of(text) : Optional.empty();
+        final List<String> response = new ArrayList<>();
+        Await.until(command + " ~ " + step.until(), TIMEOUT, () -> {
+            process.send(command);
+            response.clear();
+            response.addAll(process.readResponse(command));
+            final boolean isTryAgain = step.kind() != Kind.REFUSED_CALL && !response.isEmpty()
+                && response.getFirst().equals(Integer.toString(CsError.TRY_AGAIN.code()));
+            final String text = String.join("\n", response);
+            return isTryAgain || !step.isSatisfiedBy(text) ? Optional.of(text) : Optional.empty();
         }, cluster::diagnosis);
-        return answer;
+        return response;
     }
 
     private String mask(final Library library, final String line) {
@@ -165,7 +165,7 @@ final class ApiRing implements AutoCloseable {
             case "start" -> cluster.engine(Integer.parseInt(words[1])).start();
             case "ended" -> {
                 final Engine engine = cluster.engine(Integer.parseInt(words[1]));
-                Await.until(action, PATIENCE, () -> engine.isRunning() ? Optional.of("runs: " + engine)
+                Await.until(action, TIMEOUT, () -> engine.isRunning() ? Optional.of("runs: " + engine)
                     : Optional.empty(), cluster::diagnosis);
                 if (engine.exitStatus() != (words.length > 2 ? Integer.parseInt(words[2]) : 0)) {
                     throw new AssertionError(engine + " ended with status " + engine.exitStatus()

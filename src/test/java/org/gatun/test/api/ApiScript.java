@@ -34,9 +34,9 @@ record ApiScript(String file, String name, List<Step> steps) {
 
     /** One script line. {@code only} is {@code null} if it applies to both libraries. */
     record Step(Library only, Kind kind, String process, String text, String until) {
-        boolean isAnsweredBy(final String answer) {
+        boolean isSatisfiedBy(final String response) {
             return until.endsWith("$")
-                ? answer.endsWith(until.substring(0, until.length() - 1)) : answer.contains(until);
+                ? response.endsWith(until.substring(0, until.length() - 1)) : response.contains(until);
         }
     }
 

@@ -58,7 +58,7 @@ class ApiTest {
 
     @ParameterizedTest
     @MethodSource("scripts")
-    void shouldTellTheSameFourWays(final ApiScript script) throws ExecutionException, InterruptedException {
+    void shouldBehaveIdenticallyForBothLibrariesAndEngines(final ApiScript script) throws ExecutionException, InterruptedException {
         final Future<Transcripts> ofC;
         final Future<Transcripts> ofGatun;
         // The rings are independent, so run them in parallel. Closing the executor waits for both.
@@ -66,11 +66,11 @@ class ApiTest {
             ofC = threads.submit(() -> Transcripts.of(c, script));
             ofGatun = threads.submit(() -> Transcripts.of(gatun, script));
         }
-        final Transcripts truth = ofC.get();
-        final Transcripts own = ofGatun.get();
-        assertEquals(text(truth.c), text(own.c), "the C library, with the C engine and with Gatun");
-        assertEquals(common(truth.c), common(truth.java), "the C engine, with the C library and with the Java client");
-        assertEquals(text(truth.java), text(own.java), "the Java client, with the C engine and with Gatun");
+        final Transcripts reference = ofC.get();
+        final Transcripts actual = ofGatun.get();
+        assertEquals(text(reference.c), text(actual.c), "the C library, with the C engine and with Gatun");
+        assertEquals(common(reference.c), common(reference.java), "the C engine, with the C library and with the Java client");
+        assertEquals(text(reference.java), text(actual.java), "the Java client, with the C engine and with Gatun");
     }
 
     /** The transcripts of both libraries for one engine. */

@@ -16,7 +16,7 @@ import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 
 /** The API driver's commands for libcmap. */
-final class CmapCalls extends Calls<Cmap> {
+final class CmapCalls extends LibraryCalls<Cmap> {
     private static final int PREFIX = 8;
 
     private final Map<String, CmapTrack> tracks = new HashMap<>();
@@ -25,57 +25,57 @@ final class CmapCalls extends Calls<Cmap> {
         calls.put("cmap_initialize", command -> open(command, CmapMap.ICMAP));
         calls.put("cmap_initialize_map", command -> open(command, CmapMap.values()[command.integer(2)]));
         calls.put("cmap_finalize", this::close);
-        calls.put("cmap_fd_get", command -> say(descriptor(handle(command).fd())));
+        calls.put("cmap_fd_get", command -> printResult(descriptor(handle(command).fd())));
         calls.put("cmap_dispatch", command -> dispatch(handle(command)::dispatch, command.integer(2)));
         calls.put("cmap_wait", command -> await(handle(command)::dispatch, command.integer(2)));
         calls.put("cmap_set", command -> set(command, CmapValue.ofBinary(command.bytes(4))));
         calls.put("cmap_set_string", command -> set(command, CmapValue.ofString(command.text(3))));
         calls.put("cmap_set_float", command -> set(command, CmapValue.ofFloat(Float.parseFloat(command.text(3)))));
         calls.put("cmap_set_double", command -> set(command, CmapValue.ofDouble(Double.parseDouble(command.text(3)))));
-        calls.put("cmap_get_float", command -> say(decimal(handle(command).get(command.text(2), CmapType.FLOAT))));
-        calls.put("cmap_get_double", command -> say(decimal(handle(command).get(command.text(2), CmapType.DOUBLE))));
+        calls.put("cmap_get_float", command -> printResult(decimal(handle(command).get(command.text(2), CmapType.FLOAT))));
+        calls.put("cmap_get_double", command -> printResult(decimal(handle(command).get(command.text(2), CmapType.DOUBLE))));
         for (final CmapType type : CmapType.values()) {
             if (type.isInteger()) {
                 final String name = type.name().toLowerCase(Locale.ROOT);
                 calls.put("cmap_set_" + name, command -> set(command, CmapValue.ofInteger(type, command.number(3))));
-                calls.put("cmap_get_" + name, command -> say(handle(command).get(command.text(2), type).toString()));
+                calls.put("cmap_get_" + name, command -> printResult(handle(command).get(command.text(2), type).toString()));
             }
         }
         calls.put("cmap_get_string",
-            command -> say(words(handle(command).get(command.text(2), CmapType.STRING).toString()
+            command -> printResult(words(handle(command).get(command.text(2), CmapType.STRING).toString()
             .getBytes(StandardCharsets.UTF_8))));
-        calls.put("cmap_get", command -> say(words(handle(command).get(command.text(2)))));
+        calls.put("cmap_get", command -> printResult(words(handle(command).get(command.text(2)))));
         calls.put("cmap_get_length", command -> {
             final CmapValue value = handle(command).get(command.text(2));
-            say("type=" + value.type().number() + " length=" + value.bytes().length);
+            printResult("type=" + value.type().number() + " length=" + value.bytes().length);
         });
-        calls.put("cmap_delete", command -> say(handle(command).delete(command.text(2))));
-        calls.put("cmap_inc", command -> say(handle(command).adjust(command.text(2), 1)));
-        calls.put("cmap_dec", command -> say(handle(command).adjust(command.text(2), -1)));
+        calls.put("cmap_delete", command -> printResult(handle(command).delete(command.text(2))));
+        calls.put("cmap_inc", command -> printResult(handle(command).adjust(command.text(2), 1)));
+        calls.put("cmap_dec", command -> printResult(handle(command).adjust(command.text(2), -1)));
         calls.put("cmap_iterate", command -> {
             final var keys = handle(command).list(command.text(2));
-            say(CsError.OK);
+            printResult(CsError.OK);
             keys.forEach(key -> System.out.println("  " + words(key.name().getBytes(StandardCharsets.UTF_8)) + " type="
                 + key.type().number() + " length=" + key.length()));
         });
-        calls.put("cmap_keys", command -> say(String.join(",", handle(command).keys(command.text(2)))));
+        calls.put("cmap_keys", command -> printResult(String.join(",", handle(command).keys(command.text(2)))));
         calls.put("cmap_find",
-            command -> say(handle(command).find(command.text(2)).map(CmapCalls::words).orElse("none")));
+            command -> printResult(handle(command).find(command.text(2)).map(CmapCalls::words).orElse("none")));
         calls.put("cmap_track_add", this::track);
         calls.put("cmap_track_delete", command -> {
             handle(command);
             final CmapTrack track = tracks.get(command.text(2));
-            say(track == null ? CsError.BAD_HANDLE : track.delete());
+            printResult(track == null ? CsError.BAD_HANDLE : track.delete());
         });
     }
 
     private void open(final Command command, final CmapMap map) throws CsException {
         opened(command, Cmap.open(IpcEndpoint.abstractNames(), map));
-        say(CsError.OK);
+        printResult(CsError.OK);
     }
 
     private void set(final Command command, final CmapValue value) throws CsException {
-        say(handle(command).set(command.text(2), value));
+        printResult(handle(command).set(command.text(2), value));
     }
 
     private static String decimal(final CmapValue value) {
@@ -102,7 +102,7 @@ final class CmapCalls extends Calls<Cmap> {
         }
         tracks.put(track, (flags & PREFIX) != 0 ? handle(command).trackPrefix(command.text(3), events, listener)
             : handle(command).track(command.text(3), events, listener));
-        say(CsError.OK);
+        printResult(CsError.OK);
     }
 
     private static int number(final CmapListener.Change change) {

@@ -20,7 +20,7 @@ import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.CsError;
 
 /** The API driver's commands for libcpg. */
-final class CpgCalls extends Calls<Cpg> {
+final class CpgCalls extends LibraryCalls<Cpg> {
     private static final int FLOOD_MAX = 5000;
     private static final int DRAIN_STEPS = 1000;
     private static final int STEP_MS = 20;
@@ -34,31 +34,31 @@ final class CpgCalls extends Calls<Cpg> {
         calls.put("cpg_initialize", command -> open(command, false, false));
         calls.put("cpg_model_initialize", command -> open(command, true, command.number(3) != 0));
         calls.put("cpg_finalize", this::close);
-        calls.put("cpg_fd_get", command -> say(descriptor(handle(command).fd())));
-        calls.put("cpg_connected", command -> say("connected=" + (handle(command).isConnected() ? 1 : 0)));
+        calls.put("cpg_fd_get", command -> printResult(descriptor(handle(command).fd())));
+        calls.put("cpg_connected", command -> printResult("connected=" + (handle(command).isConnected() ? 1 : 0)));
         calls.put("cpg_hurry", command -> {
-            handle(command).hurry(2000);
-            say(CsError.OK);
+            handle(command).shortenTimeout(2000);
+            printResult(CsError.OK);
         });
-        calls.put("cpg_max_atomic_msgsize_get", command -> say("size=" + Cpg.atomicMessageMax()));
+        calls.put("cpg_max_atomic_msgsize_get", command -> printResult("size=" + Cpg.atomicMessageMax()));
         calls.put("cpg_dispatch", command -> dispatch(handle(command)::dispatch, command.integer(2)));
         calls.put("cpg_wait", command -> await(handle(command)::dispatch, command.integer(2)));
         calls.put("cpg_join", this::join);
-        calls.put("cpg_leave", command -> say(handle(command).leave()));
+        calls.put("cpg_leave", command -> printResult(handle(command).leave()));
         calls.put("cpg_mcast_joined", this::multicast);
         calls.put("cpg_flood", this::flood);
         calls.put("cpg_membership_get",
-            command -> say("members=" + members(handle(command).membership(command.bytes(2)), false)));
-        calls.put("cpg_local_get", command -> say("node=" + Integer.toUnsignedString(handle(command).localNodeId())));
+            command -> printResult("members=" + members(handle(command).membership(command.bytes(2)), false)));
+        calls.put("cpg_local_get", command -> printResult("node=" + Integer.toUnsignedString(handle(command).localNodeId())));
         calls.put("cpg_zcb_alloc", command -> {
             buffers.put(command.text(2), handle(command).allocate(command.integer(3)));
-            say(CsError.OK);
+            printResult(CsError.OK);
         });
-        calls.put("cpg_zcb_capacity", command -> say("capacity=" + buffers.get(command.text(2)).capacity()));
+        calls.put("cpg_zcb_capacity", command -> printResult("capacity=" + buffers.get(command.text(2)).capacity()));
         calls.put("cpg_zcb_mcast_joined", this::multicastBuffer);
         calls.put("cpg_zcb_free", command -> {
             buffers.get(command.text(2)).close();
-            say(CsError.OK);
+            printResult(CsError.OK);
         });
         calls.put("cpg_iterate", this::iterate);
     }
@@ -66,11 +66,11 @@ final class CpgCalls extends Calls<Cpg> {
     /** Prints every callback. */
     private final class Listener implements CpgListener {
         private final String name;
-        private final boolean hearsOfRings;
+        private final boolean reportsRings;
 
-        Listener(final String name, final boolean hearsOfRings) {
+        Listener(final String name, final boolean reportsRings) {
             this.name = name;
-            this.hearsOfRings = hearsOfRings;
+            this.reportsRings = reportsRings;
         }
 
         private String group() {
@@ -101,7 +101,7 @@ final class CpgCalls extends Calls<Cpg> {
 
         @Override
         public void totemConfigurationChange(final int ringNodeId, final long ringSequence, final int[] nodeIds) {
-            if (hearsOfRings) {
+            if (reportsRings) {
                 event(name, "ring=" + Integer.toUnsignedString(ringNodeId) + "."
                     + Long.toUnsignedString(ringSequence) + " members="
                     + list(nodeIds));
@@ -114,10 +114,10 @@ final class CpgCalls extends Calls<Cpg> {
             + (withReasons ? "/" + member.reason().number() : "")).collect(Collectors.joining(","));
     }
 
-    private void open(final Command command, final boolean hearsOfRings, final boolean initialRing) throws CsException {
+    private void open(final Command command, final boolean reportsRings, final boolean initialRing) throws CsException {
         opened(command,
-            Cpg.open(IpcEndpoint.abstractNames(), new Listener(command.text(1), hearsOfRings), initialRing));
-        say(CsError.OK);
+            Cpg.open(IpcEndpoint.abstractNames(), new Listener(command.text(1), reportsRings), initialRing));
+        printResult(CsError.OK);
     }
 
     private void join(final Command command) throws CsException {
@@ -125,7 +125,7 @@ final class CpgCalls extends Calls<Cpg> {
         if (error == CsError.OK) {
             groups.put(command.text(1), command.bytes(2));
         }
-        say(error);
+        printResult(error);
     }
 
     private void multicast(final Command command) throws CsException {
@@ -137,7 +137,7 @@ final class CpgCalls extends Calls<Cpg> {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment message = arena.allocate(Math.max(1, pieces.size()), 8);
             MemorySegment.copy(pieces.toByteArray(), 0, message, ValueLayout.JAVA_BYTE, 0, pieces.size());
-            say(command.integer(2) == CpgMessages.GUARANTEE_SAFE ? cpg.multicastSafe(message, 0, pieces.size())
+            printResult(command.integer(2) == CpgMessages.GUARANTEE_SAFE ? cpg.multicastSafe(message, 0, pieces.size())
                 : cpg.multicast(message, 0, pieces.size()));
         }
     }
@@ -146,7 +146,7 @@ final class CpgCalls extends Calls<Cpg> {
         final CpgBuffer buffer = buffers.get(command.text(2));
         final byte[] message = command.bytes(4);
         MemorySegment.copy(message, 0, buffer.segment(), ValueLayout.JAVA_BYTE, buffer.offset(), message.length);
-        say(buffer.multicast(message.length));
+        printResult(buffer.multicast(message.length));
     }
 
     private void flood(final Command command) throws CsException {
@@ -175,7 +175,7 @@ final class CpgCalls extends Calls<Cpg> {
             case 2 -> cpg.processes(command.text(3).getBytes(StandardCharsets.UTF_8));
             default -> cpg.processes();
         };
-        say(CsError.OK);
+        printResult(CsError.OK);
         found.forEach(process -> System.out.println("  group=" + words(process.group()) + " member="
             + Integer.toUnsignedString(process.nodeId()) + "/" + process.pid()));
     }

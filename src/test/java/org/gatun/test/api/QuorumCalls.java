@@ -10,17 +10,17 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RingId;
 
 /** The API driver's commands for libquorum. */
-final class QuorumCalls extends Calls<Quorum> {
+final class QuorumCalls extends LibraryCalls<Quorum> {
     QuorumCalls() {
         calls.put("quorum_initialize", command -> open(command, QuorumModel.V0));
         calls.put("quorum_model_initialize", command -> open(command, QuorumModel.values()[command.integer(2)]));
         calls.put("quorum_finalize", this::close);
-        calls.put("quorum_fd_get", command -> say(descriptor(handle(command).fd())));
+        calls.put("quorum_fd_get", command -> printResult(descriptor(handle(command).fd())));
         calls.put("quorum_dispatch", command -> dispatch(handle(command)::dispatch, command.integer(2)));
         calls.put("quorum_wait", command -> await(handle(command)::dispatch, command.integer(2)));
-        calls.put("quorum_getquorate", command -> say("quorate=" + (handle(command).isQuorate() ? 1 : 0)));
-        calls.put("quorum_trackstart", command -> say(handle(command).trackStart(tracking(command.integer(2)))));
-        calls.put("quorum_trackstop", command -> say(handle(command).trackStop()));
+        calls.put("quorum_getquorate", command -> printResult("quorate=" + (handle(command).isQuorate() ? 1 : 0)));
+        calls.put("quorum_trackstart", command -> printResult(handle(command).trackStart(tracking(command.integer(2)))));
+        calls.put("quorum_trackstop", command -> printResult(handle(command).trackStop()));
     }
 
     /** Returns the tracking mode with these C flags. */
@@ -53,6 +53,6 @@ final class QuorumCalls extends Calls<Quorum> {
             }
         });
         opened(command, quorum);
-        say("type=" + (quorum.hasProvider() ? 1 : 0));
+        printResult("type=" + (quorum.hasProvider() ? 1 : 0));
     }
 }

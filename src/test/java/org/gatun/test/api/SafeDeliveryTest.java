@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.gatun.Delivery;
+import org.gatun.DeliveryGuarantee;
 import org.gatun.Gatun;
 import org.gatun.Group;
 import org.gatun.ipc.IpcEndpoint;
@@ -34,13 +34,13 @@ class SafeDeliveryTest {
     /** An MTU that lets tokens and membership messages pass, but not the test message. */
     private static final int MTU = 700;
     /** Number of retransmissions to wait for. Each takes a few token rotations. */
-    private static final int TIMES_SENT_AGAIN = 3;
+    private static final int MIN_RETRANSMITS = 3;
     /** Raises fail_recv_const, or node 3 would soon leave the ring because it receives nothing. */
     private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.with(List.of("fail_recv_const: 1000000"));
 
     private static List<String> call(final ApiProcess process, final String command) {
-        process.tell(command);
-        return process.answer(command);
+        process.send(command);
+        return process.readResponse(command);
     }
 
     private static void join(final ApiProcess process) {
@@ -49,15 +49,15 @@ class SafeDeliveryTest {
         call(process, "cpg_wait a 1");
     }
 
-    private static long sentAgain(final Cluster cluster) {
+    private static long retransmitCount(final Cluster cluster) {
         return cluster.engines().stream()
             .mapToLong(engine ->
             Long.parseLong(engine.run("corosync-cmapctl", "-m", "stats", "-g", "stats.srp.mcast_retx")
             .orThrow().output().replaceFirst(".* = ", "").strip())).sum();
     }
 
-    private static void awaitRequests(final Cluster cluster, final long before) {
-        Await.until("node 3 asks for it", STEP, () -> sentAgain(cluster) - before < TIMES_SENT_AGAIN
+    private static void awaitRetransmits(final Cluster cluster, final long before) {
+        Await.until("node 3 asks for it", STEP, () -> retransmitCount(cluster) - before < MIN_RETRANSMITS
             ? Optional.of("not yet") : Optional.empty(), cluster::diagnosis);
     }
 
@@ -67,7 +67,7 @@ class SafeDeliveryTest {
 
     @ParameterizedTest
     @CsvSource({"GGG, true", "DGD, true", "GCG, false"})
-    void shouldWaitForAllNodesWhereAllAreGatuns(final String mix, final boolean safe) {
+    void shouldDelaySafeDeliveryOnlyWhenAllNodesRunGatun(final String mix, final boolean safe) {
         try (Cluster cluster = new Cluster(new Mix(mix), SETTINGS, 84).start();
             ApiProcess one = new ApiProcess(Library.C, cluster.engine(1), false);
             ApiProcess two = new ApiProcess(Library.C, cluster.engine(2), false)) {
@@ -78,13 +78,13 @@ class SafeDeliveryTest {
             call(one, "cpg_wait a 1");
             cluster.network().setFaults(1, 3, faults -> faults.withMtu(MTU));
             cluster.network().setFaults(2, 3, faults -> faults.withMtu(MTU));
-            final long before = sentAgain(cluster);
+            final long before = retransmitCount(cluster);
             assertEquals(List.of("1"), call(one, "cpg_mcast_joined a 3 @1000"));
-            awaitRequests(cluster, before);
+            awaitRetransmits(cluster, before);
             for (final ApiProcess process : List.of(one, two)) {
-                final List<String> answer = call(process, "cpg_dispatch a 4");
+                final List<String> response = call(process, "cpg_dispatch a 4");
                 assertEquals(safe ? CsError.TRY_AGAIN : CsError.OK,
-                    CsError.of(Integer.parseInt(answer.getLast().replaceFirst(" .*", ""))), answer::toString);
+                    CsError.of(Integer.parseInt(response.getLast().replaceFirst(" .*", ""))), response::toString);
             }
             cluster.network().heal();
             if (safe) {
@@ -97,20 +97,20 @@ class SafeDeliveryTest {
 
     /** Runs the same scenario through the {@link org.gatun} API. */
     @Test
-    void shouldWaitForAllNodesInJava() {
+    void shouldDelaySafeDeliveryThroughJavaApi() {
         final List<Integer> lengths = Collections.synchronizedList(new ArrayList<>());
         try (Cluster cluster = new Cluster(new Mix("GGG"), SETTINGS, 85).start();
             HostThread host = new HostThread(cluster.engine(1).host())) {
             host.call(() -> {
                 try (Gatun gatun = Gatun.builder().endpoint(IpcEndpoint.abstractNames()).connect();
-                    Group group = gatun.join("group", Delivery.SAFE, (from, message) ->
+                    Group group = gatun.join("group", DeliveryGuarantee.SAFE, (from, message) ->
                         lengths.add(message.remaining()))) {
-                    assertEquals(Delivery.SAFE, group.delivery());
+                    assertEquals(DeliveryGuarantee.SAFE, group.deliveryGuarantee());
                     cluster.network().setFaults(1, 3, faults -> faults.withMtu(MTU));
                     cluster.network().setFaults(2, 3, faults -> faults.withMtu(MTU));
-                    final long before = sentAgain(cluster);
+                    final long before = retransmitCount(cluster);
                     group.send(new byte[1000]);
-                    awaitRequests(cluster, before);
+                    awaitRetransmits(cluster, before);
                     assertEquals(List.of(), lengths);
                     cluster.network().heal();
                     Await.until("the message", STEP, () -> lengths.isEmpty()

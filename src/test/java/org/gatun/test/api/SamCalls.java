@@ -17,55 +17,55 @@ import org.gatun.natives.linux.Signals;
  * The API driver's commands for libsam. A restarted C program resumes after {@code sam_register}. To do the same, this
  * driver saves its registration parameters in a file.
  */
-final class SamCalls extends Calls<Sam> {
-    private static final long PATIENCE_S = 10;
-    private static final int ASKED_COUNTED = 2;
+final class SamCalls extends LibraryCalls<Sam> {
+    private static final long TIMEOUT_S = 10;
+    private static final int EXPECTED_HEALTH_CHECKS = 2;
 
-    private final Path note;
-    private final CountDownLatch asked = new CountDownLatch(ASKED_COUNTED);
-    private volatile boolean isSick;
+    private final Path registrationFile;
+    private final CountDownLatch healthChecks = new CountDownLatch(EXPECTED_HEALTH_CHECKS);
+    private volatile boolean isUnhealthy;
     private String settings;
     private Sam sam;
 
     /**
      * Creates the commands.
      *
-     * @param note the file that records the registration, or {@code null} if this program is not supervised
+     * @param registrationFile the file that records the registration, or {@code null} if this program is not supervised
      */
-    SamCalls(final Path note) {
-        this.note = note;
+    SamCalls(final Path registrationFile) {
+        this.registrationFile = registrationFile;
         calls.put("sam_initialize", command -> initialize(command.integer(1), command.integer(2)));
         calls.put("sam_finalize", command -> {
             sam().close();
-            say(CsError.OK);
+            printResult(CsError.OK);
         });
         calls.put("sam_register", command -> register());
         calls.put("sam_start", command -> done(sam()::start));
         calls.put("sam_stop", command -> done(sam()::stop));
         calls.put("sam_hc_send", command -> done(sam()::sendHealth));
         calls.put("sam_hc_callback_register", command -> done(() -> sam().onHealthCheck(() -> {
-            asked.countDown();
-            return !isSick;
+            healthChecks.countDown();
+            return !isUnhealthy;
         })));
-        calls.put("sam_asked", command -> awaitQuestions());
+        calls.put("sam_asked", command -> awaitHealthChecks());
         // Only libsam leaves responses unread.
-        calls.put("sam_answered", command -> say(CsError.OK));
+        calls.put("sam_answered", command -> printResult(CsError.OK));
         calls.put("sam_sick", command -> {
-            isSick = true;
-            say(CsError.OK);
+            isUnhealthy = true;
+            printResult(CsError.OK);
         });
         calls.put("sam_stubborn", command -> {
             Signals.handle("TERM", signal -> {
                 System.out.println("  warned");
                 System.out.flush();
             });
-            say(CsError.OK);
+            printResult(CsError.OK);
         });
         calls.put("sam_warn_signal_set", command -> done(() -> sam().setWarnSignal(command.integer(1))));
-        calls.put("sam_data_getsize", command -> say("size=" + sam().dataSize()));
+        calls.put("sam_data_getsize", command -> printResult("size=" + sam().dataSize()));
         calls.put("sam_data_store",
             command -> done(() -> sam().store(command.count() > 1 ? command.bytes(1) : new byte[0])));
-        calls.put("sam_data_restore", command -> say("data=" + words(sam().restore())));
+        calls.put("sam_data_restore", command -> printResult("data=" + words(sam().restore())));
         // The process may exit before it can report success, so print nothing.
         calls.put("sam_mark_failed", command -> sam().markFailed());
         calls.put("exit", command -> System.exit(command.integer(1)));
@@ -78,7 +78,7 @@ final class SamCalls extends Calls<Sam> {
 
     private static void done(final Action action) throws CsException {
         action.run();
-        say(CsError.OK);
+        printResult(CsError.OK);
     }
 
     private Sam sam() throws CsException {
@@ -91,28 +91,28 @@ final class SamCalls extends Calls<Sam> {
     private void initialize(final int intervalMs, final int policy) throws CsException {
         sam = Sam.open(intervalMs, SamPolicy.of(policy));
         settings = intervalMs + " " + policy;
-        say(CsError.OK);
+        printResult(CsError.OK);
     }
 
     private void register() throws CsException {
         final int instance = sam().register();
         try {
-            Files.writeString(note, settings, StandardCharsets.UTF_8);
+            Files.writeString(registrationFile, settings, StandardCharsets.UTF_8);
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-        say("instance=" + instance);
+        printResult("instance=" + instance);
     }
 
     /** Returns whether this program registered before and has been restarted. */
-    boolean isAgain() {
-        return note != null && Files.exists(note);
+    boolean isRestarted() {
+        return registrationFile != null && Files.exists(registrationFile);
     }
 
     /** Repeats the saved registration after a restart, and prints the result. */
-    void registerAgain() throws CsException {
+    void reregister() throws CsException {
         try {
-            settings = Files.readString(note, StandardCharsets.UTF_8);
+            settings = Files.readString(registrationFile, StandardCharsets.UTF_8);
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -121,9 +121,9 @@ final class SamCalls extends Calls<Sam> {
         register();
     }
 
-    private void awaitQuestions() {
+    private void awaitHealthChecks() {
         try {
-            say(asked.await(PATIENCE_S, TimeUnit.SECONDS) ? "" + ASKED_COUNTED : "gave up: ");
+            printResult(healthChecks.await(TIMEOUT_S, TimeUnit.SECONDS) ? "" + EXPECTED_HEALTH_CHECKS : "gave up: ");
         } catch (final InterruptedException e) {
             throw new IllegalStateException(e);
         }

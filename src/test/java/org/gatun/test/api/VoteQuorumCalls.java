@@ -13,7 +13,7 @@ import org.gatun.ipc.message.RingId;
 /**
  * The API driver's commands for libvotequorum. A quorum device poll uses the ring id from the last nodelist callback.
  */
-final class VoteQuorumCalls extends Calls<VoteQuorum> {
+final class VoteQuorumCalls extends LibraryCalls<VoteQuorum> {
     private static final RingId STALE = new RingId(1, 1);
 
     private RingId ring = RingId.NONE;
@@ -21,26 +21,26 @@ final class VoteQuorumCalls extends Calls<VoteQuorum> {
     VoteQuorumCalls() {
         calls.put("votequorum_initialize", this::open);
         calls.put("votequorum_finalize", this::close);
-        calls.put("votequorum_fd_get", command -> say(descriptor(handle(command).fd())));
+        calls.put("votequorum_fd_get", command -> printResult(descriptor(handle(command).fd())));
         calls.put("votequorum_dispatch", command -> dispatch(handle(command)::dispatch, command.integer(2)));
         calls.put("votequorum_wait", command -> await(handle(command)::dispatch, command.integer(2)));
-        calls.put("votequorum_getinfo", command -> say(words(handle(command).info(command.integer(2)))));
-        calls.put("votequorum_setexpected", command -> say(handle(command).setExpectedVotes(command.integer(2))));
+        calls.put("votequorum_getinfo", command -> printResult(words(handle(command).info(command.integer(2)))));
+        calls.put("votequorum_setexpected", command -> printResult(handle(command).setExpectedVotes(command.integer(2))));
         calls.put("votequorum_setvotes",
-            command -> say(handle(command).setVotes(command.integer(2), command.integer(3))));
+            command -> printResult(handle(command).setVotes(command.integer(2), command.integer(3))));
         calls.put("votequorum_trackstart",
-            command -> say(handle(command).trackStart(QuorumCalls.tracking(command.integer(3)), command.number(2))));
-        calls.put("votequorum_trackstop", command -> say(handle(command).trackStop()));
-        calls.put("votequorum_qdevice_register", command -> say(handle(command).qdeviceRegister(command.text(2))));
-        calls.put("votequorum_qdevice_unregister", command -> say(handle(command).qdeviceUnregister(command.text(2))));
+            command -> printResult(handle(command).trackStart(QuorumCalls.tracking(command.integer(3)), command.number(2))));
+        calls.put("votequorum_trackstop", command -> printResult(handle(command).trackStop()));
+        calls.put("votequorum_qdevice_register", command -> printResult(handle(command).qdeviceRegister(command.text(2))));
+        calls.put("votequorum_qdevice_unregister", command -> printResult(handle(command).qdeviceUnregister(command.text(2))));
         calls.put("votequorum_qdevice_update",
-            command -> say(handle(command).qdeviceUpdate(command.text(2), command.text(3))));
+            command -> printResult(handle(command).qdeviceUpdate(command.text(2), command.text(3))));
         calls.put("votequorum_qdevice_poll",
-            command -> say(handle(command).qdevicePoll(command.text(2), command.number(3) != 0, ring)));
+            command -> printResult(handle(command).qdevicePoll(command.text(2), command.number(3) != 0, ring)));
         calls.put("votequorum_qdevice_poll_stale",
-            command -> say(handle(command).qdevicePoll(command.text(2), command.number(3) != 0, STALE)));
+            command -> printResult(handle(command).qdevicePoll(command.text(2), command.number(3) != 0, STALE)));
         calls.put("votequorum_qdevice_master_wins",
-            command -> say(handle(command).qdeviceMasterWins(command.text(2), command.number(3) != 0)));
+            command -> printResult(handle(command).qdeviceMasterWins(command.text(2), command.number(3) != 0)));
     }
 
     private static String words(final VoteQuorumInfo info) {
@@ -75,6 +75,6 @@ final class VoteQuorumCalls extends Calls<VoteQuorum> {
                     + Integer.toUnsignedString(votes));
             }
         }));
-        say(CsError.OK);
+        printResult(CsError.OK);
     }
 }

@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.gatun.test.engines.Await;
-import org.gatun.test.engines.CFlaw;
+import org.gatun.test.engines.KnownCorosyncCrash;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.EngineKind;
-import org.gatun.test.engines.HastyRecoveries;
+import org.gatun.test.engines.PrematureRecoveries;
 import org.gatun.test.engines.Observer;
-import org.gatun.test.engines.UntoldDepartures;
-import org.gatun.test.evs.ToldByEngine;
+import org.gatun.test.engines.UnreportedDepartures;
+import org.gatun.test.evs.EngineExemptions;
 import org.gatun.test.hosts.SmallDisk;
 
 /**
@@ -32,8 +32,8 @@ final class ChaosRing implements AutoCloseable {
     private static final int SHARED_MEMORY_KIB = 96 * 1024;
     private static final int STATE_KIB = 64;
     private static final String SMALL_HEAP = "-Xms20m -Xmx20m -Xmn12m";
-    private static final Duration SETTLING = Duration.ofSeconds(40);
-    private static final Duration END = Duration.ofSeconds(5);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
     private static final int LAST_MESSAGES = 50;
     /** The message that C corosync logs when it exits because it cannot store the ring id. */
     private static final String NO_RING_ID = "Couldn't store new ring id";
@@ -46,13 +46,13 @@ final class ChaosRing implements AutoCloseable {
     private final List<SmallDisk> states = new ArrayList<>();
     private final List<Observer> observers = new ArrayList<>();
     /** The engine incarnation in which each observer was started. */
-    private final Map<Observer, Integer> lives = new HashMap<>();
-    private final Map<Integer, Integer> ends = new HashMap<>();
+    private final Map<Observer, Integer> observerIncarnations = new HashMap<>();
+    private final Map<Integer, Integer> exitCounts = new HashMap<>();
     private final List<Process> busy = new ArrayList<>();
     private final Set<Integer> down = new TreeSet<>();
     private final Set<Integer> paused = new TreeSet<>();
     /** Nodes whose state directory has been full during their engine's current incarnation. */
-    private final Set<Integer> withoutRoom = new HashSet<>();
+    private final Set<Integer> stateDiskFull = new HashSet<>();
 
     ChaosRing(final ChaosPlan plan, final Path recordings, final boolean debug, final ChaosSummary summary) {
         this.plan = plan;
@@ -66,9 +66,9 @@ final class ChaosRing implements AutoCloseable {
                 states.add(new SmallDisk(directory.resolve("state"), STATE_KIB));
                 engine.setSharedMemory(memories.getLast().directory());
                 if (engine.kind() == EngineKind.COROSYNC) {
-                    engine.editConfiguration(text -> text.replace(HastyRecoveries.NOT_LOGGED, HastyRecoveries.LOGGED));
+                    engine.editConfiguration(text -> text.replace(PrematureRecoveries.DEBUG_OFF, PrematureRecoveries.TOTEM_DEBUG_ON));
                 }
-                engine.setVmOptions(plan.smallHeaps().contains(engine.nodeId()) ? SMALL_HEAP : "");
+                engine.setJvmOptions(plan.smallHeaps().contains(engine.nodeId()) ? SMALL_HEAP : "");
             }
             cluster.start();
             plan.mix().nodeIds().forEach(this::observe);
@@ -103,35 +103,35 @@ final class ChaosRing implements AutoCloseable {
         final Observer observer = new Observer(cluster.engine(node), recordings, GROUP, cluster::diagnosis);
         observer.offer("load " + plan.rate() + " 12 " + plan.largest());
         observers.add(observer);
-        lives.put(observer, life(node));
+        observerIncarnations.put(observer, incarnation(node));
     }
 
     void kill(final int node) {
         cluster.engine(node).kill();
-        ended(node);
+        recordExit(node);
     }
 
     /** Shuts an engine down gracefully. */
     void stop(final int node) {
         resume(node);
         cluster.engine(node).stop();
-        ended(node);
+        recordExit(node);
     }
 
-    private void ended(final int node) {
+    private void recordExit(final int node) {
         paused.remove(node);
         down.add(node);
-        ends.merge(node, 1, Integer::sum);
+        exitCounts.merge(node, 1, Integer::sum);
     }
 
-    private int life(final int node) {
-        return ends.getOrDefault(node, 0);
+    private int incarnation(final int node) {
+        return exitCounts.getOrDefault(node, 0);
     }
 
     void start(final int node) {
         down.remove(node);
-        withoutRoom.remove(node);
-        noteRoom(node);
+        stateDiskFull.remove(node);
+        recordDiskFull(node);
         cluster.engine(node).start();
         observe(node);
     }
@@ -154,12 +154,12 @@ final class ChaosRing implements AutoCloseable {
     /** Fills one of the node's file systems. */
     void fill(final int node, final SmallDisk disk) {
         disk.fill();
-        noteRoom(node);
+        recordDiskFull(node);
     }
 
-    private void noteRoom(final int node) {
+    private void recordDiskFull(final int node) {
         if (state(node).isFull()) {
-            withoutRoom.add(node);
+            stateDiskFull.add(node);
         }
     }
 
@@ -179,43 +179,43 @@ final class ChaosRing implements AutoCloseable {
     /** Fails if an engine has exited without a known reason, or a client has exited while its engine is running. */
     void check() {
         for (final Observer observer : observers) {
-            observer.lastWord().filter(word -> !isExcused(observer, word)).ifPresent(word -> {
-                throw new AssertionError(observer + ": " + word + "\n" + cluster.diagnosis());
+            observer.exitReport().filter(lastLine -> !isExcused(observer, lastLine)).ifPresent(lastLine -> {
+                throw new AssertionError(observer + ": " + lastLine + "\n" + cluster.diagnosis());
             });
         }
         for (final Engine engine : cluster.engines()) {
             final int node = engine.nodeId();
             if (isUp(node) && !engine.isRunning()) {
-                summary.ended(reasonToEnd(engine).orElseThrow(
+                summary.recordExit(exitReason(engine).orElseThrow(
                     () -> new AssertionError(engine + " ended by itself, status " + engine.exitStatus()
                     + "\n" + cluster.diagnosis())));
                 engine.kill();
-                ended(node);
+                recordExit(node);
             }
         }
     }
 
-    private Optional<String> reasonToEnd(final Engine engine) {
-        if (withoutRoom.contains(engine.nodeId())
+    private Optional<String> exitReason(final Engine engine) {
+        if (stateDiskFull.contains(engine.nodeId())
             && engine.logOfLastRun().stream().anyMatch(line -> line.contains(NO_RING_ID))) {
             return Optional.of(engine.kind() + " without room for its ring id");
         }
-        return CFlaw.thatEnded(engine).map(flaw -> engine.kind() + " by " + flaw);
+        return KnownCorosyncCrash.thatCrashed(engine).map(bug -> engine.kind() + " by " + bug);
     }
 
     /**
      * Returns whether a client's last message is acceptable: it could not connect, or the engine incarnation that it
      * connected to has exited.
      */
-    private boolean isExcused(final Observer observer, final String word) {
+    private boolean isExcused(final Observer observer, final String lastLine) {
         final int node = observer.engine().nodeId();
-        return word.startsWith("gone ")
-            && (word.contains("_initialize ") || !lives.get(observer).equals(life(node)) || endsSoon(node));
+        return lastLine.startsWith("gone ")
+            && (lastLine.contains("_initialize ") || !observerIncarnations.get(observer).equals(incarnation(node)) || exitsSoon(node));
     }
 
     /** Returns whether the engine is down or exits shortly, since a client may notice the exit first. */
-    private boolean endsSoon(final int node) {
-        return !isUp(node) || cluster.engine(node).awaitEnd(END);
+    private boolean exitsSoon(final int node) {
+        return !isUp(node) || cluster.engine(node).awaitExit(EXIT_TIMEOUT);
     }
 
     /**
@@ -234,18 +234,18 @@ final class ChaosRing implements AutoCloseable {
             Set.copyOf(down).forEach(this::start);
             return cluster.ringProblem(plan.mix().nodeIds());
         }, cluster::diagnosis);
-        Await.until("observers everywhere, and nothing under way", SETTLING, () -> {
+        Await.until("observers everywhere, and nothing under way", SETTLE_TIMEOUT, () -> {
             check();
             replaceEnded();
             return problem(0);
         }, cluster::diagnosis);
         // A new view makes all observers count messages from the same point.
         observe(plan.mix().size());
-        Await.until("one more observer", SETTLING, () -> problem(0), cluster::diagnosis);
+        Await.until("one more observer", SETTLE_TIMEOUT, () -> problem(0), cluster::diagnosis);
         live().forEach(observer -> observer.command("load 0 12 12"));
-        Await.until("nothing under way", SETTLING, () -> problem(0), cluster::diagnosis);
+        Await.until("nothing under way", SETTLE_TIMEOUT, () -> problem(0), cluster::diagnosis);
         live().forEach(observer -> observer.command("burst " + LAST_MESSAGES + " 12 " + plan.largest()));
-        Await.until("the last messages everywhere", SETTLING, () -> problem((long) LAST_MESSAGES * live().size()),
+        Await.until("the last messages everywhere", SETTLE_TIMEOUT, () -> problem((long) LAST_MESSAGES * live().size()),
             cluster::diagnosis);
         check();
         live().forEach(Observer::settle);
@@ -253,8 +253,8 @@ final class ChaosRing implements AutoCloseable {
     }
 
     /** Returns which engines are Gatun, and the rings in which a C engine gave its clients incomplete information. */
-    ToldByEngine told() {
-        final Map<Integer, Set<String>> untold = new HashMap<>();
+    EngineExemptions exemptions() {
+        final Map<Integer, Set<String>> unreported = new HashMap<>();
         final Map<Integer, Set<String>> incomplete = new HashMap<>();
         final Set<Integer> gatun = new HashSet<>();
         for (final Engine engine : cluster.engines()) {
@@ -262,11 +262,11 @@ final class ChaosRing implements AutoCloseable {
                 gatun.add(engine.nodeId());
             } else {
                 final List<String> log = engine.log();
-                untold.put(engine.nodeId(), UntoldDepartures.in(log));
-                incomplete.put(engine.nodeId(), HastyRecoveries.in(log));
+                unreported.put(engine.nodeId(), UnreportedDepartures.in(log));
+                incomplete.put(engine.nodeId(), PrematureRecoveries.in(log));
             }
         }
-        return new ToldByEngine(untold, incomplete, gatun);
+        return new EngineExemptions(unreported, incomplete, gatun);
     }
 
     private List<Observer> live() {

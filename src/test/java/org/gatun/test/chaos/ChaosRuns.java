@@ -30,7 +30,7 @@ public final class ChaosRuns implements Runnable {
     public static void main(final String[] arguments) {
         final ChaosRuns runs = new ChaosRuns();
         final int status = new CommandLine(runs).execute(arguments);
-        System.exit(status != 0 ? status : runs.summary.isGood() ? 0 : 1);
+        System.exit(status != 0 ? status : runs.summary.allPassed() ? 0 : 1);
     }
 
     @Override

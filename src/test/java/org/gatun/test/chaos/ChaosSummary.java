@@ -7,20 +7,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.gatun.test.evs.Report;
-import org.gatun.test.evs.ToldByEngine;
+import org.gatun.test.evs.CheckReport;
+import org.gatun.test.evs.EngineExemptions;
 
 /** Accumulates the results of chaos runs. Not thread-safe. */
 final class ChaosSummary {
-    private final Report report = new Report();
+    private final CheckReport report = new CheckReport();
     private final Map<HostFault, Integer> faults = new EnumMap<>(HostFault.class);
-    private final Map<String, Integer> ends = new TreeMap<>();
+    private final Map<String, Integer> exits = new TreeMap<>();
     private final List<ChaosPlan> failed = new ArrayList<>();
     private int runs;
-    private int untold;
+    private int unreported;
     private int incomplete;
 
-    void begun(final ChaosPlan plan) {
+    void recordStart(final ChaosPlan plan) {
         runs++;
         plan.smallHeaps().forEach(node -> count(HostFault.SMALL_HEAP));
     }
@@ -30,13 +30,13 @@ final class ChaosSummary {
     }
 
     /** Counts an engine that exited on its own for a known, accepted reason. */
-    void ended(final String why) {
-        ends.merge(why, 1, Integer::sum);
+    void recordExit(final String reason) {
+        exits.merge(reason, 1, Integer::sum);
     }
 
     /** Counts the known bugs of C engines that affected their clients. These do not fail a run. */
-    void told(final ToldByEngine engines) {
-        untold += count(engines.untold());
+    void recordKnownBugs(final EngineExemptions engines) {
+        unreported += count(engines.unreported());
         incomplete += count(engines.incomplete());
     }
 
@@ -44,7 +44,7 @@ final class ChaosSummary {
         return rings.values().stream().mapToInt(Set::size).sum();
     }
 
-    void held(final Report held) {
+    void held(final CheckReport held) {
         report.add(held);
     }
 
@@ -52,12 +52,12 @@ final class ChaosSummary {
         failed.add(plan);
     }
 
-    boolean isGood() {
+    boolean allPassed() {
         return failed.isEmpty();
     }
 
     /** Returns the kinds of faults that have been injected. */
-    Set<HostFault> made() {
+    Set<HostFault> injectedFaults() {
         return faults.keySet();
     }
 
@@ -65,7 +65,7 @@ final class ChaosSummary {
     public String toString() {
         return ("%sfaults: %s%nengines that ended by themselves: %s%nrings with departures that a C corosync did not tell its clients of: %d%n"
             + "rings that a C corosync installed before it had all messages: %d%n%d runs, %d failed%s%n")
-            .formatted(report, list(faults), list(ends), untold, incomplete, runs, failed.size(),
+            .formatted(report, list(faults), list(exits), unreported, incomplete, runs, failed.size(),
             failed.stream().map(plan -> "\n  " + plan.command()).collect(Collectors.joining()));
     }
 

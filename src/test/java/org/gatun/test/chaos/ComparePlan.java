@@ -165,7 +165,7 @@ record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenM
 
     /** Returns whether the nodes that the episode never stops or kills have enough votes for quorum. */
     boolean survivorsHaveQuorum(final List<ScheduledFault> episode) {
-        final List<Integer> ended = episode.stream().filter(fault -> fault.kind().endsEngine())
+        final List<Integer> ended = episode.stream().filter(fault -> fault.kind().terminatesEngine())
             .map(fault -> fault.nodes().getFirst()).toList();
         final int total = votesOf(mixed.nodeIds());
         return total - votesOf(ended) >= (twoNode ? 1 : total / 2 + 1);

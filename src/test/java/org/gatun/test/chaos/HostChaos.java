@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Observer;
 import org.gatun.test.evs.Checker;
 import org.gatun.test.evs.ObservedTrace;
-import org.gatun.test.evs.Report;
-import org.gatun.test.evs.ToldByEngine;
+import org.gatun.test.evs.CheckReport;
+import org.gatun.test.evs.EngineExemptions;
 import org.gatun.test.hosts.Layout;
 import org.gatun.test.hosts.LinkFaults;
 import org.gatun.test.hosts.SmallDisk;
@@ -50,7 +50,7 @@ final class HostChaos {
     static void run(final ChaosPlan plan, final boolean debug, final ChaosSummary summary) {
         final HostChaos run = new HostChaos(plan, summary);
         final Path recordings = Layout.work("chaos-" + ProcessHandle.current().pid() + "-" + plan.seed());
-        summary.begun(plan);
+        summary.recordStart(plan);
         try {
             summary.held(run.run(recordings, debug));
             delete(recordings);
@@ -71,26 +71,26 @@ final class HostChaos {
         }
     }
 
-    private Report run(final Path recordings, final boolean debug) {
-        final ToldByEngine told;
-        try (ChaosRing made = new ChaosRing(plan, recordings, debug, summary)) {
-            ring = made;
+    private CheckReport run(final Path recordings, final boolean debug) {
+        final EngineExemptions exemptions;
+        try (ChaosRing newRing = new ChaosRing(plan, recordings, debug, summary)) {
+            ring = newRing;
             final long startNs = System.nanoTime();
             for (int step = 0; step < plan.steps(); step++) {
                 LockSupport.parkNanos((100 + random.nextInt(1_200)) * MS);
                 ring.check();
                 final long ms = (System.nanoTime() - startNs) / MS;
-                steps.add("%6d ms  %s".formatted(ms, strike()));
+                steps.add("%6d ms  %s".formatted(ms, injectRandomFault()));
             }
             LockSupport.parkNanos(random.nextInt(2_000) * MS);
             ring.check();
             steps.add("%6d ms  an end to all faults".formatted((System.nanoTime() - startNs) / MS));
             ring.settle();
-            told = made.told();
+            exemptions = newRing.exemptions();
         }
         try {
-            summary.told(told);
-            final Report report = Checker.check(ObservedTrace.read(recordings, "chaos", told));
+            summary.recordKnownBugs(exemptions);
+            final CheckReport report = Checker.check(ObservedTrace.read(recordings, "chaos", exemptions));
             report.requireHeld();
             return report;
         } catch (final IOException e) {
@@ -103,7 +103,7 @@ final class HostChaos {
     }
 
     /** Injects or removes one random fault, and returns a description of it. */
-    private String strike() {
+    private String injectRandomFault() {
         final int node = anyNode();
         return switch (random.nextInt(22)) {
             case 0, 1 -> disturb();

@@ -19,11 +19,11 @@ final class HostChaosTest {
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldKeepItsPromisesToClientsWhenHostsFail() {
+    void shouldKeepDeliveryGuaranteesUnderHostFaults() {
         final ChaosSummary summary = new ChaosSummary();
         for (final long seed : SEEDS) {
             HostChaos.run(ChaosPlan.of(seed, STEPS), false, summary);
         }
-        assertEquals(EnumSet.allOf(HostFault.class), summary.made());
+        assertEquals(EnumSet.allOf(HostFault.class), summary.injectedFaults());
     }
 }

@@ -147,7 +147,7 @@ final class RingRun {
         final RingProbe probe = probes.get(engine.nodeId() - 1);
         final long fromMs = startMs + fault.startMs();
         final long toMs = startMs + fault.endMs();
-        if (!fault.kind().endsEngine()) {
+        if (!fault.kind().terminatesEngine()) {
             final boolean pause = fault.kind() == ScheduledFault.Kind.PAUSE;
             return Math.max(at(fromMs, pause ? engine::pause : network::inject),
                 at(toMs, pause ? engine::resume : network::remove));

@@ -46,12 +46,12 @@ record ScheduledFault(Kind kind, List<Integer> nodes, List<Integer> peers, Direc
             this.unit = unit;
         }
 
-        boolean endsEngine() {
+        boolean terminatesEngine() {
             return this == KILL || this == STOP;
         }
 
         boolean affectsProcess() {
-            return this == PAUSE || endsEngine();
+            return this == PAUSE || terminatesEngine();
         }
     }
 
@@ -71,7 +71,7 @@ record ScheduledFault(Kind kind, List<Integer> nodes, List<Integer> peers, Direc
      * @param exclusionMs token timeout plus consensus timeout
      */
     List<Integer> suspects(final int nodeCount, final int exclusionMs) {
-        if (!kind.endsEngine() && (links != Links.ALL || durationMs < exclusionMs)) {
+        if (!kind.terminatesEngine() && (links != Links.ALL || durationMs < exclusionMs)) {
             return List.of();
         }
         final boolean singlePath = !kind.affectsProcess() && nodes.size() == 1 && peers.size() == 1;

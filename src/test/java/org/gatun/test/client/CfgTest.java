@@ -20,20 +20,20 @@ class CfgTest extends MixedRing {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTellATrackerWhetherItIsAskedOrNobodyAnswered(final EngineKind kind) throws Exception {
-        final List<String> asked = new ArrayList<>();
+    void shouldDistinguishShutdownRequestFromReplyTimeout(final EngineKind kind) throws Exception {
+        final List<String> callbacks = new ArrayList<>();
         try (Cmap cmap = open(node(kind), () -> Cmap.open(ENDPOINT, CmapMap.ICMAP));
             Cfg one = open(node(kind),
-                () -> Cfg.open(ENDPOINT, (shutdown, error) -> asked.add("one " + shutdown + " " + error)));
+                () -> Cfg.open(ENDPOINT, (shutdown, error) -> callbacks.add("one " + shutdown + " " + error)));
             Cfg two = open(node(kind),
-                () -> Cfg.open(ENDPOINT, (shutdown, error) -> asked.add("two " + shutdown + " " + error)))) {
+                () -> Cfg.open(ENDPOINT, (shutdown, error) -> callbacks.add("two " + shutdown + " " + error)))) {
             assertEquals(CsError.OK, cmap.set(TIMEOUT_KEY, CmapValue.ofU32(300)));
             assertEquals(CsError.OK, one.trackStart());
             assertEquals(CsError.OK, two.trackStart());
             assertEquals(CsError.BUSY, one.tryShutdown(CfgShutdown.REQUEST));
-            await("asked", two::dispatch, () -> asked.size() == 1);
-            await("told", one::dispatch, () -> asked.size() == 2);
-            assertEquals(List.of("two REQUEST OK", "one REQUEST TIMEOUT"), asked);
+            await("asked", two::dispatch, () -> callbacks.size() == 1);
+            await("told", one::dispatch, () -> callbacks.size() == 2);
+            assertEquals(List.of("two REQUEST OK", "one REQUEST TIMEOUT"), callbacks);
             assertEquals(CsError.OK, cmap.delete(TIMEOUT_KEY));
         }
     }

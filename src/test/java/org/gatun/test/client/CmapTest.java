@@ -20,7 +20,7 @@ class CmapTest extends MixedRing {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTellTrackersOfStatisticsThatConnectionsComeAndGo(final EngineKind kind) throws CsException {
+    void shouldNotifyStatsTrackersOfOpenedAndClosedConnections(final EngineKind kind) throws CsException {
         final List<String> changes = new ArrayList<>();
         try (Cmap stats = open(kind, CmapMap.STATS)) {
             stats.trackPrefix("stats.ipcs.", EnumSet.of(Cmap.Event.ADD, Cmap.Event.DELETE),

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.gatun.Delivery;
+import org.gatun.DeliveryGuarantee;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the {@link org.gatun} API against both engines, together with group members that use libcpg. */
 class GatunTest extends MixedRing {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
 
     private Gatun connect(final int nodeId) {
         return open(nodeId, () -> Gatun.builder().endpoint(ENDPOINT).connect());
@@ -56,12 +56,12 @@ class GatunTest extends MixedRing {
     }
 
     private void await(final String what, final Supplier<Object> expected, final Supplier<Object> found) {
-        Await.until(what, PATIENCE, () -> expected.get().equals(found.get()) ? Optional.empty()
+        Await.until(what, WAIT_TIMEOUT, () -> expected.get().equals(found.get()) ? Optional.empty()
             : Optional.of("expected " + expected.get() + "\nfound " + found.get()), cluster()::diagnosis);
     }
 
     /** A listener that records messages and views. */
-    private static class Told implements GroupListener {
+    private static class RecordingListener implements GroupListener {
         private final List<String> messages = Collections.synchronizedList(new ArrayList<>());
         private final List<View> views = Collections.synchronizedList(new ArrayList<>());
 
@@ -83,18 +83,18 @@ class GatunTest extends MixedRing {
         final Engine engine = cluster().engine(node(kind));
         final int peerNode = other(engine.nodeId());
         try (JavaProgram chat = new JavaProgram(engine, Chat.class, cluster()::diagnosis)) {
-            final String first = chat.await("now ", PATIENCE);
+            final String first = chat.await("now ", WAIT_TIMEOUT);
             final String self = first.substring("now [".length(), first.indexOf(']'));
             assertEquals("now [" + self + "], left []", first);
-            assertEquals(self + ": hello", chat.await(self, PATIENCE));
+            assertEquals(self + ": hello", chat.await(self, WAIT_TIMEOUT));
             final Recorder peer = cluster().record(peerNode, "chat");
             final String member = peerNode + "/" + peer.reports("ready ").getFirst().replaceAll(".*pid=", "");
             chat.await("now [" + (peerNode < engine.nodeId() ? member + ", " + self : self + ", " + member)
-                + "], left []", PATIENCE);
+                + "], left []", WAIT_TIMEOUT);
             peer.command("mark of a C program");
-            assertTrue(chat.await(member + ": ", PATIENCE).endsWith("of a C program"));
+            assertTrue(chat.await(member + ": ", WAIT_TIMEOUT).endsWith("of a C program"));
             peer.close();
-            chat.await("now [" + self + "], left [" + member + "]", PATIENCE);
+            chat.await("now [" + self + "], left [" + member + "]", WAIT_TIMEOUT);
         }
     }
 
@@ -102,8 +102,8 @@ class GatunTest extends MixedRing {
     @EnumSource
     void shouldKeepTheOrderOfManySenders(final EngineKind kind) {
         final int count = 2000;
-        final Told here = new Told();
-        final Told there = new Told();
+        final RecordingListener here = new RecordingListener();
+        final RecordingListener there = new RecordingListener();
         try (Gatun gatun1 = connect(node(kind)); Gatun gatun2 = connect(other(node(kind)));
             Group group1 = gatun1.join("many", here);
             Group group2 = gatun2.join("many", there)) {
@@ -116,7 +116,7 @@ class GatunTest extends MixedRing {
             Arrays.fill(large, (byte)7);
             group1.send(large);
             for (final Thread sender : senders) {
-                assertTrue(sender.join(PATIENCE));
+                assertTrue(sender.join(WAIT_TIMEOUT));
             }
             await("all messages", () -> 4 * count + 1, here.messages::size);
             await("all messages of the other", () -> List.copyOf(here.messages), () -> List.copyOf(there.messages));
@@ -130,10 +130,10 @@ class GatunTest extends MixedRing {
 
     @ParameterizedTest
     @EnumSource
-    void shouldFindTheNextEngine(final EngineKind kind) {
+    void shouldReconnectAfterEngineRestart(final EngineKind kind) {
         final Engine engine = cluster().engine(node(kind));
-        final Told here = new Told();
-        final Told there = new Told();
+        final RecordingListener here = new RecordingListener();
+        final RecordingListener there = new RecordingListener();
         final List<QuorumState> quorum = Collections.synchronizedList(new ArrayList<>());
         final List<String> keys = Collections.synchronizedList(new ArrayList<>());
         try (Gatun gatun = connect(engine.nodeId()); Gatun peer = connect(other(engine.nodeId()));
@@ -168,30 +168,30 @@ class GatunTest extends MixedRing {
     /** The node that leaves has no group member, so only quorum changes for the group. */
     @ParameterizedTest
     @EnumSource
-    void shouldTellAGroupOfQuorumAlone(final EngineKind kind) {
+    void shouldNotifyGroupWhenOnlyQuorumChanges(final EngineKind kind) {
         final int nodeId = node(kind);
         final Engine other = cluster().engine(other(nodeId));
-        final List<Boolean> told = Collections.synchronizedList(new ArrayList<>());
-        try (Gatun gatun = connect(nodeId); Group group = gatun.join("quorum", new Told() {
+        final List<Boolean> recorded = Collections.synchronizedList(new ArrayList<>());
+        try (Gatun gatun = connect(nodeId); Group group = gatun.join("quorum", new RecordingListener() {
             @Override
             public void onQuorum(final View view) {
-                told.add(view.isQuorate());
+                recorded.add(view.isQuorate());
             }
         })) {
             assertTrue(group.view().isQuorate());
             other.kill();
-            await("quorum is lost", () -> List.of(false), () -> List.copyOf(told));
+            await("quorum is lost", () -> List.of(false), () -> List.copyOf(recorded));
             other.start();
-            await("quorum is back", () -> List.of(false, true), () -> List.copyOf(told));
+            await("quorum is back", () -> List.of(false, true), () -> List.copyOf(recorded));
         }
         cluster().awaitRing(cluster().mix().nodeIds(), Cluster.FORMATION);
     }
 
     @Test
-    void shouldWaitOnceForAnEngineThatHangs() {
+    void shouldWaitOnlyOnceWhenClosingOnHungEngine() {
         final Engine engine = cluster().engine(1);
         final Gatun gatun = connect(1);
-        IntStream.range(0, 4).forEach(i -> gatun.join("hangs" + i, new Told()));
+        IntStream.range(0, 4).forEach(i -> gatun.join("hangs" + i, new RecordingListener()));
         engine.pause();
         final long beganNs = System.nanoTime();
         gatun.close();
@@ -213,22 +213,22 @@ class GatunTest extends MixedRing {
     }
 
     @Test
-    void shouldReleaseTheLockOfWhoeverDies() {
+    void shouldReleaseLockWhenHolderDies() {
         try (JavaProgram other = new JavaProgram(cluster().engine(2), Lock.class, cluster()::diagnosis)) {
             try (JavaProgram holder = new JavaProgram(cluster().engine(1), Lock.class, cluster()::diagnosis)) {
-                holder.await("lock ", PATIENCE);
+                holder.await("lock ", WAIT_TIMEOUT);
                 // The holder keeps the lock for a second, so it is killed while holding it.
             }
             try (JavaProgram next = new JavaProgram(cluster().engine(1), Lock.class, cluster()::diagnosis)) {
-                next.await("lock ", PATIENCE);
-                other.await("lock ", PATIENCE);
+                next.await("lock ", WAIT_TIMEOUT);
+                other.await("lock ", WAIT_TIMEOUT);
             }
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldCountTogether(final EngineKind kind) throws InterruptedException {
+    void shouldReplicateCounterAcrossNodes(final EngineKind kind) throws InterruptedException {
         final int count = 200;
         final int node1 = node(kind);
         final int node2 = other(node1);
@@ -242,7 +242,7 @@ class GatunTest extends MixedRing {
                 }
             })).toList();
             for (final Thread thread : threads) {
-                assertTrue(thread.join(PATIENCE));
+                assertTrue(thread.join(WAIT_TIMEOUT));
             }
             assertEquals("not a number: x", counter1.submit("x"));
             assertEquals("600", counter1.submit("0"));
@@ -254,11 +254,11 @@ class GatunTest extends MixedRing {
     @EnumSource
     void shouldCloseFromAnotherThread(final EngineKind kind) throws InterruptedException {
         try (Gatun gatun = connect(node(kind))) {
-            final Group group = gatun.join("close", new Told());
+            final Group group = gatun.join("close", new RecordingListener());
             final Thread closer = Thread.ofPlatform().start(group::close);
             group.awaitClosed();
             closer.join();
-            final Told again = new Told();
+            final RecordingListener again = new RecordingListener();
             gatun.join("close", again).send("the same name again");
             await("the message", () -> 1, again.messages::size);
         }
@@ -266,15 +266,15 @@ class GatunTest extends MixedRing {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTellVotesAndKeys(final EngineKind kind) {
+    void shouldReportVotesAndKeys(final EngineKind kind) {
         // Run everything on the host's thread, because key and vote queries connect from the calling thread.
         open(node(kind), () -> {
-            askForVotesAndKeys();
+            checkVotesAndKeys();
             return kind;
         });
     }
 
-    private void askForVotesAndKeys() {
+    private void checkVotesAndKeys() {
         final List<String> changes = Collections.synchronizedList(new ArrayList<>());
         try (Gatun gatun = Gatun.builder().endpoint(ENDPOINT).connect()) {
             assertEquals(new QuorumState(true, List.of(1, 2)), gatun.quorum().state());
@@ -295,9 +295,9 @@ class GatunTest extends MixedRing {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTellAndEndNodes(final EngineKind kind) {
+    void shouldReportAndShutDownNodes(final EngineKind kind) {
         final Engine engine = cluster().engine(node(kind));
-        final List<CfgShutdown> asked = Collections.synchronizedList(new ArrayList<>());
+        final List<CfgShutdown> requests = Collections.synchronizedList(new ArrayList<>());
         // Run everything on the host's thread, because node queries connect from the calling thread.
         open(engine.nodeId(), () -> {
             try (Gatun gatun = Gatun.builder().endpoint(ENDPOINT).connect()) {
@@ -308,15 +308,15 @@ class GatunTest extends MixedRing {
                 assertEquals(CsError.NOT_EXIST,
                     assertThrows(GatunException.class, () -> gatun.nodes().kill(9, "not there")).error());
                 gatun.nodes().reload();
-                final Watch watch = gatun.nodes().watchShutdown(how -> !asked.add(how));
+                final Watch watch = gatun.nodes().watchShutdown(how -> !requests.add(how));
                 assertFalse(gatun.nodes().shutDown(CfgShutdown.REQUEST));
                 watch.close();
                 assertTrue(gatun.nodes().shutDown(CfgShutdown.REQUEST));
             }
             return kind;
         });
-        assertEquals(List.of(CfgShutdown.REQUEST), asked);
-        assertTrue(engine.awaitEnd(PATIENCE));
+        assertEquals(List.of(CfgShutdown.REQUEST), requests);
+        assertTrue(engine.awaitExit(WAIT_TIMEOUT));
         engine.start();
         cluster().awaitRing(cluster().mix().nodeIds(), Cluster.FORMATION);
     }
@@ -325,15 +325,15 @@ class GatunTest extends MixedRing {
     @ParameterizedTest
     @EnumSource
     void shouldDeliverSafeMessagesAsAgreedOnes(final EngineKind kind) {
-        final Told told = new Told();
-        final Delivery delivery = open(node(kind), () -> {
+        final RecordingListener recorded = new RecordingListener();
+        final DeliveryGuarantee delivery = open(node(kind), () -> {
             try (Gatun gatun = Gatun.builder().endpoint(ENDPOINT).connect();
-                Group group = gatun.join("safe", Delivery.SAFE, told)) {
+                Group group = gatun.join("safe", DeliveryGuarantee.SAFE, recorded)) {
                 group.send("a");
-                await("the message", () -> 1, told.messages::size);
-                return group.delivery();
+                await("the message", () -> 1, recorded.messages::size);
+                return group.deliveryGuarantee();
             }
         });
-        assertEquals(Delivery.AGREED, delivery);
+        assertEquals(DeliveryGuarantee.AGREED, delivery);
     }
 }

@@ -31,7 +31,7 @@ final class SamProgram {
     private static final InputStream INPUT = new FileInputStream(FileDescriptor.in);
 
     private final Sam sam;
-    private boolean isAsked;
+    private boolean wasChecked;
 
     private SamProgram(final Sam sam) {
         this.sam = sam;
@@ -44,7 +44,7 @@ final class SamProgram {
         }
         program.register();
         for (String line = readLine(); line != null; line = readLine()) {
-            program.obey(line);
+            program.execute(line);
         }
     }
 
@@ -80,15 +80,15 @@ final class SamProgram {
         }
     }
 
-    private boolean isWell() {
-        if (!isAsked) {
-            isAsked = true;
+    private boolean isHealthy() {
+        if (!wasChecked) {
+            wasChecked = true;
             System.out.println("healthy");
         }
         return true;
     }
 
-    private void storeAgainAndAgain() {
+    private void storeRepeatedly() {
         try {
             while (true) {
                 sam.store(new byte[1]);
@@ -99,7 +99,7 @@ final class SamProgram {
         }
     }
 
-    private void obey(final String line) {
+    private void execute(final String line) {
         final String[] words = line.split(" ", 2);
         CsError error = CsError.OK;
         try {
@@ -107,8 +107,8 @@ final class SamProgram {
                 case "start" -> sam.start();
                 case "stop" -> sam.stop();
                 case "hc" -> sam.sendHealth();
-                case "callback" -> sam.onHealthCheck(this::isWell);
-                case "store" -> Thread.ofPlatform().daemon().start(this::storeAgainAndAgain);
+                case "callback" -> sam.onHealthCheck(this::isHealthy);
+                case "store" -> Thread.ofPlatform().daemon().start(this::storeRepeatedly);
                 case "stubborn" -> Signals.handle("TERM", signal -> System.out.println("warned"));
                 case "exit" -> System.exit(Integer.parseInt(words[1]));
                 default -> { }

@@ -34,7 +34,7 @@ class SamTest extends MixedRing {
     /** An interval long enough for a healthy program to send its health check on a loaded machine. */
     private static final int LONG_MS = 2000;
     private static final int SHORT_MS = 500;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
 
     private SupervisedProgram run(final EngineKind engine, final int intervalMs, final int policy) {
         return new SupervisedProgram(cluster().engine(node(engine)), intervalMs, policy);
@@ -50,17 +50,17 @@ class SamTest extends MixedRing {
      * @return the value of {@code last_updated}, or "" if there is none
      */
     private String awaitKeys(final SupervisedProgram program, final Cmap cmap, final Map<String, String> expected) {
-        final String[] heard = new String[1];
-        Await.until("keys " + expected, PATIENCE, () -> {
+        final String[] lastUpdated = new String[1];
+        Await.until("keys " + expected, WAIT_TIMEOUT, () -> {
             try {
                 final Map<String, String> keys = program.keys(cmap);
-                heard[0] = Optional.ofNullable(keys.remove("last_updated")).orElse("");
+                lastUpdated[0] = Optional.ofNullable(keys.remove("last_updated")).orElse("");
                 return keys.equals(expected) ? Optional.empty() : Optional.of("keys " + keys);
             } catch (final CsException e) {
                 return Optional.of(e.getMessage());
             }
         }, cluster()::diagnosis);
-        return heard[0];
+        return lastUpdated[0];
     }
 
     private static Map<String, String> keys(final String recovery, final int intervalMs, final String state) {
@@ -69,7 +69,7 @@ class SamTest extends MixedRing {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTellWhenAProgramWasLastHeardOf(final EngineKind engine) {
+    void shouldPublishTimeOfLastHealthCheck(final EngineKind engine) {
         try (Cmap cmap = cmap(engine); SupervisedProgram program = run(engine, LONG_MS, RESTART | CMAP)) {
             program.expect("registered 1 instance=1");
             assertEquals("", awaitKeys(program, cmap, keys("restart", LONG_MS, "stopped")));
@@ -80,25 +80,25 @@ class SamTest extends MixedRing {
             final long stopped = Long.parseLong(awaitKeys(program, cmap, keys("restart", LONG_MS, "stopped")));
             assertTrue(started < stopped && stopped <= System.nanoTime(),
                 "started=" + started + ", stopped=" + stopped);
-            program.tell("exit 5");
-            assertEquals(5, program.awaitEnd());
+            program.send("exit 5");
+            assertEquals(5, program.awaitExit());
             assertEquals("", awaitKeys(program, cmap, Map.of()));
         }
     }
 
     @Test
-    void shouldEndAProgramThatStoresWithoutHealthChecks() {
+    void shouldTerminateProgramThatStoresWithoutHealthChecks() {
         try (SupervisedProgram program = run(EngineKind.GATUN, SHORT_MS, QUIT)) {
             program.expect("registered 1 instance=1");
             program.call("store");
             program.call("start");
-            assertEquals(143, program.awaitEnd());
+            assertEquals(143, program.awaitExit());
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldKillWhoeverGoesOnWithoutQuorum(final EngineKind engine) {
+    void shouldKillProgramThatKeepsRunningWithoutQuorum(final EngineKind engine) {
         final int other = 3 - node(engine);
         try (SupervisedProgram program = run(engine, LONG_MS, QUIT | QUORUM)) {
             program.expect("registered 1 instance=1");
@@ -108,7 +108,7 @@ class SamTest extends MixedRing {
             program.expect("healthy");
             cluster().engine(other).kill();
             program.expect("warned");
-            assertEquals(137, program.awaitEnd());
+            assertEquals(137, program.awaitExit());
         }
         cluster().engine(other).start();
         cluster().awaitRing(List.of(1, 2), Cluster.FORMATION);
@@ -116,7 +116,7 @@ class SamTest extends MixedRing {
 
     @ParameterizedTest
     @EnumSource
-    void shouldLeaveNothingOfAProgramThatEndsWhileItWaitsForQuorum(final EngineKind kind) {
+    void shouldCleanUpWhenProgramExitsWhileWaitingForQuorum(final EngineKind kind) {
         final Engine engine = cluster().engine(node(kind));
         final Engine other = cluster().engine(3 - node(kind));
         final int policy = RESTART | QUORUM | CMAP;
@@ -125,22 +125,22 @@ class SamTest extends MixedRing {
         try (Cmap cmap = cmap(kind);
             SupervisedProgram killed = run(kind, SHORT_MS, policy);
             SupervisedProgram terminated = run(kind, SHORT_MS, policy);
-            SupervisedProgram bereft = run(kind, SHORT_MS, policy)) {
-            for (final SupervisedProgram program : List.of(killed, terminated, bereft)) {
+            SupervisedProgram engineLost = run(kind, SHORT_MS, policy)) {
+            for (final SupervisedProgram program : List.of(killed, terminated, engineLost)) {
                 program.expect("registered 1 instance=1");
-                program.tell("start");
+                program.send("start");
                 awaitKeys(program, cmap, keys("restart", SHORT_MS, "waiting for quorum"));
             }
             killed.killProgram();
-            assertEquals(137, killed.awaitEnd());
+            assertEquals(137, killed.awaitExit());
             awaitKeys(killed, cmap, Map.of());
             terminated.terminate();
-            assertEquals(143, terminated.awaitEnd());
+            assertEquals(143, terminated.awaitExit());
             awaitKeys(terminated, cmap, Map.of());
             engine.kill();
-            bereft.expect("start 2");
-            bereft.tell("exit 7");
-            assertEquals(7, bereft.awaitEnd());
+            engineLost.expect("start 2");
+            engineLost.send("exit 7");
+            assertEquals(7, engineLost.awaitExit());
         }
         engine.start();
         other.start();
@@ -149,27 +149,27 @@ class SamTest extends MixedRing {
 
     @ParameterizedTest
     @EnumSource
-    void shouldEndItsProgramWhenItIsEnded(final EngineKind engine) {
+    void shouldTerminateProgramWhenSupervisorIsTerminated(final EngineKind engine) {
         try (Cmap cmap = cmap(engine);
-            SupervisedProgram willing = run(engine, 0, RESTART | CMAP);
+            SupervisedProgram cooperative = run(engine, 0, RESTART | CMAP);
             SupervisedProgram stubborn = run(engine, LONG_MS, RESTART | CMAP)) {
-            willing.expect("registered 1 instance=1");
-            willing.call("start");
-            willing.terminate();
-            assertEquals(143, willing.awaitEnd());
+            cooperative.expect("registered 1 instance=1");
+            cooperative.call("start");
+            cooperative.terminate();
+            assertEquals(143, cooperative.awaitExit());
             stubborn.expect("registered 1 instance=1");
             stubborn.call("stubborn");
             stubborn.call("start");
             stubborn.terminate();
             stubborn.expect("warned");
-            assertEquals(137, stubborn.awaitEnd());
-            awaitKeys(willing, cmap, Map.of());
+            assertEquals(137, stubborn.awaitExit());
+            awaitKeys(cooperative, cmap, Map.of());
             awaitKeys(stubborn, cmap, Map.of());
         }
     }
 
     @Test
-    void shouldEndWithAProgramThatDoesNotComeBack(@TempDir final Path directory) {
+    void shouldExitWhenRestartedProgramFailsBeforeRegistering(@TempDir final Path directory) {
         final List<String> command = SupervisedProgram.command("0", "" + (RESTART | CMAP));
         command.addAll(3,
             List.of("sh", "-c", "mkdir \"$0\" || exit 9; exec \"$@\"", directory.resolve("made").toString()));
@@ -178,43 +178,43 @@ class SamTest extends MixedRing {
             program.expect("registered 1 instance=1");
             program.call("start");
             awaitKeys(program, cmap, keys("restart", 0, "running"));
-            program.tell("exit 0");
-            assertEquals(9, program.awaitEnd());
+            program.send("exit 0");
+            assertEquals(9, program.awaitExit());
             awaitKeys(program, cmap, Map.of());
         }
     }
 
     @Test
-    void shouldSayWhatIsWrongWithoutASupervisorOrAnEngine() {
+    void shouldReportMissingSupervisorOrEngine() {
         final List<String> java = SupervisedProgram.javaProgram();
         final List<String> alone = new ArrayList<>(java);
         alone.addAll(List.of("0", "1"));
-        assertRefusal(alone, "initialize 12\n", "no supervisor; start the program with gatun sam -- COMMAND: CS_ERR_NOT_EXIST");
+        assertFails(alone, "initialize 12\n", "no supervisor; start the program with gatun sam -- COMMAND: CS_ERR_NOT_EXIST");
 
         // No engine runs in this machine's own network namespace.
-        assertRefusal(SupervisedProgram.command("0", "" + (QUIT | QUORUM)), "initialize ",
+        assertFails(SupervisedProgram.command("0", "" + (QUIT | QUORUM)), "initialize ",
             "initialise: CS_ERR_");
     }
 
     @Test
-    void shouldLetInItsOwnProgramOnly() {
+    void shouldAcceptOnlyItsOwnChildProcess() {
         try (SupervisedProgram program = run(EngineKind.GATUN, 0, QUIT)) {
             program.expect("registered 1 instance=1");
-            final List<String> stranger = new ArrayList<>(List.of("env", program.socketVariable()));
-            stranger.addAll(SupervisedProgram.javaProgram());
-            stranger.addAll(List.of("0", "1"));
-            assertRefusal(cluster().engine(node(EngineKind.GATUN)).host().onHost(stranger), "initialize 11\n",
+            final List<String> unrelatedProgram = new ArrayList<>(List.of("env", program.socketVariable()));
+            unrelatedProgram.addAll(SupervisedProgram.javaProgram());
+            unrelatedProgram.addAll(List.of("0", "1"));
+            assertFails(cluster().engine(node(EngineKind.GATUN)).host().onHost(unrelatedProgram), "initialize 11\n",
                 "this process was not started directly by its supervisor: CS_ERR_ACCESS");
             program.call("start");
             program.call("stop");
-            program.tell("exit 0");
-            assertEquals(0, program.awaitEnd());
+            program.send("exit 0");
+            assertEquals(0, program.awaitExit());
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldTurnToTheEngineThatIsThereInEachInstance(final EngineKind kind) {
+    void shouldReconnectToEngineForEachInstance(final EngineKind kind) {
         final Engine engine = cluster().engine(node(kind));
         try (SupervisedProgram program = run(kind, 0, RESTART | CMAP)) {
             program.expect("registered 1 instance=1");
@@ -222,12 +222,12 @@ class SamTest extends MixedRing {
             engine.kill();
             // Stopping works without an engine, but starting does not.
             program.call("stop");
-            program.tell("start");
+            program.send("start");
             program.expect("start 2");
             engine.start();
             cluster().awaitRing(List.of(1, 2), Cluster.FORMATION);
-            program.tell("exit 6");
-            assertEquals(6, program.awaitEnd());
+            program.send("exit 6");
+            assertEquals(6, program.awaitExit());
         }
         try (SupervisedProgram program = run(kind, 0, RESTART | CMAP)) {
             program.expect("registered 1 instance=1");
@@ -235,7 +235,7 @@ class SamTest extends MixedRing {
             engine.kill();
             engine.start();
             cluster().awaitRing(List.of(1, 2), Cluster.FORMATION);
-            program.tell("exit 6");
+            program.send("exit 6");
             program.expect("registered 1 instance=2");
             try (Cmap cmap = cmap(kind)) {
                 awaitKeys(program, cmap, keys("restart", 0, "stopped"));
@@ -245,7 +245,7 @@ class SamTest extends MixedRing {
         }
     }
 
-    private static void assertRefusal(final List<String> command, final String report, final String message) {
+    private static void assertFails(final List<String> command, final String report, final String message) {
         final Commands.Result result = Commands.run(command, "");
         assertEquals(1, result.status(), result.output());
         assertTrue(result.output().contains(report) && result.output().contains(message), result.output());

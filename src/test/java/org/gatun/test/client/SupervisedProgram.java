@@ -29,7 +29,7 @@ import org.gatun.test.hosts.Layout;
  * thread-safe.
  */
 final class SupervisedProgram implements AutoCloseable {
-    private static final long PATIENCE_S = 20;
+    private static final long TIMEOUT_S = 20;
     private static final String END = "the end";
 
     private final Process process;
@@ -78,7 +78,7 @@ final class SupervisedProgram implements AutoCloseable {
     }
 
     /** Sends a command. */
-    void tell(final String command) {
+    void send(final String command) {
         try {
             commands.write(command);
             commands.newLine();
@@ -91,7 +91,7 @@ final class SupervisedProgram implements AutoCloseable {
     /** Waits for the next output line and asserts that it equals the given one. */
     void expect(final String report) {
         try {
-            assertEquals(report, reports.poll(PATIENCE_S, TimeUnit.SECONDS));
+            assertEquals(report, reports.poll(TIMEOUT_S, TimeUnit.SECONDS));
         } catch (final InterruptedException e) {
             throw new IllegalStateException(e);
         }
@@ -99,15 +99,15 @@ final class SupervisedProgram implements AutoCloseable {
 
     /** Sends a command and asserts that it succeeds. */
     void call(final String command) {
-        tell(command);
+        send(command);
         expect(command.replaceAll(" .*", "") + " 1");
     }
 
     /** Waits for the program and its supervisor to exit without further output. Returns the exit status. */
-    int awaitEnd() {
+    int awaitExit() {
         expect(END);
         try {
-            if (!process.waitFor(PATIENCE_S, TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
                 throw new AssertionError("did not end: " + process);
             }
             return process.exitValue();

@@ -13,14 +13,14 @@ import java.util.List;
 import org.gatun.engine.config.ConfigFile;
 import org.gatun.engine.config.ConfigurationException;
 import org.gatun.engine.config.GatunSettings;
-import org.gatun.engine.config.HostNames;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.LoggingReader;
 import org.gatun.engine.config.SystemSettings;
 import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.test.hosts.Commands;
 import org.gatun.test.hosts.Requirement;
-import org.gatun.test.sim.SilentEngines;
+import org.gatun.test.sim.DisableLoggingExtension;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * files.
  */
 @Tag("interop")
-@ExtendWith(SilentEngines.class)
+@ExtendWith(DisableLoggingExtension.class)
 class ConfigCheckTest {
     private static final int CRASHED = 128;
 
@@ -41,7 +41,7 @@ class ConfigCheckTest {
     Path directory;
 
     /** A configuration file, and Gatun's exit status if it differs from corosync's on purpose, otherwise -1. */
-    record Case(String name, int ours, String text) {
+    record Case(String name, int gatunStatus, String text) {
         @Override
         public String toString() {
             return name;
@@ -70,13 +70,13 @@ class ConfigCheckTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void shouldGiveVerdictOfCorosync(final Case conf) throws IOException {
+    void shouldMatchExitStatusOfCorosync(final Case conf) throws IOException {
         final Path file = Files.writeString(directory.resolve("corosync.conf"), conf.text());
         final Commands.Result corosync = Commands.run("corosync", "-t", "-c", file.toString());
-        final Verdict gatun = check(file);
+        final CheckResult gatun = check(file);
         final String both = corosync.status() + ": " + corosync.output() + "\n" + gatun;
-        if (conf.ours() >= 0) {
-            assertEquals(conf.ours(), gatun.status(), both);
+        if (conf.gatunStatus() >= 0) {
+            assertEquals(conf.gatunStatus(), gatun.status(), both);
         } else if (corosync.status() >= CRASHED) {
             assertEquals(ConfigurationException.EXIT_CONFIGURATION, gatun.status(), both);
         } else {
@@ -87,20 +87,20 @@ class ConfigCheckTest {
         }
     }
 
-    private record Verdict(int status, String message) {
+    private record CheckResult(int status, String message) {
     }
 
-    private static Verdict check(final Path path) {
-        final HostNames host = HostNames.ofSystem();
+    private static CheckResult check(final Path path) {
+        final HostResolver host = HostResolver.ofSystem();
         try {
             final ConfigFile file = ConfigFile.read(path);
             LoggingSystem.start(LoggingReader.read(file), host.nodeName(), false).close();
             SystemSettings.read(file);
             GatunSettings.read(file);
             new TotemReader(file, host).read();
-            return new Verdict(0, "");
+            return new CheckResult(0, "");
         } catch (final ConfigurationException e) {
-            return new Verdict(e.exitStatus(), e.getMessage());
+            return new CheckResult(e.exitStatus(), e.getMessage());
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.gatun.engine.config.ConfigFile;
 import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.HostNames;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.KeyCursor;
 import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.config.Value;
@@ -89,16 +89,16 @@ class ConfigKeysTest {
         }
         final Host host = network.host(1);
         final Commands.Result corosync = host.run("unshare", "-m", "sh", "-c", SCRIPT, file.toString()).orThrow();
-        final Map<String, String> theirs = new TreeMap<>();
+        final Map<String, String> corosyncKeys = new TreeMap<>();
         corosync.output().lines().filter(line -> line.contains(" = ")).forEach(line -> {
             final int equals = line.indexOf(" = ");
-            put(theirs, line.substring(0, equals), line.substring(equals + 3));
+            put(corosyncKeys, line.substring(0, equals), line.substring(equals + 3));
         });
-        assertTrue(theirs.size() > 20, corosync.output());
+        assertTrue(corosyncKeys.size() > 20, corosync.output());
 
-        final ConfigFile ours = ConfigFile.read(file);
-        new TotemReader(ours, new TestHost(host)).read().publish(ours.keys());
-        assertEquals(String.join("\n", lines(theirs)), String.join("\n", lines(dump(ours.keys()))));
+        final ConfigFile gatunConfig = ConfigFile.read(file);
+        new TotemReader(gatunConfig, new TestHost(host)).read().publish(gatunConfig.keys());
+        assertEquals(String.join("\n", lines(corosyncKeys)), String.join("\n", lines(dump(gatunConfig.keys()))));
     }
 
     private static List<String> lines(final Map<String, String> keys) {
@@ -127,10 +127,10 @@ class ConfigKeysTest {
      * Presents the names and addresses of the test host that corosync runs on, since the test process itself runs
      * outside it.
      */
-    private record TestHost(Host host) implements HostNames {
+    private record TestHost(Host host) implements HostResolver {
         @Override
         public String nodeName() {
-            return HostNames.ofSystem().nodeName();
+            return HostResolver.ofSystem().nodeName();
         }
 
         @Override
@@ -140,7 +140,7 @@ class ConfigKeysTest {
 
         @Override
         public List<InetAddress> resolve(final String name) {
-            return HostNames.ofSystem().resolve(name);
+            return HostResolver.ofSystem().resolve(name);
         }
 
         @Override

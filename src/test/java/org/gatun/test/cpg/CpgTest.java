@@ -83,7 +83,7 @@ class CpgTest {
     void shouldDeliverTheSameOrderToAllMembers() {
         final String group = newGroup();
         final int count = 400;
-        try (Member one = new Member(host1, false); Member two = new Member(host2, false)) {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, false); RecordingCpgClient two = new RecordingCpgClient(host2, false)) {
             one.joined(group);
             two.joined(group);
             final Random random = new Random(5);
@@ -91,9 +91,9 @@ class CpgTest {
             for (int i = 0; i < count; i++) {
                 final byte[] message = new byte[random.nextInt(i % 50 == 0 ? 60_000 : 2000)];
                 random.nextBytes(message);
-                final Member sender = i % 3 == 0 ? one : two;
+                final RecordingCpgClient sender = i % 3 == 0 ? one : two;
                 sender.send(message);
-                sent.add((sender == one ? 1 : 2) + " " + Member.describe(message));
+                sent.add((sender == one ? 1 : 2) + " " + RecordingCpgClient.describe(message));
             }
             one.await("all delivered", () -> one.messages.size() == count);
             two.await("all delivered", () -> two.messages.size() == count);
@@ -108,7 +108,7 @@ class CpgTest {
     @Test
     void shouldDeliverNoMessageThatWasOrderedBeforeTheJoin() {
         final String group = newGroup();
-        try (Member one = new Member(host1, false); Member two = new Member(host2, false)) {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, false); RecordingCpgClient two = new RecordingCpgClient(host2, false)) {
             one.joined(group);
             for (int i = 0; i < 50; i++) {
                 one.send("before " + i);
@@ -123,8 +123,8 @@ class CpgTest {
     }
 
     @Test
-    void shouldNotReadBehindAMessage() {
-        try (Member one = new Member(host1, false); Arena arena = Arena.ofConfined()) {
+    void shouldRejectOutOfBoundsMessage() {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, false); Arena arena = Arena.ofConfined()) {
             assertThrows(IndexOutOfBoundsException.class, () -> one.cpg().multicast(arena.allocate(10, 8), 1, 10));
         }
     }
@@ -133,7 +133,7 @@ class CpgTest {
     void shouldMulticastFromSharedBuffers() throws Exception {
         final String group = newGroup();
         final List<String> before = sharedMemory(ZERO_COPY_FILES);
-        try (Member one = new Member(host1, false); Member two = new Member(host2, false)) {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, false); RecordingCpgClient two = new RecordingCpgClient(host2, false)) {
             try (CpgBuffer buffer = one.cpg().allocate(500_000)) {
                 assertEquals(CsError.NOT_EXIST, buffer.multicast(10));
                 one.joined(group);
@@ -144,7 +144,7 @@ class CpgTest {
                     new Random(length).nextBytes(message);
                     MemorySegment.copy(message, 0, buffer.segment(), ValueLayout.JAVA_BYTE, buffer.offset(), length);
                     one.retry("multicast", () -> buffer.multicast(length));
-                    expected.add("1 " + Member.describe(message));
+                    expected.add("1 " + RecordingCpgClient.describe(message));
                 }
                 two.await("all delivered", () -> two.messages.size() == expected.size());
                 assertEquals(expected, two.messages);
@@ -156,8 +156,8 @@ class CpgTest {
     }
 
     @Test
-    void shouldWakeAPollLoopOnceForWhatThereIs() {
-        try (Member one = new Member(host1, false); Arena arena = Arena.ofConfined()) {
+    void shouldMakeDescriptorReadableOnlyWhileEventsArePending() {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, false); Arena arena = Arena.ofConfined()) {
             one.joined(newGroup());
             assertEquals(0, one.cpg().dispatch(Integer.MAX_VALUE, 0));
             final MemorySegment poll = arena.allocate(Files.POLLFD_SIZE, 4);
@@ -179,9 +179,9 @@ class CpgTest {
     @Test
     void shouldReportADeadNodeAndItsReturn() {
         final String group = newGroup();
-        try (Member one = new Member(host1, true)) {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, true)) {
             one.joined(group);
-            final Member two = new Member(host2, false).joined(group);
+            final RecordingCpgClient two = new RecordingCpgClient(host2, false).joined(group);
             one.await("join seen", () -> one.changes.size() == 2);
             cluster.engine(2).kill();
             assertEquals(-CsError.LIBRARY.code(), two.awaitLoss());
@@ -195,7 +195,7 @@ class CpgTest {
             one.await("node back", () -> one.rings.size() >= 3);
             assertEquals("1.n [1, 2]", one.rings.getLast());
             assertEquals(3, one.changes.size());
-            try (Member back = new Member(host2, false)) {
+            try (RecordingCpgClient back = new RecordingCpgClient(host2, false)) {
                 back.joined(group);
                 assertEquals(List.of("[1,2] -[] +[2:JOIN]"), back.changes);
             }

@@ -18,7 +18,7 @@ class DemoTest {
     private static final int TIMEOUT_S = 120;
 
     @Test
-    void shouldEndByItselfWithSuccessWhenNothingIsPrepared() throws IOException, InterruptedException {
+    void shouldCompleteSuccessfullyWithoutSetup() throws IOException, InterruptedException {
         Requirement.require(Requirement.GATUN_IMAGE);
         final Path output = Layout.work("demo").resolve("output");
         final Process demo =

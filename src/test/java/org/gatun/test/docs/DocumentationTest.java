@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  */
 class DocumentationTest {
     private static final String BEGIN = "```java\n";
-    private static final int IN_MAIN = 8;
+    private static final int MAIN_INDENT = 8;
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:]+)\\)");
     private static final Pattern COMMAND = Pattern.compile("(?:^|[` ])(bin/[a-z]+(?:\\.sh)?)\\b", Pattern.MULTILINE);
     /** Matches a test name after {@code -Dtest=} or in backticks. */
@@ -39,31 +39,31 @@ class DocumentationTest {
     }
 
     /** Returns the matches of the pattern's first group, on all pages, that fail the predicate. */
-    private static List<String> wrong(final Pattern pattern, final BiPredicate<Path, String> isRight)
+    private static List<String> violations(final Pattern pattern, final BiPredicate<Path, String> isValid)
         throws IOException {
-        final List<String> wrong = new ArrayList<>();
+        final List<String> violations = new ArrayList<>();
         for (final Path page : pages()) {
             pattern.matcher(Files.readString(page)).results().map(found -> found.group(1))
-                .filter(found -> !isRight.test(page, found))
-                .forEach(found -> wrong.add(page.getFileName() + ": " + found));
+                .filter(found -> !isValid.test(page, found))
+                .forEach(found -> violations.add(page.getFileName() + ": " + found));
         }
-        return wrong;
+        return violations;
     }
 
     @Test
     void shouldLinkToFilesThatExist() throws IOException {
-        assertEquals(List.of(), wrong(LINK, (page, name) -> Files.exists(page.resolveSibling(name))));
+        assertEquals(List.of(), violations(LINK, (page, name) -> Files.exists(page.resolveSibling(name))));
     }
 
     @Test
     void shouldNameCommandsThatExist() throws IOException {
-        assertEquals(List.of(), wrong(COMMAND, (page, name) -> Files.exists(Layout.root().resolve(name))));
+        assertEquals(List.of(), violations(COMMAND, (page, name) -> Files.exists(Layout.root().resolve(name))));
     }
 
     /** {@code corosync.conf} allows nothing after an opening brace. */
     @Test
     void shouldShowNoSectionOnOneLine() throws IOException {
-        assertEquals(List.of(), wrong(ONE_LINE_SECTION, (page, section) -> false));
+        assertEquals(List.of(), violations(ONE_LINE_SECTION, (page, section) -> false));
     }
 
     /** Maven is configured to succeed when no test matches, so it would not reveal a wrong name. */
@@ -76,7 +76,7 @@ class DocumentationTest {
             }
         }
         addTests(Layout.root().resolve("src/test/java"), tests);
-        assertEquals(List.of(), wrong(TEST, (page, name) -> tests.contains(name + ".java")));
+        assertEquals(List.of(), violations(TEST, (page, name) -> tests.contains(name + ".java")));
     }
 
     private static void addTests(final Path sources, final Set<String> tests) throws IOException {
@@ -89,12 +89,12 @@ class DocumentationTest {
 
     /** The first example in LIBRARY.md must appear in {@code Chat}, which {@code GatunTest} runs. */
     @Test
-    void shouldShowTheExampleAsItRuns() throws IOException {
+    void shouldShowExampleIdenticalToTestedSource() throws IOException {
         final String page = Files.readString(Layout.root().resolve("docs/LIBRARY.md"));
         final int begin = page.indexOf(BEGIN) + BEGIN.length();
         final String example = page.substring(begin, page.indexOf("```", begin));
         final String program =
             Files.readString(Layout.root().resolve("examples/src/main/java/org/gatun/examples/Chat.java"));
-        assertTrue(program.contains(example.indent(IN_MAIN)), example);
+        assertTrue(program.contains(example.indent(MAIN_INDENT)), example);
     }
 }

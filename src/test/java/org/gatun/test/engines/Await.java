@@ -10,7 +10,7 @@ public final class Await {
      * The polling interval is the elapsed time divided by this, clamped to the limits below. It grows because most
      * checks start processes.
      */
-    private static final int PART = 6;
+    private static final int INTERVAL_DIVISOR = 6;
     private static final long INTERVAL_MIN_MS = 50;
     private static final long INTERVAL_MAX_MS = 250;
 
@@ -27,13 +27,13 @@ public final class Await {
         final long start = System.nanoTime();
         Optional<String> last = problem.get();
         while (last.isPresent()) {
-            final Duration taken = Duration.ofNanos(System.nanoTime() - start);
-            if (taken.compareTo(timeout) > 0) {
+            final Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+            if (elapsed.compareTo(timeout) > 0) {
                 throw new AssertionError("not within " + timeout.toMillis() + " ms: " + what + "\n" + last.get() + "\n"
                     + diagnosis.get());
             }
             try {
-                Thread.sleep(Math.clamp(taken.toMillis() / PART, INTERVAL_MIN_MS, INTERVAL_MAX_MS));
+                Thread.sleep(Math.clamp(elapsed.toMillis() / INTERVAL_DIVISOR, INTERVAL_MIN_MS, INTERVAL_MAX_MS));
             } catch (final InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException("interrupted while waiting for " + what, e);

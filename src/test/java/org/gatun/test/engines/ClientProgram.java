@@ -18,7 +18,7 @@ import org.gatun.test.hosts.Commands;
  */
 public abstract class ClientProgram implements AutoCloseable {
     /** Time within which a process exits after closing its standard input. */
-    private static final Duration PIPE_END = Duration.ofSeconds(5);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
 
     private final Engine engine;
     private final Process process;
@@ -86,7 +86,7 @@ public abstract class ClientProgram implements AutoCloseable {
         try {
             write(line);
         } catch (final IOException e) {
-            awaitEnd(PIPE_END);
+            awaitExit(EXIT_TIMEOUT);
         }
     }
 
@@ -114,7 +114,7 @@ public abstract class ClientProgram implements AutoCloseable {
      *
      * @return true if the reports arrived
      */
-    final boolean awaitReportsOrEnd(final String prefix, final int count, final Duration timeout) {
+    final boolean awaitReportsOrExit(final String prefix, final int count, final Duration timeout) {
         Await.until(this + " reports \"" + prefix + "\" or ends", timeout, () -> reports(prefix).size() < count
             && process.isAlive()
             ? Optional.of("last reports:\n" + lastReports()) : Optional.empty(), diagnosis);
@@ -128,7 +128,7 @@ public abstract class ClientProgram implements AutoCloseable {
     }
 
     /** Waits for the process to exit on its own, as it does when its engine stops. */
-    public final void awaitEnd(final Duration timeout) {
+    public final void awaitExit(final Duration timeout) {
         Await.until(this + " ends", timeout,
             () -> process.isAlive() ? Optional.of("last reports:\n" + lastReports()) : Optional.empty(), diagnosis);
     }

@@ -85,7 +85,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Starts all engines and waits until they form one quorate ring. Retries a few times if a {@link CFlaw} crashes an
+     * Starts all engines and waits until they form one quorate ring. Retries a few times if a {@link KnownCorosyncCrash} crashes an
      * engine, which also happens in pure C corosync rings.
      */
     public Cluster start() {
@@ -95,20 +95,20 @@ public final class Cluster implements AutoCloseable {
                 awaitRing(mix.nodeIds(), FORMATION);
                 return this;
             } catch (final AssertionError e) {
-                final String flaws = flaws();
+                final String knownCrashes = knownCrashes();
                 // Kill the engines here, because a caller that gets the exception has no cluster to close.
                 engines.forEach(Engine::kill);
-                if (flaws.isEmpty() || started == STARTS_MAX) {
+                if (knownCrashes.isEmpty() || started == STARTS_MAX) {
                     throw e;
                 }
-                System.err.println("started again, " + mix + ": " + flaws);
+                System.err.println("started again, " + mix + ": " + knownCrashes);
             }
         }
     }
 
     /** Describes the engines that a known bug of C corosync has crashed. */
-    private String flaws() {
-        return engines.stream().flatMap(engine -> CFlaw.thatEnded(engine).map(flaw -> engine + " by " + flaw).stream())
+    private String knownCrashes() {
+        return engines.stream().flatMap(engine -> KnownCorosyncCrash.thatCrashed(engine).map(crash -> engine + " by " + crash).stream())
             .collect(Collectors.joining(", "));
     }
 

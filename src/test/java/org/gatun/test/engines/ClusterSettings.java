@@ -64,7 +64,7 @@ public record ClusterSettings(Transport transport, int tokenMs, boolean debug, L
     /** Returns the configuration file's text for a node with this state directory. */
     String text(final List<Host> hosts, final Path stateDirectory) {
         final StringBuilder text = new StringBuilder();
-        text.append("totem {\n    version: 2\n    cluster_name: gatun-test\n    transport: ").append(transport.word())
+        text.append("totem {\n    version: 2\n    cluster_name: gatun-test\n    transport: ").append(transport.configValue())
             .append("\n    token: ").append(tokenMs)
             .append('\n');
         if (transport != Transport.KNET_TWO_LINKS) {

@@ -22,7 +22,7 @@ import org.gatun.test.hosts.Host;
 public abstract class Engine {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
-    private static final String VM_OPTIONS = "GATUN_JAVA_OPTIONS";
+    private static final String JVM_OPTIONS = "GATUN_JAVA_OPTIONS";
 
     private final EngineKind kind;
     private final Host host;
@@ -72,8 +72,8 @@ public abstract class Engine {
     }
 
     /** Sets the JVM options of a Gatun engine, effective from its next start. */
-    public final void setVmOptions(final String options) {
-        environment.put(VM_OPTIONS, options);
+    public final void setJvmOptions(final String options) {
+        environment.put(JVM_OPTIONS, options);
     }
 
     /** Sets an environment variable for the daemon, effective from its next start. */
@@ -135,7 +135,7 @@ public abstract class Engine {
     /** Sends SIGTERM and waits for the daemon to leave its ring and exit. On timeout, kills it and throws. */
     public final void stop() {
         process.destroy();
-        if (!awaitEnd(STOP_TIMEOUT)) {
+        if (!awaitExit(STOP_TIMEOUT)) {
             kill();
             throw new IllegalStateException("engine did not end on SIGTERM: " + this + "\n" + lastLogLines(40));
         }
@@ -144,7 +144,7 @@ public abstract class Engine {
     /** Sends SIGKILL and waits for the exit. Removes leftover shared memory, also if the engine had already exited. */
     public final void kill() {
         process.destroyForcibly();
-        if (!awaitEnd(STOP_TIMEOUT)) {
+        if (!awaitExit(STOP_TIMEOUT)) {
             throw new IllegalStateException("engine did not end on SIGKILL: " + this);
         }
         removeSharedMemory(pid());
@@ -175,7 +175,7 @@ public abstract class Engine {
      *
      * @return false on timeout
      */
-    public final boolean awaitEnd(final Duration timeout) {
+    public final boolean awaitExit(final Duration timeout) {
         try {
             return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (final InterruptedException e) {
@@ -199,7 +199,7 @@ public abstract class Engine {
 
     /** Returns the daemon's resident memory in KiB. */
     public final long residentKib() {
-        return ProcessFigures.residentKib(pid());
+        return ProcessUsage.residentKib(pid());
     }
 
     /** Returns everything the daemon has logged, across all runs. */

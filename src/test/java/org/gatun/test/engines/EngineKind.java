@@ -41,7 +41,7 @@ public enum EngineKind {
     public Engine create(final Host host, final Path configuration, final Path directory) {
         return switch (this) {
             case COROSYNC -> new CorosyncEngine(host, configuration, directory);
-            case GATUN -> new GatunEngine(host, configuration, directory);
+            case GATUN -> new GatundEngine(host, configuration, directory);
         };
     }
 }

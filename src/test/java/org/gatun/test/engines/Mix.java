@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  */
 public record Mix(String letters) {
     /** The Gatun variants by letter, each with the setting that selects it. */
-    private static final Map<Character, String> GATUNS =
+    private static final Map<Character, String> GATUN_VARIANTS =
         Map.of('D', "threading: dedicated", 'L', "knet_implementation: libknet");
 
     /** Validates the letters. */
@@ -21,7 +21,7 @@ public record Mix(String letters) {
     }
 
     private static EngineKind kindOf(final char letter) {
-        return GATUNS.containsKey(letter) ? EngineKind.GATUN : EngineKind.ofLetter(letter);
+        return GATUN_VARIANTS.containsKey(letter) ? EngineKind.GATUN : EngineKind.ofLetter(letter);
     }
 
     public int size() {
@@ -34,7 +34,7 @@ public record Mix(String letters) {
 
     /** Returns the node's {@code gatun} configuration section, or an empty string if it needs none. */
     String gatunSection(final int nodeId) {
-        final String line = GATUNS.get(letters.charAt(nodeId - 1));
+        final String line = GATUN_VARIANTS.get(letters.charAt(nodeId - 1));
         return line == null ? "" : "gatun {\n    " + line + "\n}\n";
     }
 

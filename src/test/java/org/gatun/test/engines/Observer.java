@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * file for {@link org.gatun.test.evs.ObservedTrace}. The C file documents its commands and reports.
  */
 public final class Observer extends ClientProgram {
-    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern STATUS =
         Pattern.compile("status members=(\\d+) tail=(\\d+) hash=(\\S+) waiting=(\\d+)");
 
@@ -42,7 +42,7 @@ public final class Observer extends ClientProgram {
      * Returns the report that explains why the observer exited on its own (engine lost, or another failure), or empty
      * if it has not.
      */
-    public Optional<String> lastWord() {
+    public Optional<String> exitReport() {
         return reports().stream().filter(line -> line.startsWith("gone ") || line.startsWith("failed ")).findFirst();
     }
 
@@ -50,7 +50,7 @@ public final class Observer extends ClientProgram {
     public Optional<Status> status() {
         final int before = reports("status ").size();
         offer("status");
-        if (!awaitReportsOrEnd("status ", before + 1, ANSWER)) {
+        if (!awaitReportsOrExit("status ", before + 1, RESPONSE_TIMEOUT)) {
             return Optional.empty();
         }
         final Matcher status = STATUS.matcher(reports("status ").getLast());
@@ -64,7 +64,7 @@ public final class Observer extends ClientProgram {
     /** Makes the observer mark its trace as complete and stop all activity. */
     public void settle() {
         command("settle");
-        await("settled", ANSWER);
+        await("settled", RESPONSE_TIMEOUT);
     }
 
     @Override

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * point. Not thread-safe.
  */
 public final class RecorderGroup implements AutoCloseable {
-    private static final Duration REPORT = Duration.ofSeconds(30);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(30);
 
     private final Cluster cluster;
     private final String group;
@@ -45,16 +45,16 @@ public final class RecorderGroup implements AutoCloseable {
     }
 
     /** Removes the recorder of a node whose engine has stopped, after waiting for it to exit. */
-    public void forget(final int nodeId) {
+    public void removeExited(final int nodeId) {
         final Recorder gone = recorders.remove(nodeId);
-        gone.awaitEnd(REPORT);
+        gone.awaitExit(REPORT_TIMEOUT);
         gone.close();
     }
 
     /** Waits until the latest configuration change on each of these nodes lists exactly these nodes. */
     public void awaitMembers(final Collection<Integer> nodeIds) {
         final List<Integer> expected = nodeIds.stream().sorted().toList();
-        Await.until("group members " + expected + " on each of them", REPORT, () -> {
+        Await.until("group members " + expected + " on each of them", REPORT_TIMEOUT, () -> {
             for (final int id : expected) {
                 final List<String> changes = recorder(id).reports("conf ");
                 if (changes.isEmpty() || !members(changes.getLast()).equals(expected)) {
@@ -71,9 +71,9 @@ public final class RecorderGroup implements AutoCloseable {
     }
 
     /** Makes one node send a marker that starts the next section, and waits until the given nodes have delivered it. */
-    public void mark(final int by, final String next, final Collection<Integer> nodeIds) {
-        recorder(by).command("mark " + next);
-        nodeIds.forEach(id -> recorder(id).await("section " + next, REPORT));
+    public void mark(final int senderId, final String next, final Collection<Integer> nodeIds) {
+        recorder(senderId).command("mark " + next);
+        nodeIds.forEach(id -> recorder(id).await("section " + next, REPORT_TIMEOUT));
     }
 
     /** Calls {@link #mark(int, String, Collection)} with the lowest node as the sender, and waits for all nodes. */
@@ -116,7 +116,7 @@ public final class RecorderGroup implements AutoCloseable {
 
     /** Waits for and returns a node's summary of a section: message count, bytes, hash and senders. */
     public String end(final int nodeId, final String section) {
-        return recorder(nodeId).await("end " + section + " ", REPORT);
+        return recorder(nodeId).await("end " + section + " ", REPORT_TIMEOUT);
     }
 
     /**

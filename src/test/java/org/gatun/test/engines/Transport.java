@@ -12,17 +12,17 @@ public enum Transport {
     /** Link 0 over IPv4, link 1 over IPv6. */
     KNET_TWO_LINKS("knet", false);
 
-    private final String word;
+    private final String configValue;
     private final boolean ipv6;
 
-    Transport(final String word, final boolean ipv6) {
-        this.word = word;
+    Transport(final String configValue, final boolean ipv6) {
+        this.configValue = configValue;
         this.ipv6 = ipv6;
     }
 
     /** Returns the value of {@code totem.transport}. */
-    String word() {
-        return word;
+    String configValue() {
+        return configValue;
     }
 
     boolean isIpv6() {

@@ -5,11 +5,11 @@ package org.gatun.test.evs;
  * delivered or sent before it on the same ring.
  */
 final class CausalCheck {
-    private final History history;
-    private final Messages messages;
-    private final Report report;
+    private final TraceIndex history;
+    private final MessageTable messages;
+    private final CheckReport report;
 
-    CausalCheck(final History history, final Report report) {
+    CausalCheck(final TraceIndex history, final CheckReport report) {
         this.history = history;
         this.report = report;
         messages = history.messages;
@@ -18,7 +18,7 @@ final class CausalCheck {
     void run() {
         for (int p = 0; p < history.processes.length; p++) {
             for (int message = 0; message < messages.count(); message++) {
-                if (history.deliveredAt[p][message] != History.NEVER && messages.isSent(message)) {
+                if (history.deliveredAt[p][message] != TraceIndex.NEVER && messages.isSent(message)) {
                     check(p, message, history.deliveredAt[p][message]);
                 }
             }
@@ -28,15 +28,15 @@ final class CausalCheck {
     private void check(final int p, final int message, final int event) {
         final int own = messages.previousOwn[message];
         final int seen = messages.prefixSeen[message];
-        if (own == Messages.NONE && seen == 0 || !isOnItsRing(p, message, event)) {
+        if (own == MessageTable.NONE && seen == 0 || !isOnItsRing(p, message, event)) {
             return;
         }
         report.exercised(Property.CAUSAL_ORDER);
-        if (own != Messages.NONE && !isBefore(p, own, event)) {
+        if (own != MessageTable.NONE && !isBefore(p, own, event)) {
             broken(p, own, event, "its sender's message before is not delivered before");
         } else if (history.prefixBefore[p][event] < seen) {
             final int missing = history.rings.messageAt(messages.ring[message], history.prefixBefore[p][event]);
-            if (missing != Messages.NONE && messages.isSent(missing)) {
+            if (missing != MessageTable.NONE && messages.isSent(missing)) {
                 broken(p, missing, event, "a message that its sender had delivered is not delivered before");
             }
         }
@@ -53,12 +53,12 @@ final class CausalCheck {
 
     private boolean isBefore(final int p, final int message, final int event) {
         final int at = history.deliveredAt[p][message];
-        return at != History.NEVER && at < event;
+        return at != TraceIndex.NEVER && at < event;
     }
 
     private void broken(final int p, final int missing, final int event, final String what) {
         final int at = history.deliveredAt[p][missing];
-        if (at == History.NEVER) {
+        if (at == TraceIndex.NEVER) {
             report.broken(Property.CAUSAL_ORDER, what, history.send(missing), history.event(p, event));
         } else {
             report.broken(Property.CAUSAL_ORDER, what, history.send(missing),

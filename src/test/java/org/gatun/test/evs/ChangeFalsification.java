@@ -12,61 +12,61 @@ import org.gatun.test.evs.TraceEditor.Event;
 
 /** Trace mutations that falsify configuration changes, failures and primary components. */
 enum ChangeFalsification implements Falsification {
-    FAILURE_DROPPED(EnumSet.of(Property.SEQUENTIAL), EnumSet.of(Property.SAFE), (trace, choice) -> {
-        final Event failure = trace.any(choice, event -> event.is("fail"));
+    FAILURE_DROPPED(EnumSet.of(Property.SEQUENTIAL), EnumSet.of(Property.SAFE), (trace, random) -> {
+        final Event failure = trace.any(random, event -> event.is("fail"));
         if (failure != null) {
             failure.remove();
         }
         return failure != null;
     }),
-    FAILED_TWICE(EnumSet.of(Property.CLAIMED_CONFIGURATION), none(), (trace, choice) -> {
-        final Event failure = trace.any(choice, event -> event.is("fail"));
+    FAILED_TWICE(EnumSet.of(Property.CLAIMED_CONFIGURATION), none(), (trace, random) -> {
+        final Event failure = trace.any(random, event -> event.is("fail"));
         return failure != null && failure.copy(failure.at() + 1) != null;
     }),
-    LAST_MEMBER_FAILS(EnumSet.of(Property.LAST_CONFIGURATION), none(), (trace, choice) -> {
-        final Event last = trace.any(choice, event -> event.is("settled"));
+    LAST_MEMBER_FAILS(EnumSet.of(Property.LAST_CONFIGURATION), none(), (trace, random) -> {
+        final Event last = trace.any(random, event -> event.is("settled"));
         final Event failure = last.copy(last.at() + 1).set("ev", "fail");
         failure.set("c", next(failure, -1, "conf").get("id"));
         return true;
     }),
     /** One process installs a ring of its own without the other members noticing. */
-    ONE_GOES_ON(EnumSet.of(Property.LAST_CONFIGURATION), none(), (trace, choice) -> {
-        final Event last = trace.any(choice, event -> event.is("settled"));
+    ONE_MEMBER_INSTALLS_NEW_RING(EnumSet.of(Property.LAST_CONFIGURATION), none(), (trace, random) -> {
+        final Event last = trace.any(random, event -> event.is("settled"));
         final String before = next(last, -1, "conf").get("id");
         final Event change =
             last.copy(last.at()).set("ev", "conf").set("id", "R:" + last.get("p") + ".ffff").set("prev", before)
                 .set("members", last.get("p"));
         return change.at() >= 0;
     }),
-    OTHER_PREDECESSOR(EnumSet.of(Property.CLAIMED_CONFIGURATION), none(), (trace, choice) -> {
-        final Event change = trace.any(choice, event -> event.is("conf") && !event.get("prev").equals("-"));
+    OTHER_PREDECESSOR(EnumSet.of(Property.CLAIMED_CONFIGURATION), none(), (trace, random) -> {
+        final Event change = trace.any(random, event -> event.is("conf") && !event.get("prev").equals("-"));
         return change != null && change.set("prev", change.get("id")) != null;
     }),
-    INSTALLED_BY_A_STRANGER(EnumSet.of(Property.CLAIMED_CONFIGURATION),
+    INSTALLED_BY_NON_MEMBER(EnumSet.of(Property.CLAIMED_CONFIGURATION),
             EnumSet.of(Property.SAFE, Property.SAFE_INSTALLED, Property.NO_HOLES_BUT_DEPARTED, Property.PRIMARY_UNIQUE,
-            Property.PRIMARY_CONTINUOUS), (trace, choice) -> {
-        final Event change = trace.any(choice, event -> event.is("conf") && next(event, 1, "conf") != null);
+            Property.PRIMARY_CONTINUOUS), (trace, random) -> {
+        final Event change = trace.any(random, event -> event.is("conf") && next(event, 1, "conf") != null);
         return change != null
             && renamed(trace.all(event -> event.is("conf") && event.get("id").equals(change.get("id"))),
             change.get("p"));
     }),
-    OTHER_MEMBERS_AT_ONE(EnumSet.of(Property.CONSENSUS),
+    MEMBER_LIST_DIFFERS(EnumSet.of(Property.CONSENSUS),
             EnumSet.of(Property.SAFE, Property.SAFE_INSTALLED, Property.PRIMARY_UNIQUE, Property.PRIMARY_CONTINUOUS),
-            (trace, choice) -> {
-        final Event change = trace.any(choice, event -> event.is("conf") && next(event, 1, "conf") != null
+            (trace, random) -> {
+        final Event change = trace.any(random, event -> event.is("conf") && next(event, 1, "conf") != null
                 && trace.all(other -> other != event && other.is("conf") && other.get("id").equals(event.get("id")))
                 .size() > 0);
         return change != null && renamed(List.of(change),
                 change.members().stream().filter(id -> !id.equals(change.get("p"))).findAny().get());
     }),
     /** Installing a ring twice also violates the rule that ring numbers increase. */
-    INSTALLED_TWICE(EnumSet.of(Property.UNIQUE_CONFIGURATION, Property.RINGS_GROW), none(), (trace, choice) -> {
-        final Event change = trace.any(choice, event -> event.is("conf") && event.get("id").charAt(0) == 'R');
+    INSTALLED_TWICE(EnumSet.of(Property.UNIQUE_CONFIGURATION, Property.RINGS_GROW), none(), (trace, random) -> {
+        final Event change = trace.any(random, event -> event.is("conf") && event.get("id").charAt(0) == 'R');
         change.copy(change.at() + 1).set("prev", change.get("id"));
         return true;
     }),
-    RING_WITH_AN_OLD_NUMBER(EnumSet.of(Property.RINGS_GROW), EnumSet.of(Property.TOKENS_GROW), (trace, choice) -> {
-        final Event change = trace.any(choice, event -> event.is("conf") && event.get("id").charAt(0) == 'R'
+    RING_WITH_AN_OLD_NUMBER(EnumSet.of(Property.RINGS_GROW), EnumSet.of(Property.TOKENS_GROW), (trace, random) -> {
+        final Event change = trace.any(random, event -> event.is("conf") && event.get("id").charAt(0) == 'R'
                 && trace.all(other -> other.is("conf") && other.get("id").equals(event.get("id"))).stream()
                 .allMatch(other -> next(next(other, -1, "conf") == null
                 ? other : next(other, -1, "conf"), -1, "conf") != null));
@@ -78,18 +78,18 @@ enum ChangeFalsification implements Falsification {
                 ? value.replaceAll("([:/])" + ring.replace(".", "\\.") + "(?![0-9a-f])", "$19.1") : value));
         return true;
     }),
-    TWO_PRIMARIES(EnumSet.of(Property.PRIMARY_UNIQUE), none(), (trace, choice) -> {
-        final Event other = trace.any(choice, event -> event.is("quorum") && event.get("quorate").equals("0")
+    TWO_PRIMARIES(EnumSet.of(Property.PRIMARY_UNIQUE), none(), (trace, random) -> {
+        final Event other = trace.any(random, event -> event.is("quorum") && event.get("quorate").equals("0")
                 && trace.all(primary -> primary.is("quorum") && primary.get("quorate").equals("1")).stream()
-                .anyMatch(primary -> arePieces(trace, event.get("c"), primary.get("c"))));
+                .anyMatch(primary -> areSplitFromOneRing(trace, event.get("c"), primary.get("c"))));
         return other != null && other.set("quorate", "1") != null;
     });
 
     private final Fault fault;
 
-    ChangeFalsification(final Set<Property> breaks, final Set<Property> mayBreak,
+    ChangeFalsification(final Set<Property> violates, final Set<Property> mayViolate,
         final BiPredicate<TraceEditor, Random> change) {
-        fault = new Fault(breaks, mayBreak, change);
+        fault = new Fault(violates, mayViolate, change);
     }
 
     @Override
@@ -110,7 +110,7 @@ enum ChangeFalsification implements Falsification {
     }
 
     /** Returns whether two rings are disjoint and all their members came directly from the same ring. */
-    private static boolean arePieces(final TraceEditor trace, final String one, final String other) {
+    private static boolean areSplitFromOneRing(final TraceEditor trace, final String one, final String other) {
         final List<Event> ones = trace.all(event -> event.is("conf") && event.get("id").equals(one));
         final List<Event> others = trace.all(event -> event.is("conf") && event.get("id").equals(other));
         final List<String> before = Stream.concat(ones.stream(), others.stream())

@@ -9,22 +9,22 @@ public final class Checker {
     }
 
     /** Checks all ring and client properties of a trace. */
-    public static Report check(final Trace trace) {
-        final Report report = checkRing(trace);
+    public static CheckReport check(final Trace trace) {
+        final CheckReport report = checkRing(trace);
         report.add(checkClients(trace));
         return report;
     }
 
     /** Checks the properties C1 to C9 of what CPG clients observed. */
-    public static Report checkClients(final Trace trace) {
-        final Report report = new Report();
-        final Clients clients = new Clients(trace);
+    public static CheckReport checkClients(final Trace trace) {
+        final CheckReport report = new CheckReport();
+        final ClientTraceIndex clients = new ClientTraceIndex(trace);
         if (!clients.settled) {
-            report.leaveOpen(Property.C6);
-            report.leaveOpen(Property.C7);
+            report.markInconclusive(Property.C6);
+            report.markInconclusive(Property.C7);
         }
         final DroppedPackets dropped = new DroppedPackets(clients);
-        final ViewSteps steps = new ViewSteps(clients, dropped, report);
+        final ViewTransitions steps = new ViewTransitions(clients, dropped, report);
         for (int p = 0; p < clients.clients.length; p++) {
             new ClientPass(clients, report, steps, dropped, p).run();
         }
@@ -33,20 +33,20 @@ public final class Checker {
     }
 
     /** Checks the properties of what the ring's processes observed. */
-    public static Report checkRing(final Trace trace) {
-        final Report report = new Report();
-        final History history = new History(trace);
+    public static CheckReport checkRing(final Trace trace) {
+        final CheckReport report = new CheckReport();
+        final TraceIndex history = new TraceIndex(trace);
         if (!history.settled) {
-            report.leaveOpen();
+            report.markInconclusive();
         }
         new MessagePass(history, report).run();
-        final Steps steps = new Steps(history, report);
+        final ConfigurationTransitions steps = new ConfigurationTransitions(history, report);
         for (int p = 0; p < history.processes.length; p++) {
             new ProcessPass(history, report, steps, p).run();
         }
-        final Rotations rotations = new Rotations(history, report);
+        final RotationCheck rotations = new RotationCheck(history, report);
         for (int p = 0; p < history.processes.length; p++) {
-            new TokenPass(history, report, rotations, p).run();
+            new TokenCheck(history, report, rotations, p).run();
         }
         rotations.run();
         new CausalCheck(history, report).run();

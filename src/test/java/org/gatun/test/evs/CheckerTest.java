@@ -13,10 +13,10 @@ final class CheckerTest {
     private static final int SEEDS = 300;
 
     @Test
-    void shouldFindNothingInWhatTheModelWrites() {
+    void shouldAcceptTracesOfRingModel() {
         final Map<Property, Long> exercised = new EnumMap<>(Property.class);
         for (long seed = 1; seed <= SEEDS; seed++) {
-            final Report report = Checker.check(ModelCluster.settled(seed, 8, 40));
+            final CheckReport report = Checker.check(ModelCluster.settled(seed, 8, 40));
             assertEquals("[]", report.violated().toString(), () -> report.toString());
             report.compareStart(Checker.check(ModelCluster.settled(seed, 8, 40, -20, 0x7fffffe0)));
             assertEquals("[]", report.violated().toString(), () -> report.toString());
@@ -29,15 +29,15 @@ final class CheckerTest {
     }
 
     @Test
-    void shouldFindNothingInWhatTheModelOfAGroupWrites() {
-        final Report sum = new Report();
+    void shouldAcceptTracesOfGroupModel() {
+        final CheckReport total = new CheckReport();
         for (long seed = 1; seed <= SEEDS; seed++) {
-            final Report report = Checker.check(ModelGroup.settled(seed, 6, 60));
+            final CheckReport report = Checker.check(ModelGroup.settled(seed, 6, 60));
             report.requireHeld();
-            sum.add(report);
+            total.add(report);
         }
         EnumSet.range(Property.C1, Property.C9)
-            .forEach(property -> assertEquals(Verdict.HELD, sum.verdict(property), property.toString()));
+            .forEach(property -> assertEquals(Verdict.HELD, total.verdict(property), property.toString()));
     }
 
     /**
@@ -45,7 +45,7 @@ final class CheckerTest {
      * cost despite other load.
      */
     @Test
-    void shouldCheckTenThousandEventsAtOnce() {
+    void shouldCheckTenThousandEventsQuickly() {
         final Trace trace = ModelCluster.settled(4, 12, 160);
         assertTrue(trace.eventCount() > 10_000, "events=" + trace.eventCount());
         long best = Long.MAX_VALUE;

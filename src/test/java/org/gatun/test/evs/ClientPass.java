@@ -10,22 +10,22 @@ import org.gatun.ipc.message.CpgMessages;
  * One pass over a client's events that checks its views, reason codes, own messages, ring changes and rejected sends.
  */
 final class ClientPass {
-    private final Clients clients;
-    private final Report report;
-    private final ViewSteps steps;
+    private final ClientTraceIndex clients;
+    private final CheckReport report;
+    private final ViewTransitions steps;
     private final DroppedPackets dropped;
     private final int p;
     private final ProcessTrace client;
     private final ViewReasons reasons;
-    /** Index of the current view's event, or {@link Clients#NEVER}. */
-    private int view = Clients.NEVER;
+    /** Index of the current view's event, or {@link ClientTraceIndex#NEVER}. */
+    private int view = ClientTraceIndex.NEVER;
     private Set<Long> members = Set.of();
-    private int ring = Clients.NEVER;
-    private int quorum = Clients.NEVER;
+    private int ring = ClientTraceIndex.NEVER;
+    private int quorum = ClientTraceIndex.NEVER;
     /** The client's own messages that were accepted and have not been delivered yet. */
-    private final Set<Integer> awaited = new LinkedHashSet<>();
+    private final Set<Integer> undelivered = new LinkedHashSet<>();
 
-    ClientPass(final Clients clients, final Report report, final ViewSteps steps, final DroppedPackets dropped,
+    ClientPass(final ClientTraceIndex clients, final CheckReport report, final ViewTransitions steps, final DroppedPackets dropped,
         final int p) {
         this.clients = clients;
         this.report = report;
@@ -40,42 +40,42 @@ final class ClientPass {
         for (int event = 0; event < client.size(); event++) {
             switch (client.kind(event)) {
                 case JOIN -> reset();
-                case LEAVE, END, FAIL -> awaited.clear();
+                case LEAVE, END, FAIL -> undelivered.clear();
                 case VIEW -> view(event);
                 case RINGCHANGE -> ringChange(event);
                 case QUORUMRING -> quorum(event);
                 case ACCEPTED -> accepted(event);
                 case REFUSED -> report.exercised(Property.C9, client.get(event, Field.SYNC));
-                case GOT -> got(event);
+                case GOT -> onDelivered(event);
                 default -> { }
             }
         }
-        if (clients.settled && !Clients.hasEnded(client)) {
+        if (clients.settled && !ClientTraceIndex.hasEnded(client)) {
             end();
         }
     }
 
     private void reset() {
-        view = Clients.NEVER;
+        view = ClientTraceIndex.NEVER;
         members = Set.of();
-        awaited.clear();
-        reasons.forget();
+        undelivered.clear();
+        reasons.reset();
     }
 
     private void view(final int event) {
         final Set<Long> next = new HashSet<>();
         report.exercised(Property.C1);
         if (!isInOrder(event, Field.MEMBERS, next) || !isInOrder(event, Field.LEFT, new HashSet<>())
-            || !addsUp(event, next)) {
-            if (view == Clients.NEVER) {
+            || !isConsistent(event, next)) {
+            if (view == ClientTraceIndex.NEVER) {
                 report.broken(Property.C1, "a view that does not add up", clients.event(p, event));
             } else {
                 report.broken(Property.C1, "two views that do not add up",
                     clients.event(p, view), clients.event(p, event));
             }
         }
-        if (view != Clients.NEVER) {
-            steps.made(p, view, event);
+        if (view != ClientTraceIndex.NEVER) {
+            steps.transition(p, view, event);
         }
         reasons.view(event);
         view = event;
@@ -87,59 +87,59 @@ final class ClientPass {
         final long[] ids = client.entries(event, field);
         boolean grows = true;
         for (int i = 0; i < ids.length; i++) {
-            into.add(Member.withoutReason(ids[i]));
-            grows &= i == 0 || Member.compare(ids[i - 1], ids[i]) < 0;
+            into.add(MemberIds.withoutReason(ids[i]));
+            grows &= i == 0 || MemberIds.compare(ids[i - 1], ids[i]) < 0;
         }
         return grows;
     }
 
-    private boolean addsUp(final int event, final Set<Long> next) {
+    private boolean isConsistent(final int event, final Set<Long> next) {
         final Set<Long> expected = new HashSet<>(members);
-        boolean fits = true;
+        boolean consistent = true;
         for (final long change : client.entries(event, Field.LEFT)) {
-            final long left = Member.withoutReason(change);
-            fits &= expected.remove(left) || view == Clients.NEVER
+            final long left = MemberIds.withoutReason(change);
+            consistent &= expected.remove(left) || view == ClientTraceIndex.NEVER
                 || dropped.mayHaveMissed(Field.JOINED, left, p, event)
-                || Member.reason(change) == CpgMessages.REASON_PROCESS_DOWN
-                && clients.trace.isCorosync(Member.nodeId(client.id()));
+                || MemberIds.reason(change) == CpgMessages.REASON_PROCESS_DOWN
+                && clients.trace.isCorosync(MemberIds.nodeId(client.id()));
         }
         for (final long change : client.entries(event, Field.JOINED)) {
-            final long joined = Member.withoutReason(change);
-            fits &= expected.add(joined) || dropped.mayHaveMissed(Field.LEFT, joined, p, event);
+            final long joined = MemberIds.withoutReason(change);
+            consistent &= expected.add(joined) || dropped.mayHaveMissed(Field.LEFT, joined, p, event);
         }
         // For its first view, a client knows only what has changed.
-        return fits && (view == Clients.NEVER ? next.containsAll(expected) : next.equals(expected));
+        return consistent && (view == ClientTraceIndex.NEVER ? next.containsAll(expected) : next.equals(expected));
     }
 
-    private void got(final int event) {
+    private void onDelivered(final int event) {
         final int message = clients.nodeOf[p][event];
         final long origin = clients.messages.origin(message);
         report.exercised(Property.C3);
         if (!members.contains(origin) && !dropped.mayHaveMissed(Field.JOINED, origin, p, event)) {
-            report.broken(Property.C3, "its sender is no member of the view", view == Clients.NEVER
+            report.broken(Property.C3, "its sender is no member of the view", view == ClientTraceIndex.NEVER
                     ? new EventRef[] {clients.event(p, event)}
                     : new EventRef[] {clients.event(p, view), clients.event(p, event)});
         }
         reasons.message(event);
         final EventRef send = clients.accepted[message];
-        if (clients.gotAt[p][message] != Clients.NEVER) {
-            report.broken(Property.C6, "came twice", clients.event(p, clients.gotAt[p][message]),
+        if (clients.deliveredAt[p][message] != ClientTraceIndex.NEVER) {
+            report.broken(Property.C6, "came twice", clients.event(p, clients.deliveredAt[p][message]),
                 clients.event(p, event));
         } else if (send == null) {
             report.broken(Property.C6, "came, but no send was accepted", clients.event(p, event));
         } else if (send.process().get(send.event(), Field.H) != client.get(event, Field.H)) {
             report.broken(Property.C6, "came with other bytes", send, clients.event(p, event));
         }
-        if (clients.gotAt[p][message] == Clients.NEVER) {
-            clients.gotAt[p][message] = event;
+        if (clients.deliveredAt[p][message] == ClientTraceIndex.NEVER) {
+            clients.deliveredAt[p][message] = event;
         }
-        awaited.remove(message);
+        undelivered.remove(message);
     }
 
     private void accepted(final int event) {
         report.exercised(Property.C6);
         report.exercised(Property.C9, client.get(event, Field.SYNC));
-        awaited.add(clients.nodeOf[p][event]);
+        undelivered.add(clients.nodeOf[p][event]);
         if (client.get(event, Field.SYNC) == 1) {
             report.broken(Property.C9, "accepted while nodes synchronise", clients.event(p, event));
         }
@@ -147,15 +147,15 @@ final class ClientPass {
 
     private void ringChange(final int event) {
         final long[] nodes = client.entries(event, Field.MEMBERS);
-        if (ring != Clients.NEVER) {
+        if (ring != ClientTraceIndex.NEVER) {
             grows(ring, event);
         }
         ring = event;
         reasons.ringChange(event, nodes);
-        if (view != Clients.NEVER) {
+        if (view != ClientTraceIndex.NEVER) {
             report.exercised(Property.C7);
             for (final long id : members) {
-                if (!History.contains(nodes, Member.id(Member.nodeId(id), 0))) {
+                if (!TraceIndex.contains(nodes, MemberIds.id(MemberIds.nodeId(id), 0))) {
                     report.broken(Property.C7, "a member of a node that is not in the ring: " + EventText.process(id),
                         clients.event(p, view),
                             clients.event(p, event));
@@ -165,7 +165,7 @@ final class ClientPass {
     }
 
     private void quorum(final int event) {
-        if (quorum != Clients.NEVER) {
+        if (quorum != ClientTraceIndex.NEVER) {
             grows(quorum, event);
         }
         quorum = event;
@@ -188,27 +188,27 @@ final class ClientPass {
 
     /** Checks the properties that must hold once the system is quiescent. */
     private void end() {
-        for (final int message : awaited) {
+        for (final int message : undelivered) {
             report.broken(Property.C6, "accepted, and never came back", clients.accepted[message]);
         }
         reasons.message(client.size() - 1);
-        if (ring != Clients.NEVER && quorum != Clients.NEVER) {
+        if (ring != ClientTraceIndex.NEVER && quorum != ClientTraceIndex.NEVER) {
             report.exercised(Property.C8);
             if (client.configuration(ring, Field.RING) != client.configuration(quorum, Field.RING)) {
                 report.broken(Property.C8, "two rings at the end", clients.event(p, ring), clients.event(p, quorum));
             }
         }
-        if (view != Clients.NEVER) {
-            steps.made(p, view, client.size());
-            ghosts();
+        if (view != ClientTraceIndex.NEVER) {
+            steps.transition(p, view, client.size());
+            checkFinalMembers();
         }
     }
 
-    private void ghosts() {
+    private void checkFinalMembers() {
         report.exercised(Property.C7);
         final Set<Long> alive = new HashSet<>();
         for (final ProcessTrace other : clients.clients) {
-            if (!Clients.hasEnded(other) && isIn(other, client.get(view, Field.G))) {
+            if (!ClientTraceIndex.hasEnded(other) && isIn(other, client.get(view, Field.G))) {
                 alive.add(other.id());
             }
         }
@@ -237,7 +237,7 @@ final class ClientPass {
      * Returns the events of the affected client that justify a CPG reason code, or none if the code needs no such
      * event.
      */
-    static EventKind[] excuses(final int reason) {
+    static EventKind[] justifyingEvents(final int reason) {
         return switch (reason) {
             case CpgMessages.REASON_JOIN -> new EventKind[] {EventKind.JOIN};
             case CpgMessages.REASON_LEAVE -> new EventKind[] {EventKind.LEAVE};

@@ -11,20 +11,20 @@ import org.gatun.test.evs.TraceEditor.Event;
 
 /** Trace mutations that falsify sends and deliveries. */
 enum DeliveryFalsification implements Falsification {
-    DELIVERED_BEFORE_IT_IS_SENT(EnumSet.of(Property.PARTIAL_ORDER), none(), (trace, choice) -> {
-        final Event delivery = trace.any(choice, event -> event.is("dlv") && event.isOwn()
+    DELIVERED_BEFORE_IT_IS_SENT(EnumSet.of(Property.PARTIAL_ORDER), none(), (trace, random) -> {
+        final Event delivery = trace.any(random, event -> event.is("dlv") && event.isOwn()
                 && next(event, -1, "dlv", "send", "conf").is("send")
                 && next(event, -1, "send").get("m").equals(event.get("m")));
         return delivery != null && moved(delivery, next(delivery, -1, "send").at());
     }),
-    SEND_DROPPED(EnumSet.of(Property.SENT), EnumSet.of(Property.HOLDER_NUMBERS), (trace, choice) -> {
-        final Event delivery = trace.any(choice, event -> event.is("dlv"));
+    SEND_DROPPED(EnumSet.of(Property.SENT), EnumSet.of(Property.HOLDER_NUMBERS), (trace, random) -> {
+        final Event delivery = trace.any(random, event -> event.is("dlv"));
         return dropped(delivery == null ? null : trace.sendOf(delivery));
     }),
     DELIVERED_ON_THE_NEXT_RING(EnumSet.of(Property.SENT),
     EnumSet.of(Property.FAILURE_ATOMICITY, Property.TOTAL_ORDER, Property.RELIABLE),
-            (trace, choice) -> {
-        final Event delivery = trace.any(choice, event -> isLastOfRing(event) && nextRegular(event) != null);
+            (trace, random) -> {
+        final Event delivery = trace.any(random, event -> isLastOfRing(event) && nextRegular(event) != null);
         if (delivery == null) {
             return false;
         }
@@ -38,8 +38,8 @@ enum DeliveryFalsification implements Falsification {
      */
     DELIVERED_BEFORE_THE_CHANGE(EnumSet.of(Property.SENT, Property.ONE_MOMENT, Property.NO_HOLES),
             EnumSet.of(Property.FAILURE_ATOMICITY, Property.NO_HOLES_BUT_DEPARTED, Property.CAUSAL_ORDER,
-            Property.RELIABLE), (trace, choice) -> {
-        final Event delivery = trace.any(choice, event -> event.is("dlv") && event.isIn('R') && !event.isOwn()
+            Property.RELIABLE), (trace, random) -> {
+        final Event delivery = trace.any(random, event -> event.is("dlv") && event.isIn('R') && !event.isOwn()
                 && next(event, -1, "dlv", "send", "conf").is("conf") && next(event, 1, "dlv", "conf", "fail") != null
                 && next(event, 1, "dlv", "conf", "fail").is("dlv")
                 && next(next(event, -1, "conf"), -1, "conf") != null);
@@ -50,17 +50,17 @@ enum DeliveryFalsification implements Falsification {
         delivery.set("c", next(change, -1, "conf").get("id"));
         return moved(delivery, change.at()) && !change.get("prev").equals("-");
     }),
-    DELIVERED_TWICE(EnumSet.of(Property.ONCE), none(), (trace, choice) -> {
-        final Event delivery = trace.any(choice, event -> event.is("dlv"));
+    DELIVERED_TWICE(EnumSet.of(Property.ONCE), none(), (trace, random) -> {
+        final Event delivery = trace.any(random, event -> event.is("dlv"));
         return delivery != null && delivery.copy(delivery.at() + 1) != null;
     }),
-    SENT_TWICE(EnumSet.of(Property.ONCE), EnumSet.of(Property.HOLDER_NUMBERS), (trace, choice) -> {
-        final Event send = trace.any(choice, event -> event.is("send"));
+    SENT_TWICE(EnumSet.of(Property.ONCE), EnumSet.of(Property.HOLDER_NUMBERS), (trace, random) -> {
+        final Event send = trace.any(random, event -> event.is("send"));
         return send != null && send.copy(send.at() + 1) != null;
     }),
     SENT_BY_ANOTHER(EnumSet.of(Property.ONCE, Property.HOLDER_NUMBERS), EnumSet.of(Property.NO_SEND_BETWEEN),
-    (trace, choice) -> {
-        final Event delivery = trace.any(choice, event -> event.is("dlv") && !event.isOwn() && event.isIn('R'));
+    (trace, random) -> {
+        final Event delivery = trace.any(random, event -> event.is("dlv") && !event.isOwn() && event.isIn('R'));
         if (delivery == null) {
             return false;
         }
@@ -68,8 +68,8 @@ enum DeliveryFalsification implements Falsification {
         return true;
     }),
     SENT_IN_A_TRANSITIONAL_CONFIGURATION(EnumSet.of(Property.ONCE, Property.NO_SEND_BETWEEN),
-            EnumSet.of(Property.HOLDER_NUMBERS, Property.FAILURE_ATOMICITY), (trace, choice) -> {
-        final Event change = trace.any(choice, event -> event.is("conf") && event.get("id").charAt(0) == 'T'
+            EnumSet.of(Property.HOLDER_NUMBERS, Property.FAILURE_ATOMICITY), (trace, random) -> {
+        final Event change = trace.any(random, event -> event.is("conf") && event.get("id").charAt(0) == 'T'
             && !event.get("prev").equals("-")
                 && next(event, 1, "conf", "fail").is("conf"));
         if (change == null) {
@@ -80,8 +80,8 @@ enum DeliveryFalsification implements Falsification {
         newMessage(trace, change, end, "send", change.get("id"));
         return true;
     }),
-    OWN_MESSAGE_MISSING(EnumSet.of(Property.SELF_DELIVERY), EnumSet.of(Property.HOLDER_NUMBERS), (trace, choice) -> {
-        final Event gather = trace.any(choice, event -> event.is("gather") && next(event, -1, "conf") != null
+    OWN_MESSAGE_MISSING(EnumSet.of(Property.SELF_DELIVERY), EnumSet.of(Property.HOLDER_NUMBERS), (trace, random) -> {
+        final Event gather = trace.any(random, event -> event.is("gather") && next(event, -1, "conf") != null
                 && next(event, -1, "conf").get("inc").equals(event.get("inc")) && next(event, 1, "conf", "fail") != null
                 && next(event, 1, "conf", "fail").is("conf")
                 && next(next(event, 1, "conf"), 1, "conf", "fail").is("conf"));
@@ -92,14 +92,14 @@ enum DeliveryFalsification implements Falsification {
         return true;
     }),
     ONE_OF_TWO_MISSES_THE_LAST(EnumSet.of(Property.FAILURE_ATOMICITY), none(),
-    (trace, choice) -> dropped(trace.any(choice,
+    (trace, random) -> dropped(trace.any(random,
             event -> isLastOfRing(event) && "agreed".equals(service(trace, event))
             && next(event, 1, "conf", "fail") != null
                     && trace.all(other -> other != event && other.is("dlv") && other.get("m").equals(event.get("m"))
-                    && other.get("c").equals(event.get("c")) && goesTo(other).equals(goesTo(event))
-                    && !goesTo(event).isEmpty()).size() > 0))),
+                    && other.get("c").equals(event.get("c")) && nextConfiguration(other).equals(nextConfiguration(event))
+                    && !nextConfiguration(event).isEmpty()).size() > 0))),
     SAFE_ONE_MISSING(EnumSet.of(Property.SAFE), EnumSet.of(Property.FAILURE_ATOMICITY),
-    (trace, choice) -> dropped(trace.any(choice,
+    (trace, random) -> dropped(trace.any(random,
             event -> isLastOfRing(event) && "safe".equals(service(trace, event)) && nextRegular(event) != null
                     && trace.all(other -> other.process != event.process && other.is("dlv")
                     && other.get("m").equals(event.get("m"))
@@ -107,9 +107,9 @@ enum DeliveryFalsification implements Falsification {
     /**
      * Marks a message as safe although a member failed before installing the configuration, and so never delivered it.
      */
-    SAFE_WHERE_ONE_NEVER_WAS(EnumSet.of(Property.SAFE, Property.SAFE_INSTALLED), none(), (trace, choice) -> {
+    SAFE_BUT_MEMBER_NEVER_INSTALLED(EnumSet.of(Property.SAFE, Property.SAFE_INSTALLED), none(), (trace, random) -> {
         final Event delivery =
-            trace.any(choice, event -> event.is("dlv") && event.isIn('R') && hasAbsent(trace, event.get("c")));
+            trace.any(random, event -> event.is("dlv") && event.isIn('R') && hasAbsent(trace, event.get("c")));
         if (delivery == null || trace.sendOf(delivery) == null) {
             return false;
         }
@@ -117,15 +117,15 @@ enum DeliveryFalsification implements Falsification {
         return true;
     }),
     IDLE_BUT_ONE_MISSING(EnumSet.of(Property.RELIABLE), none(),
-    (trace, choice) -> dropped(trace.any(choice, event -> isLastOfRing(event)
+    (trace, random) -> dropped(trace.any(random, event -> isLastOfRing(event)
             && next(event, 1, "conf", "fail") == null && "agreed".equals(service(trace, event))))),
     /** Delivers a departed sender's message after a gap that is the same sender's earlier message. */
     DEPARTED_SENDERS_MESSAGE_AFTER_A_HOLE(EnumSet.of(Property.CAUSAL_ORDER),
         EnumSet.of(Property.SAFE, Property.NO_HOLES_BUT_DEPARTED),
             DeliveryFalsification::deliverAfterHole),
     SWAPPED(EnumSet.of(Property.TOTAL_ORDER, Property.RING_ORDER), EnumSet.of(Property.CAUSAL_ORDER),
-    (trace, choice) -> {
-        final Event first = trace.any(choice, event -> event.is("dlv") && event.at() + 1 < event.process.size()
+    (trace, random) -> {
+        final Event first = trace.any(random, event -> event.is("dlv") && event.at() + 1 < event.process.size()
                 && event.process.get(event.at() + 1).is("dlv") && isDeliveredByAnother(trace, event)
                 && trace.all(other -> other.process != event.process && other.is("dlv")
                 && other.get("m").equals(event.process.get(event.at() + 1).get("m"))
@@ -134,12 +134,12 @@ enum DeliveryFalsification implements Falsification {
     }),
     HOLE(EnumSet.of(Property.NO_HOLES),
     EnumSet.of(Property.CAUSAL_ORDER, Property.FAILURE_ATOMICITY, Property.SAFE, Property.RELIABLE),
-            (trace, choice) -> dropped(trace.any(choice, event -> event.is("dlv") && !event.isOwn() && event.isIn('R')
+            (trace, random) -> dropped(trace.any(random, event -> event.is("dlv") && !event.isOwn() && event.isIn('R')
             && next(event, 1, "dlv") != null && next(event, 1, "dlv").get("c").equals(event.get("c"))))),
     /** Gaps are allowed for the messages of departed senders, but not for those of members. */
-    HOLE_OF_A_MEMBER(EnumSet.of(Property.NO_HOLES_BUT_DEPARTED), EnumSet.of(Property.SAFE), (trace, choice) -> {
+    HOLE_OF_A_MEMBER(EnumSet.of(Property.NO_HOLES_BUT_DEPARTED), EnumSet.of(Property.SAFE), (trace, random) -> {
         final Event later =
-            trace.any(choice, event -> event.is("dlv") && event.isIn('T') && !holes(trace, event).isEmpty());
+            trace.any(random, event -> event.is("dlv") && event.isIn('T') && !holes(trace, event).isEmpty());
         if (later == null) {
             return false;
         }
@@ -148,20 +148,20 @@ enum DeliveryFalsification implements Falsification {
                 .forEach(event -> event.set("members", event.get("members") + ',' + hole.get("p")));
         return true;
     }),
-    OTHER_BYTES(EnumSet.of(Property.ONE_MESSAGE_A_NUMBER), none(), (trace, choice) -> {
-        final Event delivery = trace.any(choice, event -> event.is("dlv") || event.is("repeat"));
+    PAYLOAD_DIFFERS(EnumSet.of(Property.ONE_MESSAGE_A_NUMBER), none(), (trace, random) -> {
+        final Event delivery = trace.any(random, event -> event.is("dlv") || event.is("repeat"));
         return delivery != null && delivery.set("h", "1") != null;
     }),
-    OTHER_NUMBER(EnumSet.of(Property.ONE_MESSAGE_A_NUMBER), none(), (trace, choice) -> {
-        final Event delivery = trace.any(choice, event -> event.is("dlv"));
+    SEQUENCE_DIFFERS(EnumSet.of(Property.ONE_MESSAGE_A_NUMBER), none(), (trace, random) -> {
+        final Event delivery = trace.any(random, event -> event.is("dlv"));
         return delivery != null && delivery.set("seq", Long.toString(delivery.seq() + 1)) != null;
     });
 
     private final Fault fault;
 
-    DeliveryFalsification(final Set<Property> breaks, final Set<Property> mayBreak,
+    DeliveryFalsification(final Set<Property> violates, final Set<Property> mayViolate,
         final BiPredicate<TraceEditor, Random> change) {
-        fault = new Fault(breaks, mayBreak, change);
+        fault = new Fault(violates, mayViolate, change);
     }
 
     @Override
@@ -199,7 +199,7 @@ enum DeliveryFalsification implements Falsification {
         return change == null || change.is("fail") ? null : change;
     }
 
-    private static String goesTo(final Event event) {
+    private static String nextConfiguration(final Event event) {
         final Event change = next(event, 1, "conf", "fail");
         return change == null || change.is("fail") ? "" : change.get("id");
     }
@@ -250,8 +250,8 @@ enum DeliveryFalsification implements Falsification {
                 && !members.contains(event.get("p")) && !isDeliveredBy(later.process, event));
     }
 
-    private static boolean deliverAfterHole(final TraceEditor trace, final Random choice) {
-        final Event later = trace.any(choice, event -> event.is("conf") && event.get("id").charAt(0) == 'T'
+    private static boolean deliverAfterHole(final TraceEditor trace, final Random random) {
+        final Event later = trace.any(random, event -> event.is("conf") && event.get("id").charAt(0) == 'T'
                 && !event.get("prev").equals("-") && missed(trace, event).size() > 1);
         if (later == null) {
             return false;

@@ -36,7 +36,7 @@ final class Digraph {
     }
 
     /** Builds the index of edges by source. Call it after all edges have been added. */
-    void close() {
+    void buildIndex() {
         start = new int[nodes + 1];
         for (int edge = 0; edge < edges; edge++) {
             start[from[edge] + 1]++;
@@ -62,10 +62,10 @@ final class Digraph {
     /**
      * Returns an outgoing edge of a node.
      *
-     * @param place an index from the node's {@link #firstEdge} (inclusive) to its {@link #endOfEdges} (exclusive)
+     * @param position an index from the node's {@link #firstEdge} (inclusive) to its {@link #endOfEdges} (exclusive)
      */
-    int edgeAt(final int place) {
-        return byStart[place];
+    int edgeAt(final int position) {
+        return byStart[position];
     }
 
     /**
@@ -79,8 +79,8 @@ final class Digraph {
             incoming[to[edge]]++;
         }
         final int[] queue = new int[nodes];
-        final int[] place = new int[nodes];
-        Arrays.fill(place, -1);
+        final int[] position = new int[nodes];
+        Arrays.fill(position, -1);
         int tail = 0;
         for (int node = 0; node < nodes; node++) {
             if (incoming[node] == 0) {
@@ -89,20 +89,20 @@ final class Digraph {
         }
         for (int head = 0; head < tail; head++) {
             final int node = queue[head];
-            place[node] = head;
+            position[node] = head;
             for (int i = start[node]; i < start[node + 1]; i++) {
                 if (--incoming[to[byStart[i]]] == 0) {
                     queue[tail++] = to[byStart[i]];
                 }
             }
         }
-        return place;
+        return position;
     }
 
     /** Returns whether an {@link #order} includes all nodes, which means that the graph has no cycle. */
-    static boolean isWhole(final int[] order) {
-        for (final int place : order) {
-            if (place < 0) {
+    static boolean isAcyclic(final int[] order) {
+        for (final int position : order) {
+            if (position < 0) {
                 return false;
             }
         }

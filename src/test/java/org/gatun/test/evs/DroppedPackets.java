@@ -9,11 +9,11 @@ import org.gatun.ipc.message.CpgMessages;
  * interrupted message.
  */
 final class DroppedPackets {
-    private static final long[] NOBODY = {};
+    private static final long[] NO_MEMBERS = {};
 
-    private final Clients clients;
+    private final ClientTraceIndex clients;
 
-    DroppedPackets(final Clients clients) {
+    DroppedPackets(final ClientTraceIndex clients) {
         this.clients = clients;
     }
 
@@ -26,15 +26,15 @@ final class DroppedPackets {
      */
     boolean mayHaveMissed(final int p, final int to, final int node, final int other, final int otherEvent) {
         final ProcessTrace client = clients.clients[p];
-        if (!clients.trace.isCorosync(node) || node == Member.nodeId(client.id())) {
+        if (!clients.trace.isCorosync(node) || node == MemberIds.nodeId(client.id())) {
             return false;
         }
-        final int last = together(client, to, node);
+        final int last = lastMergeEvent(client, to, node);
         for (int event = last; event < client.size(); event++) {
-            if (client.kind(event) == EventKind.GOT && Member.nodeId(clients.messages.origin(clients.nodeOf[p][event]))
+            if (client.kind(event) == EventKind.GOT && MemberIds.nodeId(clients.messages.origin(clients.nodeOf[p][event]))
                 == node) {
-                final int otherGot = firstGot(other, clients.nodeOf[p][event]);
-                return otherGot == Clients.NEVER ? event >= to : otherGot > otherEvent;
+                final int otherDelivery = firstDelivery(other, clients.nodeOf[p][event]);
+                return otherDelivery == ClientTraceIndex.NEVER ? event >= to : otherDelivery > otherEvent;
             }
         }
         return last < client.size();
@@ -49,14 +49,14 @@ final class DroppedPackets {
         if (clients.clients[p].isIncomplete(to)) {
             return true;
         }
-        if (!clients.trace.isCorosync(Member.nodeId(process))) {
+        if (!clients.trace.isCorosync(MemberIds.nodeId(process))) {
             return false;
         }
         for (int other = 0; other < clients.clients.length; other++) {
             for (int event = 0; event < clients.clients[other].size(); event++) {
                 if (other != p && clients.clients[other].kind(event) == EventKind.VIEW
-                    && names(clients.clients[other].entries(event, change), process)
-                    && mayHaveMissed(p, to, Member.nodeId(process), other, event)) {
+                    && containsProcessChange(clients.clients[other].entries(event, change), process)
+                    && mayHaveMissed(p, to, MemberIds.nodeId(process), other, event)) {
                     return true;
                 }
             }
@@ -65,10 +65,10 @@ final class DroppedPackets {
     }
 
     /** Returns whether the changes include this process, for a reason other than its node going up or down. */
-    private static boolean names(final long[] changes, final long process) {
+    private static boolean containsProcessChange(final long[] changes, final long process) {
         for (final long change : changes) {
-            final int reason = Member.reason(change);
-            if (Member.withoutReason(change) == process && reason != CpgMessages.REASON_NODE_DOWN
+            final int reason = MemberIds.reason(change);
+            if (MemberIds.withoutReason(change) == process && reason != CpgMessages.REASON_NODE_DOWN
                 && reason != CpgMessages.REASON_NODE_UP) {
                 return true;
             }
@@ -76,13 +76,13 @@ final class DroppedPackets {
         return false;
     }
 
-    private int firstGot(final int p, final int message) {
+    private int firstDelivery(final int p, final int message) {
         for (int event = 0; event < clients.clients[p].size(); event++) {
             if (clients.clients[p].kind(event) == EventKind.GOT && clients.nodeOf[p][event] == message) {
                 return event;
             }
         }
-        return Clients.NEVER;
+        return ClientTraceIndex.NEVER;
     }
 
     /**
@@ -90,21 +90,21 @@ final class DroppedPackets {
      * that the nodes stayed together. Only a member of a group with processes on those nodes learns when they leave and
      * return.
      */
-    private boolean cameTogether(final int ring, final int one, final int other) {
+    private boolean mayHaveMerged(final int ring, final int one, final int other) {
         boolean known = false;
         for (final ProcessTrace client : clients.clients) {
-            int before = Clients.NEVER;
-            long[] members = NOBODY;
+            int before = ClientTraceIndex.NEVER;
+            long[] members = NO_MEMBERS;
             boolean apart = false;
             for (int event = 0; event < client.size(); event++) {
                 if (client.kind(event) == EventKind.LEAVE) {
-                    members = NOBODY;
+                    members = NO_MEMBERS;
                 } else if (client.kind(event) == EventKind.VIEW) {
                     members = client.entries(event, Field.MEMBERS);
-                    members = History.contains(members, client.id()) ? members : NOBODY;
-                    apart |= comesOrGoes(client, event, one) || comesOrGoes(client, event, other);
+                    members = TraceIndex.contains(members, client.id()) ? members : NO_MEMBERS;
+                    apart |= reportsNodeChange(client, event, one) || reportsNodeChange(client, event, other);
                 } else if (client.kind(event) == EventKind.RINGCHANGE) {
-                    final int ofBefore = before == Clients.NEVER ? ring : client.configuration(before, Field.RING);
+                    final int ofBefore = before == ClientTraceIndex.NEVER ? ring : client.configuration(before, Field.RING);
                     if (client.configuration(event, Field.RING) == ring && ofBefore != ring) {
                         if (!apart && hasProcess(members, one) && hasProcess(members, other)) {
                             return false;
@@ -120,14 +120,14 @@ final class DroppedPackets {
     }
 
     /** Returns whether a view caused by a ring change reports that this node joined or left. */
-    private static boolean comesOrGoes(final ProcessTrace client, final int view, final int node) {
+    private static boolean reportsNodeChange(final ProcessTrace client, final int view, final int node) {
         return isAmong(client.entries(view, Field.LEFT), node, CpgMessages.REASON_NODE_DOWN)
             || isAmong(client.entries(view, Field.JOINED), node, CpgMessages.REASON_NODE_UP);
     }
 
     private static boolean isAmong(final long[] changes, final int node, final int reason) {
         for (final long change : changes) {
-            if (Member.nodeId(Member.withoutReason(change)) == node && Member.reason(change) == reason) {
+            if (MemberIds.nodeId(MemberIds.withoutReason(change)) == node && MemberIds.reason(change) == reason) {
                 return true;
             }
         }
@@ -136,7 +136,7 @@ final class DroppedPackets {
 
     private static boolean hasProcess(final long[] members, final int node) {
         for (final long member : members) {
-            if (Member.nodeId(member) == node) {
+            if (MemberIds.nodeId(member) == node) {
                 return true;
             }
         }
@@ -144,27 +144,27 @@ final class DroppedPackets {
     }
 
     private static boolean has(final ProcessTrace client, final int ringChange, final int node) {
-        return History.contains(client.entries(ringChange, Field.MEMBERS), Member.id(node, 0));
+        return TraceIndex.contains(client.entries(ringChange, Field.MEMBERS), MemberIds.id(node, 0));
     }
 
     /**
      * Returns the client's last event before {@code to} in which the other node merged with the client's node, or the
      * end of the trace if they were never apart.
      */
-    private int together(final ProcessTrace client, final int to, final int node) {
+    private int lastMergeEvent(final ProcessTrace client, final int to, final int node) {
         int last = client.size();
-        int ring = Clients.NEVER;
+        int ring = ClientTraceIndex.NEVER;
         for (int event = 0; event < to; event++) {
-            boolean comes = client.isUntold(event, event);
+            boolean isMerge = client.hasUnreportedDeparture(event, event);
             if (client.kind(event) == EventKind.RINGCHANGE) {
-                comes |= ring == Clients.NEVER
-                    ? cameTogether(client.configuration(event, Field.RING), node, Member.nodeId(client.id()))
+                isMerge |= ring == ClientTraceIndex.NEVER
+                    ? mayHaveMerged(client.configuration(event, Field.RING), node, MemberIds.nodeId(client.id()))
                         : has(client, event, node) && !has(client, ring, node);
                 ring = event;
             } else if (client.kind(event) == EventKind.VIEW) {
-                comes |= isAmong(client.entries(event, Field.JOINED), node, CpgMessages.REASON_NODE_UP);
+                isMerge |= isAmong(client.entries(event, Field.JOINED), node, CpgMessages.REASON_NODE_UP);
             }
-            last = comes ? event : last;
+            last = isMerge ? event : last;
         }
         return last;
     }

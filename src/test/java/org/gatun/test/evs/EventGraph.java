@@ -8,7 +8,7 @@ package org.gatun.test.evs;
 final class EventGraph {
     private static final int NO_NODE = -1;
 
-    private final History history;
+    private final TraceIndex history;
     private final boolean changes;
     private final boolean deliveries;
     private final int firstOwnNode;
@@ -22,7 +22,7 @@ final class EventGraph {
     private final int[] edgeFirst;
     private final int[] edgeSecond;
 
-    EventGraph(final History history, final boolean changes, final boolean deliveries) {
+    EventGraph(final TraceIndex history, final boolean changes, final boolean deliveries) {
         this.history = history;
         this.changes = changes;
         this.deliveries = deliveries;
@@ -34,12 +34,12 @@ final class EventGraph {
             next += history.processes[p].size();
         }
         graph = new Digraph(next);
-        final int room = 2 * (next - firstOwnNode);
-        edgeProcess = new int[room];
-        edgeFirst = new int[room];
-        edgeSecond = new int[room];
+        final int capacity = 2 * (next - firstOwnNode);
+        edgeProcess = new int[capacity];
+        edgeFirst = new int[capacity];
+        edgeSecond = new int[capacity];
         link();
-        graph.close();
+        graph.buildIndex();
     }
 
     private int node(final int p, final int event) {

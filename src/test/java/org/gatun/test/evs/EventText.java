@@ -51,24 +51,24 @@ final class EventText {
     }
 
     static String process(final long id) {
-        final String node = Integer.toUnsignedString(Member.nodeId(id));
-        return Member.pid(id) == 0 ? node : node + ':' + Member.pid(id);
+        final String node = Integer.toUnsignedString(MemberIds.nodeId(id));
+        return MemberIds.pid(id) == 0 ? node : node + ':' + MemberIds.pid(id);
     }
 
     static long parseProcess(final String text) {
         final int colon = text.indexOf(':');
-        return colon < 0 ? Member.id(Integer.parseUnsignedInt(text), 0)
-                : Member.id(Integer.parseUnsignedInt(text.substring(0, colon)),
+        return colon < 0 ? MemberIds.id(Integer.parseUnsignedInt(text), 0)
+                : MemberIds.id(Integer.parseUnsignedInt(text.substring(0, colon)),
                 Integer.parseInt(text.substring(colon + 1)));
     }
 
     private static String change(final long change) {
-        return process(Member.withoutReason(change)) + '/' + Member.reason(change);
+        return process(MemberIds.withoutReason(change)) + '/' + MemberIds.reason(change);
     }
 
     static long parseChange(final String text) {
         final int slash = text.indexOf('/');
-        return Member.because(parseProcess(text.substring(0, Math.max(0, slash))),
+        return MemberIds.withReason(parseProcess(text.substring(0, Math.max(0, slash))),
             Integer.parseInt(text.substring(slash + 1)));
     }
 

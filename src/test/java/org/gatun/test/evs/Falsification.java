@@ -9,18 +9,18 @@ interface Falsification {
     /**
      * A mutation and the properties that must detect it.
      *
-     * @param breaks the properties that it always violates
-     * @param mayBreak the properties that it may also violate, depending on the surrounding events
+     * @param violates the properties that it always violates
+     * @param mayViolate the properties that it may also violate, depending on the surrounding events
      * @param change the mutation; see {@link #apply}
      */
-    record Fault(Set<Property> breaks, Set<Property> mayBreak, BiPredicate<TraceEditor, Random> change) {
+    record Fault(Set<Property> violates, Set<Property> mayViolate, BiPredicate<TraceEditor, Random> change) {
     }
 
     /** Returns the mutation and its expected violations. */
     Fault fault();
 
     /** Mutates the trace. Returns {@code false} if the trace has no suitable event. */
-    default boolean apply(final TraceEditor trace, final Random choice) {
-        return fault().change().test(trace, choice);
+    default boolean apply(final TraceEditor trace, final Random random) {
+        return fault().change().test(trace, random);
     }
 }

@@ -19,70 +19,70 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 final class FalsifiedTraceTest {
     private static final int SEEDS = 300;
-    private static final int ENOUGH = 10;
+    private static final int MIN_APPLICATIONS = 10;
     /** Correct traces by seed, shared by all mutations. */
     private static final Map<Long, TraceEditor> CLUSTERS = new HashMap<>();
     private static final Map<Long, TraceEditor> GROUPS = new HashMap<>();
 
     @ParameterizedTest
     @EnumSource
-    void shouldFindFalseDeliveries(final DeliveryFalsification falsification) {
-        find(falsification);
+    void shouldDetectFalsifiedDeliveries(final DeliveryFalsification falsification) {
+        assertDetected(falsification);
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldFindFalseChanges(final ChangeFalsification falsification) {
-        find(falsification);
+    void shouldDetectFalsifiedConfigurationChanges(final ChangeFalsification falsification) {
+        assertDetected(falsification);
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldFindFalseTokens(final TokenFalsification falsification) {
-        find(falsification);
+    void shouldDetectFalsifiedTokens(final TokenFalsification falsification) {
+        assertDetected(falsification);
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldFindFalseGroups(final GroupFalsification falsification) {
-        find(falsification, GROUPS, seed -> ModelGroup.settled(seed, 5, 30));
+    void shouldDetectFalsifiedGroupEvents(final GroupFalsification falsification) {
+        assertDetected(falsification, GROUPS, seed -> ModelGroup.settled(seed, 5, 30));
     }
 
-    /** Two properties are falsified only in {@link ToldTraceTest}. */
+    /** Two properties are falsified only in {@link HandwrittenTraceTest}. */
     @Test
     void shouldFalsifyEveryProperty() {
         final Set<Property> falsified = EnumSet.of(Property.PRIMARY_CONTINUOUS, Property.ANY_START);
         Stream.<Falsification[]>of(DeliveryFalsification.values(), ChangeFalsification.values(),
             TokenFalsification.values(),
                 GroupFalsification.values()).flatMap(Stream::of)
-                .forEach(falsification -> falsified.addAll(falsification.fault().breaks()));
+                .forEach(falsification -> falsified.addAll(falsification.fault().violates()));
         assertEquals(EnumSet.allOf(Property.class), falsified);
     }
 
-    private static void find(final Falsification falsification) {
-        find(falsification, CLUSTERS, seed -> ModelCluster.settled(seed, 5, 12));
+    private static void assertDetected(final Falsification falsification) {
+        assertDetected(falsification, CLUSTERS, seed -> ModelCluster.settled(seed, 5, 12));
     }
 
-    private static void find(final Falsification falsification, final Map<Long, TraceEditor> known,
+    private static void assertDetected(final Falsification falsification, final Map<Long, TraceEditor> known,
         final LongFunction<Trace> correct) {
         int applied = 0;
-        int alone = 0;
-        for (long seed = 1; seed <= SEEDS && (applied < ENOUGH || alone == 0); seed++) {
+        int exactMatches = 0;
+        for (long seed = 1; seed <= SEEDS && (applied < MIN_APPLICATIONS || exactMatches == 0); seed++) {
             final TraceEditor editor =
                 new TraceEditor(known.computeIfAbsent(seed, missing -> new TraceEditor(correct.apply(missing))));
             if (falsification.apply(editor, new Random(seed))) {
                 applied++;
-                final Report report = Checker.check(editor.trace());
+                final CheckReport report = Checker.check(editor.trace());
                 final Set<Property> violated = report.violated();
-                final Set<Property> allowed = EnumSet.copyOf(falsification.fault().breaks());
-                allowed.addAll(falsification.fault().mayBreak());
-                assertTrue(violated.containsAll(falsification.fault().breaks()) && allowed.containsAll(violated),
-                        () -> falsification + " breaks " + falsification.fault().breaks() + ", found "
+                final Set<Property> allowed = EnumSet.copyOf(falsification.fault().violates());
+                allowed.addAll(falsification.fault().mayViolate());
+                assertTrue(violated.containsAll(falsification.fault().violates()) && allowed.containsAll(violated),
+                        () -> falsification + " breaks " + falsification.fault().violates() + ", found "
                         + violated + '\n' + report);
-                alone += violated.equals(falsification.fault().breaks()) ? 1 : 0;
+                exactMatches += violated.equals(falsification.fault().violates()) ? 1 : 0;
             }
         }
         assertTrue(applied >= 5, "places found in too few traces: " + applied);
-        assertTrue(alone > 0, "never without something else");
+        assertTrue(exactMatches > 0, "never without something else");
     }
 }

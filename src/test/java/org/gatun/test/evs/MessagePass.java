@@ -7,13 +7,13 @@ import java.util.Arrays;
  * and checks that ids, sequence numbers and payloads are consistent.
  */
 final class MessagePass {
-    private final History history;
-    private final Messages messages;
-    private final Report report;
+    private final TraceIndex history;
+    private final MessageTable messages;
+    private final CheckReport report;
     /** By message, the first event that gave its sequence number and hash. */
     private EventRef[] first = new EventRef[256];
 
-    MessagePass(final History history, final Report report) {
+    MessagePass(final TraceIndex history, final CheckReport report) {
         this.history = history;
         this.report = report;
         messages = history.messages;
@@ -107,7 +107,7 @@ final class MessagePass {
             return;
         }
         final int other = history.rings.messageAt(ring, position);
-        if (other == Messages.NONE) {
+        if (other == MessageTable.NONE) {
             history.rings.place(ring, position, message);
         } else {
             report.broken(Property.ONE_MESSAGE_A_NUMBER, "one number for two messages", first[other], first[message]);

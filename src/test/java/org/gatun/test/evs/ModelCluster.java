@@ -18,7 +18,7 @@ final class ModelCluster {
     private static final int STEP = 4;
 
     final Trace trace = new Trace();
-    private final Random choice;
+    private final Random random;
     private final List<ModelNode> nodes = new ArrayList<>();
     private final int firstSeq;
     private final int firstTokenSeq;
@@ -31,7 +31,7 @@ final class ModelCluster {
      * @param firstTokenSeq the sequence number of each ring's first token
      */
     ModelCluster(final long seed, final int count, final int firstSeq, final int firstTokenSeq) {
-        choice = new Random(seed);
+        random = new Random(seed);
         this.firstSeq = firstSeq;
         this.firstTokenSeq = firstTokenSeq;
         for (int id = 1; id <= count; id++) {
@@ -64,7 +64,7 @@ final class ModelCluster {
     /** Starts a node, either alone in a regular configuration or, like a newly started corosync, without one. */
     private void start(final ModelNode node) {
         node.start();
-        if (choice.nextBoolean()) {
+        if (random.nextBoolean()) {
             enter(node, ring(List.of(node)));
         }
     }
@@ -81,15 +81,15 @@ final class ModelCluster {
     /** Simulates token visits, in which members send, receive and deliver some messages. */
     void load(final int visits) {
         for (int i = 0; i < visits; i++) {
-            final ModelNode node = nodes.get(choice.nextInt(nodes.size()));
+            final ModelNode node = nodes.get(random.nextInt(nodes.size()));
             if (node.alive && node.ring != null) {
                 final ModelNode holder = node.ring.nextHolder();
                 holder.takeToken();
-                if (choice.nextInt(4) == 0) {
-                    holder.repeat(choice.nextInt(1 + holder.ring.messages.size()));
+                if (random.nextInt(4) == 0) {
+                    holder.retransmit(random.nextInt(1 + holder.ring.messages.size()));
                 }
-                for (int count = choice.nextInt(3); count > 0; count--) {
-                    holder.send(choice.nextInt(3) == 0, choice.nextLong());
+                for (int count = random.nextInt(3); count > 0; count--) {
+                    holder.send(random.nextInt(3) == 0, random.nextLong());
                 }
                 holder.passToken();
                 node.ring.present.forEach(this::receive);
@@ -99,11 +99,11 @@ final class ModelCluster {
 
     private void receive(final ModelNode node) {
         for (int position = 0; position < node.ring.messages.size(); position++) {
-            if (choice.nextInt(8) != 0) {
+            if (random.nextInt(8) != 0) {
                 node.received.set(position);
             }
         }
-        if (choice.nextInt(3) != 0) {
+        if (random.nextInt(3) != 0) {
             node.deliver(node.deliverable());
         }
     }
@@ -111,22 +111,22 @@ final class ModelCluster {
     /** Fails and starts some nodes at random, and forms new rings from the running ones. */
     void change() {
         for (final ModelNode node : nodes) {
-            if (!node.alive && choice.nextInt(3) != 0) {
+            if (!node.alive && random.nextInt(3) != 0) {
                 start(node);
-            } else if (node.alive && choice.nextInt(12) == 0) {
+            } else if (node.alive && random.nextInt(12) == 0) {
                 node.fail();
             }
         }
-        final int parts = 1 + choice.nextInt(3);
+        final int parts = 1 + random.nextInt(3);
         final List<List<ModelNode>> components = new ArrayList<>();
         for (int i = 0; i < parts; i++) {
             components.add(new ArrayList<>());
         }
-        nodes.stream().filter(node -> node.alive).forEach(node -> components.get(choice.nextInt(parts)).add(node));
+        nodes.stream().filter(node -> node.alive).forEach(node -> components.get(random.nextInt(parts)).add(node));
         components.stream().filter(component -> !component.isEmpty()).forEach(component -> {
             final Set<ModelNode> dying = new LinkedHashSet<>();
-            if (component.size() > 1 && choice.nextInt(4) == 0) {
-                dying.add(component.get(choice.nextInt(component.size())));
+            if (component.size() > 1 && random.nextInt(4) == 0) {
+                dying.add(component.get(random.nextInt(component.size())));
             }
             form(component, dying);
         });
@@ -173,13 +173,13 @@ final class ModelCluster {
         }
         for (final ModelNode node : part) {
             old.present.remove(node);
-            if (dying.contains(node) && choice.nextBoolean()) {
+            if (dying.contains(node) && random.nextBoolean()) {
                 node.fail();
                 continue;
             }
             node.deliver(regular);
             node.trace.transitional(next.rep, next.seq, old.rep, old.seq, ids);
-            final int count = dying.contains(node) ? choice.nextInt(rest.size() + 1) : rest.size();
+            final int count = dying.contains(node) ? random.nextInt(rest.size() + 1) : rest.size();
             rest.subList(0, count).forEach(node::deliverOne);
         }
         // Recovered messages also count as acknowledged on the old ring, so that no other partition treats them as

@@ -15,36 +15,36 @@ import org.gatun.ipc.message.CpgMessages;
  */
 final class ModelGroup {
     final Trace trace = new Trace();
-    private final Random choice;
+    private final Random random;
     private final int group = trace.group("a group");
     private final int nodes;
-    private final List<Part> parts = new ArrayList<>();
+    private final List<ModelPartition> partitions = new ArrayList<>();
     private int pids = 100;
     private long ringSeq;
 
     /** A partition: the nodes of one ring, their clients, and their pending deliveries in order. */
-    private static final class Part {
+    private static final class ModelPartition {
         final TreeSet<Integer> nodes = new TreeSet<>();
         final TreeSet<Long> members =
-            new TreeSet<>(Comparator.comparing((Long id) -> Member.nodeId(id)).thenComparing(Member::pid));
-        final List<Runnable> toTell = new ArrayList<>();
+            new TreeSet<>(Comparator.comparing((Long id) -> MemberIds.nodeId(id)).thenComparing(MemberIds::pid));
+        final List<Runnable> pendingDeliveries = new ArrayList<>();
         int rep;
         long seq;
 
-        void tellAll() {
-            toTell.forEach(Runnable::run);
-            toTell.clear();
+        void deliverAll() {
+            pendingDeliveries.forEach(Runnable::run);
+            pendingDeliveries.clear();
         }
     }
 
     private ModelGroup(final long seed, final int nodes) {
-        choice = new Random(seed);
+        random = new Random(seed);
         this.nodes = nodes;
         for (int node = 1; node <= nodes; node++) {
-            final Part part = new Part();
-            part.nodes.add(node);
-            ring(part);
-            parts.add(part);
+            final ModelPartition partition = new ModelPartition();
+            partition.nodes.add(node);
+            ring(partition);
+            partitions.add(partition);
         }
     }
 
@@ -53,13 +53,13 @@ final class ModelGroup {
         final ModelGroup model = new ModelGroup(seed, 2 + (int) (seed % 4));
         for (int i = 0; i < changes; i++) {
             model.load(load);
-            model.change(1 + model.choice.nextInt(3));
+            model.change(1 + model.random.nextInt(3));
         }
         model.load(load);
         model.change(1);
         model.load(load);
-        model.parts.forEach(Part::tellAll);
-        model.parts.forEach(part -> part.members.forEach(id -> model.client(id).settled()));
+        model.partitions.forEach(ModelPartition::deliverAll);
+        model.partitions.forEach(partition -> partition.members.forEach(id -> model.client(id).settled()));
         return model.trace;
     }
 
@@ -67,69 +67,69 @@ final class ModelGroup {
         return trace.process(id);
     }
 
-    private void ring(final Part part) {
+    private void ring(final ModelPartition partition) {
         ringSeq += 4;
-        part.rep = part.nodes.first();
-        part.seq = ringSeq;
+        partition.rep = partition.nodes.first();
+        partition.seq = ringSeq;
     }
 
     private void load(final int events) {
         for (int i = 0; i < events; i++) {
-            final Part part = parts.get(choice.nextInt(parts.size()));
-            switch (choice.nextInt(12)) {
-                case 0 -> join(part);
-                case 1 -> end(part);
-                case 2 -> part.tellAll();
-                default -> send(part);
+            final ModelPartition partition = partitions.get(random.nextInt(partitions.size()));
+            switch (random.nextInt(12)) {
+                case 0 -> join(partition);
+                case 1 -> end(partition);
+                case 2 -> partition.deliverAll();
+                default -> send(partition);
             }
         }
     }
 
-    private void join(final Part part) {
-        final int node = List.copyOf(part.nodes).get(choice.nextInt(part.nodes.size()));
-        final long id = Member.id(node, ++pids);
-        part.tellAll();
-        part.members.add(id);
+    private void join(final ModelPartition partition) {
+        final int node = List.copyOf(partition.nodes).get(random.nextInt(partition.nodes.size()));
+        final long id = MemberIds.id(node, ++pids);
+        partition.deliverAll();
+        partition.members.add(id);
         client(id).join(group);
-        client(id).ringChange(part.rep, part.seq, nodesOf(part));
-        client(id).quorumRing(part.rep, part.seq);
-        view(part, new long[0], new long[] {Member.because(id, CpgMessages.REASON_JOIN)});
+        client(id).ringChange(partition.rep, partition.seq, nodesOf(partition));
+        client(id).quorumRing(partition.rep, partition.seq);
+        view(partition, new long[0], new long[] {MemberIds.withReason(id, CpgMessages.REASON_JOIN)});
     }
 
-    private void end(final Part part) {
-        if (part.members.isEmpty()) {
+    private void end(final ModelPartition partition) {
+        if (partition.members.isEmpty()) {
             return;
         }
-        final long id = List.copyOf(part.members).get(choice.nextInt(part.members.size()));
-        part.tellAll();
-        part.members.remove(id);
-        final boolean byCall = choice.nextBoolean();
+        final long id = List.copyOf(partition.members).get(random.nextInt(partition.members.size()));
+        partition.deliverAll();
+        partition.members.remove(id);
+        final boolean byCall = random.nextBoolean();
         if (byCall) {
             client(id).leave(group);
         } else {
             client(id).end();
         }
-        view(part, new long[] {Member.because(id, byCall ? CpgMessages.REASON_LEAVE : CpgMessages.REASON_PROCESS_DOWN)},
+        view(partition, new long[] {MemberIds.withReason(id, byCall ? CpgMessages.REASON_LEAVE : CpgMessages.REASON_PROCESS_DOWN)},
             new long[0]);
     }
 
-    private void view(final Part part, final long[] left, final long[] joined) {
-        final long[] members = part.members.stream().mapToLong(Long::longValue).toArray();
+    private void view(final ModelPartition partition, final long[] left, final long[] joined) {
+        final long[] members = partition.members.stream().mapToLong(Long::longValue).toArray();
         for (final long id : members) {
-            client(id).view(group, part.rep, part.seq, members, left, joined);
+            client(id).view(group, partition.rep, partition.seq, members, left, joined);
         }
     }
 
-    private void send(final Part part) {
-        if (!part.members.isEmpty()) {
-            final long id = List.copyOf(part.members).get(choice.nextInt(part.members.size()));
+    private void send(final ModelPartition partition) {
+        if (!partition.members.isEmpty()) {
+            final long id = List.copyOf(partition.members).get(random.nextInt(partition.members.size()));
             final long counter = client(id).size();
-            final long hash = choice.nextLong();
+            final long hash = random.nextLong();
             client(id).accepted(group, counter, hash, false);
-            final long[] members = part.members.stream().mapToLong(Long::longValue).toArray();
-            part.toTell.add(() -> {
+            final long[] members = partition.members.stream().mapToLong(Long::longValue).toArray();
+            partition.pendingDeliveries.add(() -> {
                 for (final long to : members) {
-                    client(to).got(group, Member.nodeId(id), Member.pid(id), counter, hash);
+                    client(to).deliverToClient(group, MemberIds.nodeId(id), MemberIds.pid(id), counter, hash);
                 }
             });
         }
@@ -137,59 +137,59 @@ final class ModelGroup {
 
     /** Fails a node at random, and repartitions the nodes. */
     private void change(final int count) {
-        final Map<Integer, Part> before = new LinkedHashMap<>();
-        for (final Part part : parts) {
-            part.tellAll();
-            part.nodes.forEach(node -> before.put(node, part));
+        final Map<Integer, ModelPartition> before = new LinkedHashMap<>();
+        for (final ModelPartition partition : partitions) {
+            partition.deliverAll();
+            partition.nodes.forEach(node -> before.put(node, partition));
         }
-        if (choice.nextInt(3) == 0) {
-            final int node = 1 + choice.nextInt(nodes);
-            final Part part = before.put(node, new Part());
-            part.members.stream().filter(id -> Member.nodeId(id) == node).forEach(id -> client(id).fail());
+        if (random.nextInt(3) == 0) {
+            final int node = 1 + random.nextInt(nodes);
+            final ModelPartition partition = before.put(node, new ModelPartition());
+            partition.members.stream().filter(id -> MemberIds.nodeId(id) == node).forEach(id -> client(id).fail());
         }
-        final List<Part> next = new ArrayList<>();
+        final List<ModelPartition> next = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            next.add(new Part());
+            next.add(new ModelPartition());
         }
         for (int node = 1; node <= nodes; node++) {
-            next.get(choice.nextInt(count)).nodes.add(node);
+            next.get(random.nextInt(count)).nodes.add(node);
         }
-        parts.clear();
-        next.stream().filter(part -> !part.nodes.isEmpty()).forEach(part -> {
-            ring(part);
-            meet(part, before);
-            parts.add(part);
+        partitions.clear();
+        next.stream().filter(partition -> !partition.nodes.isEmpty()).forEach(partition -> {
+            ring(partition);
+            merge(partition, before);
+            partitions.add(partition);
         });
     }
 
-    private void meet(final Part part, final Map<Integer, Part> before) {
-        for (final int node : part.nodes) {
-            before.get(node).members.stream().filter(id -> Member.nodeId(id) == node).forEach(part.members::add);
+    private void merge(final ModelPartition partition, final Map<Integer, ModelPartition> before) {
+        for (final int node : partition.nodes) {
+            before.get(node).members.stream().filter(id -> MemberIds.nodeId(id) == node).forEach(partition.members::add);
         }
-        part.nodes.stream().map(before::get).distinct().forEach(old -> {
-            final List<Long> stay = part.members.stream().filter(old.members::contains)
-                    .filter(id -> before.get(Member.nodeId(id)) == old).toList();
+        partition.nodes.stream().map(before::get).distinct().forEach(old -> {
+            final List<Long> stay = partition.members.stream().filter(old.members::contains)
+                    .filter(id -> before.get(MemberIds.nodeId(id)) == old).toList();
             final long[] left = old.members.stream().filter(id -> !stay.contains(id))
-                    .mapToLong(id -> Member.because(id, CpgMessages.REASON_NODE_DOWN)).toArray();
-            final long[] joined = part.members.stream().filter(id -> !stay.contains(id))
-                    .mapToLong(id -> Member.because(id, CpgMessages.REASON_NODE_UP)).toArray();
+                    .mapToLong(id -> MemberIds.withReason(id, CpgMessages.REASON_NODE_DOWN)).toArray();
+            final long[] joined = partition.members.stream().filter(id -> !stay.contains(id))
+                    .mapToLong(id -> MemberIds.withReason(id, CpgMessages.REASON_NODE_UP)).toArray();
             final long[] staying = stay.stream().mapToLong(Long::longValue).toArray();
-            final long[] all = part.members.stream().mapToLong(Long::longValue).toArray();
+            final long[] all = partition.members.stream().mapToLong(Long::longValue).toArray();
             for (final long id : staying) {
                 client(id).refused(group, true);
                 if (left.length > 0) {
-                    client(id).view(group, part.rep, part.seq, staying, left, new long[0]);
+                    client(id).view(group, partition.rep, partition.seq, staying, left, new long[0]);
                 }
                 if (joined.length > 0) {
-                    client(id).view(group, part.rep, part.seq, all, new long[0], joined);
+                    client(id).view(group, partition.rep, partition.seq, all, new long[0], joined);
                 }
-                client(id).ringChange(part.rep, part.seq, nodesOf(part));
-                client(id).quorumRing(part.rep, part.seq);
+                client(id).ringChange(partition.rep, partition.seq, nodesOf(partition));
+                client(id).quorumRing(partition.rep, partition.seq);
             }
         });
     }
 
-    private static int[] nodesOf(final Part part) {
-        return part.nodes.stream().mapToInt(Integer::intValue).toArray();
+    private static int[] nodesOf(final ModelPartition partition) {
+        return partition.nodes.stream().mapToInt(Integer::intValue).toArray();
     }
 }

@@ -38,22 +38,22 @@ final class ModelNode {
     }
 
     /** Returns whether token events are recorded, which they are not for a node that is alone. */
-    private boolean isSeen() {
+    private boolean isTokenVisible() {
         return ring.members.size() > 1;
     }
 
     void takeToken() {
-        if (isSeen()) {
+        if (isTokenVisible()) {
             trace.token(ring.rep, ring.seq, ring.tokenSeq, ring.highestSeq(), ring.aru);
             final int aru = received.nextClearBit(0);
             for (int position = aru; position < ring.messages.size(); position = received.nextClearBit(position + 1)) {
-                trace.ask(ring.rep, ring.seq, ring.seqOf(position), ring.seqOf(aru - 1));
+                trace.requestRetransmit(ring.rep, ring.seq, ring.seqOf(position), ring.seqOf(aru - 1));
             }
         }
     }
 
     void passToken() {
-        if (isSeen()) {
+        if (isTokenVisible()) {
             ring.aru = ring.received();
             trace.passToken(ring.rep, ring.seq, ++ring.tokenSeq, ring.highestSeq(), ring.aru);
             if (passed) {
@@ -65,10 +65,10 @@ final class ModelNode {
     }
 
     /** Retransmits a message if this node has it. */
-    void repeat(final int position) {
+    void retransmit(final int position) {
         if (received.get(position)) {
             final ModelRing.Message message = ring.messages.get(position);
-            trace.repeat(message.sender().id, message.incarnation(), message.counter(), ring.rep,
+            trace.retransmit(message.sender().id, message.incarnation(), message.counter(), ring.rep,
                 ring.seq, ring.seqOf(position),
                     message.hash());
         }

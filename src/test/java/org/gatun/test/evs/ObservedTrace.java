@@ -30,16 +30,16 @@ public final class ObservedTrace {
     private final int group;
     private final List<String> lines;
     private ConfigurationId ring = ConfigurationId.regular(0, 0);
-    private final Set<ConfigurationId> untold;
+    private final Set<ConfigurationId> unreported;
     private final Set<ConfigurationId> incomplete;
     private boolean knowsRing;
-    private boolean toldWithView;
+    private boolean ringBeganWithView;
     private boolean ended;
     private String[] pending;
 
     private ObservedTrace(final ProcessTrace client, final int group, final List<String> lines,
-        final Set<ConfigurationId> untold, final Set<ConfigurationId> incomplete) {
-        this.untold = untold;
+        final Set<ConfigurationId> unreported, final Set<ConfigurationId> incomplete) {
+        this.unreported = unreported;
         this.incomplete = incomplete;
         this.client = client;
         this.group = group;
@@ -52,7 +52,7 @@ public final class ObservedTrace {
      * @throws IOException if a file cannot be read or has an invalid line; the message names the file and line
      */
     public static Trace read(final Path directory, final String group) throws IOException {
-        return read(directory, group, ToldByEngine.NOTHING);
+        return read(directory, group, EngineExemptions.NONE);
     }
 
     /**
@@ -60,7 +60,7 @@ public final class ObservedTrace {
      *
      * @param engines which engines are Gatun, and the rings that are exempt from checks
      */
-    public static Trace read(final Path directory, final String group, final ToldByEngine engines) throws IOException {
+    public static Trace read(final Path directory, final String group, final EngineExemptions engines) throws IOException {
         final List<Path> files;
         try (Stream<Path> all = Files.list(directory)) {
             files = all.filter(file -> file.toString().endsWith(SUFFIX)).sorted().toList();
@@ -74,7 +74,7 @@ public final class ObservedTrace {
             }
             final int node = Integer.parseInt(name.group(1));
             final ProcessTrace client = trace.client(node, Integer.parseInt(name.group(2)));
-            new ObservedTrace(client, trace.group(group), Files.readAllLines(file), rings(engines.untold(), node),
+            new ObservedTrace(client, trace.group(group), Files.readAllLines(file), rings(engines.unreported(), node),
                 rings(engines.incomplete(), node)).convert(file);
         }
         return trace;
@@ -103,16 +103,16 @@ public final class ObservedTrace {
                 pending = null;
                 client.refused(group, false);
             }
-            case "got" -> client.got(group, Integer.parseInt(words[1]), Integer.parseInt(words[2]),
+            case "got" -> client.deliverToClient(group, Integer.parseInt(words[1]), Integer.parseInt(words[2]),
                 Long.parseLong(words[3]), hash(words[4]));
             case "view" -> view(line, words);
             case "ring" -> {
                 ring = ring(words);
                 knowsRing = true;
-                if (!toldWithView) {
-                    begins(ring);
+                if (!ringBeganWithView) {
+                    markRingStart(ring);
                 }
-                toldWithView = false;
+                ringBeganWithView = false;
                 client.ringChange(ring.rep(), ring.seq(),
                     Arrays.stream(list(words[2])).mapToInt(Integer::parseUnsignedInt).toArray());
             }
@@ -146,20 +146,20 @@ public final class ObservedTrace {
         final long[] left = Arrays.stream(list(words[2])).mapToLong(EventText::parseChange).toArray();
         final long[] joined = Arrays.stream(list(words[3])).mapToLong(EventText::parseChange).toArray();
         final boolean withRing = !knowsRing || Stream.of(left, joined).flatMapToLong(Arrays::stream)
-            .mapToInt(Member::reason).anyMatch(reason -> reason == CpgMessages.REASON_NODE_DOWN
+            .mapToInt(MemberIds::reason).anyMatch(reason -> reason == CpgMessages.REASON_NODE_DOWN
             || reason == CpgMessages.REASON_NODE_UP);
         final ConfigurationId in = withRing ? nextRing(line) : ring;
         if (withRing) {
-            begins(in);
+            markRingStart(in);
         }
-        toldWithView = withRing;
+        ringBeganWithView = withRing;
         client.view(group, in.rep(), in.seq(), members, left, joined);
     }
 
     /** Applies a ring's exemptions to the next event, which is the first in that ring. */
-    private void begins(final ConfigurationId next) {
-        if (untold.contains(next)) {
-            client.untold();
+    private void markRingStart(final ConfigurationId next) {
+        if (unreported.contains(next)) {
+            client.unreportedDeparture();
         }
         if (incomplete.contains(next)) {
             client.incomplete();

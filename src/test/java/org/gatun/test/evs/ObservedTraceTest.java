@@ -69,36 +69,36 @@ final class ObservedTraceTest {
     @TempDir
     private Path directory;
 
-    private Report check(final String one, final String two, final String three) throws IOException {
+    private CheckReport check(final String one, final String two, final String three) throws IOException {
         Files.writeString(directory.resolve("1-11.observed"), one);
         Files.writeString(directory.resolve("2-22.observed"), two);
         Files.writeString(directory.resolve("3-33.observed"), three);
-        return checkWith(ToldByEngine.NOTHING);
+        return checkWith(EngineExemptions.NONE);
     }
 
     @Test
-    void shouldJudgeWhatClientsSeeAndNothingElse() throws IOException {
-        final Report report = check(ONE, TWO, THREE_LOST_WITH_ITS_ENGINE);
+    void shouldCheckOnlyClientVisibleProperties() throws IOException {
+        final CheckReport report = check(ONE, TWO, THREE_LOST_WITH_ITS_ENGINE);
         report.requireHeld();
-        final Set<Property> judged = EnumSet.noneOf(Property.class);
+        final Set<Property> checked = EnumSet.noneOf(Property.class);
         for (final Property property : Property.values()) {
             if (report.verdict(property) != Verdict.NOT_EXERCISED) {
                 assertEquals(Verdict.HELD, report.verdict(property), property.toString());
-                judged.add(property);
+                checked.add(property);
             }
         }
-        assertEquals(EnumSet.range(Property.C1, Property.C8), judged);
+        assertEquals(EnumSet.range(Property.C1, Property.C8), checked);
     }
 
     @Test
-    void shouldTakeSendForAcceptedWhenItsAnswerIsMissing() throws IOException {
+    void shouldAssumeSendAcceptedWhenResultIsMissing() throws IOException {
         check(ONE, TWO, "join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\nsend 0 c0\n").requireHeld();
         assertEquals(Set.of(Property.C6),
             check(ONE, TWO, THREE_LOST_WITH_ITS_ENGINE.replace("send 0 c0\n", "")).violated());
     }
 
     @Test
-    void shouldTakeProcessForEndedWhenItsRecordingHasNoEnd() throws IOException {
+    void shouldAssumeProcessExitedWhenRecordingIsTruncated() throws IOException {
         final String one = ONE.replace("got 2 22 0 b0\n", "got 2 22 0 b0\nview 1:11 2:22/5 -\n");
         check(one, TWO.replace("got 1 11 1 a1\nsettled\n", ""), THREE_LOST_WITH_ITS_ENGINE).requireHeld();
         assertTrue(check(one, TWO, THREE_LOST_WITH_ITS_ENGINE).violated().contains(Property.C2));
@@ -121,7 +121,7 @@ final class ObservedTraceTest {
     void shouldFindFalsifiedRecording(final String what, final String by, final String broken) throws IOException {
         final String falsified = TWO.replace(what.replace(';', '\n'), by.replace(';', '\n'));
         assertTrue(!falsified.equals(TWO), "nothing to falsify");
-        final Report report = check(ONE, falsified, THREE_LOST_WITH_ITS_ENGINE);
+        final CheckReport report = check(ONE, falsified, THREE_LOST_WITH_ITS_ENGINE);
         final Set<Property> expected = EnumSet.noneOf(Property.class);
         for (final String name : broken.split(",")) {
             expected.add(Property.valueOf(name));
@@ -139,7 +139,7 @@ final class ObservedTraceTest {
         view 1:11 - 2/x
         send 1
         """)
-    void shouldNameFileAndLineOfWhatIsNoEvent(final String line) throws IOException {
+    void shouldReportFileAndLineOfInvalidEvent(final String line) throws IOException {
         final Path file = Files.writeString(directory.resolve("1-11.observed"), "join\n" + line + "\ntaken\n");
         final String message =
             assertThrows(IOException.class, () -> ObservedTrace.read(directory, "chaos")).getMessage();
@@ -151,11 +151,11 @@ final class ObservedTraceTest {
         return "join\n" + before + messages + "view 1:11,2:22 3:33/3 -\nring 1.c 1,2\nsettled\n";
     }
 
-    private Report checkGap(final String ofOne, final String ofTwo) throws IOException {
+    private CheckReport checkGap(final String ofOne, final String ofTwo) throws IOException {
         return checkGap("view 1:11,3:33 - 3:33/1\nring 1.4 1,3\nring 1.8 1,2,3\n", ofOne, ofTwo);
     }
 
-    private Report checkGap(final String untilTwoJoins, final String ofOne, final String ofTwo) throws IOException {
+    private CheckReport checkGap(final String untilTwoJoins, final String ofOne, final String ofTwo) throws IOException {
         final String sent = "send 0 c0\ntaken\nsend 1 c1\ntaken\nsend 2 c2\ntaken\n";
         return check(withMessages(untilTwoJoins + "view 1:11,2:22,3:33 - 2:22/1\n", ofOne),
             withMessages("view 1:11,2:22,3:33 - 2:22/1\nring 1.8 1,2,3\n", ofTwo),
@@ -164,13 +164,13 @@ final class ObservedTraceTest {
     }
 
     @Test
-    void shouldLetAClientLackWhatIsBeforeTheFirstMessageOfANodeThatItsNodeCameTo() throws IOException {
+    void shouldAllowGapBeforeFirstMessageFromMergedNode() throws IOException {
         assertEquals(Set.of(), checkGap("got 3 33 0 c0\ngot 3 33 1 c1\n", "got 3 33 1 c1\n").violated());
         assertEquals(Set.of(), checkGap("got 3 33 0 c0\n", "").violated());
     }
 
     @Test
-    void shouldMissWhatIsBehindTheFirstMessageOfANode() throws IOException {
+    void shouldReportGapAfterFirstMessageFromNode() throws IOException {
         assertEquals(EnumSet.of(Property.C5), checkGap("got 3 33 0 c0\ngot 3 33 1 c1\n", "got 3 33 0 c0\n").violated());
         assertEquals(EnumSet.of(Property.C5),
             checkGap("got 3 33 0 c0\ngot 3 33 2 c2\n", "got 3 33 0 c0\ngot 3 33 1 c1\ngot 3 33 2 c2\n").violated());
@@ -181,7 +181,7 @@ final class ObservedTraceTest {
      * node 2 was in the group.
      */
     @Test
-    void shouldTakeNodesForTogetherOnlyWhereAClientWouldKnowOtherwise() throws IOException {
+    void shouldAssumeNoMergeOnlyWhenClientWouldHaveSeenIt() throws IOException {
         final String messages = "got 3 33 0 c0\ngot 3 33 1 c1\n";
         final String rings = "ring 1.4 1,2,3\nring 1.8 1,2,3\n";
         assertEquals(Set.of(), checkGap("view 1:11,3:33 - 3:33/1\n" + rings, messages, "got 3 33 1 c1\n").violated());
@@ -195,7 +195,7 @@ final class ObservedTraceTest {
     }
 
     @Test
-    void shouldMissWhatAClientLacksOfItsOwnNode() throws IOException {
+    void shouldReportMissingMessageFromOwnNode() throws IOException {
         final String seen =
             "view 1:11 - 1:11/1\nring 1.4 1,3\nring 1.8 1,2,3\nview 1:11,3:33 - 3:33/1\nview 1:11,3:33,3:34 - 3:34/1\n";
         final String ofSender =
@@ -208,31 +208,31 @@ final class ObservedTraceTest {
     }
 
     @Test
-    void shouldNotJudgeAStepOfAClientThatWasNotToldOfAllDepartures() throws IOException {
+    void shouldExemptViewChangeWithUnreportedDeparture() throws IOException {
         checkGap("got 3 33 0 c0\ngot 3 33 1 c1\n", "got 3 33 0 c0\n");
-        assertEquals(Set.of(), checkWith(new ToldByEngine(Map.of(2, Set.of("1.c")), Map.of(), Set.of())).violated());
+        assertEquals(Set.of(), checkWith(new EngineExemptions(Map.of(2, Set.of("1.c")), Map.of(), Set.of())).violated());
         assertEquals(EnumSet.of(Property.C5),
-            checkWith(new ToldByEngine(Map.of(2, Set.of("1.8")), Map.of(), Set.of())).violated());
+            checkWith(new EngineExemptions(Map.of(2, Set.of("1.8")), Map.of(), Set.of())).violated());
     }
 
     @Test
-    void shouldNotJudgeWhatAClientLacksWhoseEngineInstalledARingBeforeItHadAll() throws IOException {
+    void shouldExemptGapsCausedByPrematureRecovery() throws IOException {
         checkGap("got 3 33 0 c0\ngot 3 33 1 c1\n", "got 3 33 0 c0\n");
-        assertEquals(Set.of(), checkWith(new ToldByEngine(Map.of(), Map.of(2, Set.of("1.c")), Set.of())).violated());
+        assertEquals(Set.of(), checkWith(new EngineExemptions(Map.of(), Map.of(2, Set.of("1.c")), Set.of())).violated());
         assertEquals(EnumSet.of(Property.C5),
-            checkWith(new ToldByEngine(Map.of(), Map.of(2, Set.of("1.8")), Set.of())).violated());
-        checkGhost("send 0 b0\ntaken\n", "got 2 22 0 b0\n");
-        assertEquals(Set.of(), checkWith(new ToldByEngine(Map.of(), Map.of(3, Set.of("1.8")), Set.of())).violated());
+            checkWith(new EngineExemptions(Map.of(), Map.of(2, Set.of("1.8")), Set.of())).violated());
+        checkStaleMember("send 0 b0\ntaken\n", "got 2 22 0 b0\n");
+        assertEquals(Set.of(), checkWith(new EngineExemptions(Map.of(), Map.of(3, Set.of("1.8")), Set.of())).violated());
         assertEquals(EnumSet.of(Property.C7),
-            checkWith(new ToldByEngine(Map.of(), Map.of(1, Set.of("1.8")), Set.of())).violated());
+            checkWith(new EngineExemptions(Map.of(), Map.of(1, Set.of("1.8")), Set.of())).violated());
     }
 
-    private Report checkWith(final ToldByEngine engines) throws IOException {
+    private CheckReport checkWith(final EngineExemptions engines) throws IOException {
         return Checker.check(ObservedTrace.read(directory, "chaos", engines));
     }
 
     /** The client on node 3, which has just merged with the others, does not see the client on node 2 leave. */
-    private Report checkGhost(final String sent, final String got) throws IOException {
+    private CheckReport checkStaleMember(final String sent, final String got) throws IOException {
         return check("join\nview 1:11,2:22 - 1:11/1\nring 1.4 1,2\nview 1:11,2:22,3:33 - 3:33/4\nring 1.8 1,2,3\n" + got
                 + "view 1:11,3:33 2:22/2 -\nsettled\n",
             "join\nview 1:11,2:22 - 2:22/1\nring 1.4 1,2\nview 1:11,2:22,3:33 - 3:33/4\nring 1.8 1,2,3\n" + sent + got
@@ -241,26 +241,26 @@ final class ObservedTraceTest {
     }
 
     @Test
-    void shouldLetAClientMissAChangeThatIsBeforeTheFirstMessageOfANodeThatItsNodeCameTo() throws IOException {
-        assertEquals(Set.of(), checkGhost("", "").violated());
-        assertEquals(EnumSet.of(Property.C7), checkGhost("send 0 b0\ntaken\n", "got 2 22 0 b0\n").violated());
+    void shouldAllowMissedChangeBeforeFirstMessageFromMergedNode() throws IOException {
+        assertEquals(Set.of(), checkStaleMember("", "").violated());
+        assertEquals(EnumSet.of(Property.C7), checkStaleMember("send 0 b0\ntaken\n", "got 2 22 0 b0\n").violated());
     }
 
     /** C corosync reports the exit of any process, even one that has already left with its node. */
     @Test
-    void shouldLetACorosyncTellOfTheEndOfAProcessThatWasNotToldOf() throws IOException {
+    void shouldAllowCorosyncToReportExitOfNonMember() throws IOException {
         check("join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\nview 1:11,2:22 3:33/3 -\nring 1.c 1,2\nview 1:11,2:22 3:33/5 -\nsettled\n",
             "join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\nview 1:11,2:22 3:33/3 -\nring 1.c 1,2\nsettled\n",
             "join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\n");
-        assertEquals(Set.of(), checkWith(new ToldByEngine(Map.of(), Map.of(), Set.of(2, 3))).violated());
-        assertEquals(EnumSet.of(Property.C1), checkWith(new ToldByEngine(Map.of(), Map.of(), Set.of(1))).violated());
+        assertEquals(Set.of(), checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(2, 3))).violated());
+        assertEquals(EnumSet.of(Property.C1), checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(1))).violated());
     }
 
     @Test
-    void shouldLetNoClientMissAChangeThatAGatunSent() throws IOException {
-        checkGhost("", "");
-        assertEquals(EnumSet.of(Property.C7), checkWith(new ToldByEngine(Map.of(), Map.of(), Set.of(2))).violated());
-        assertEquals(Set.of(), checkWith(new ToldByEngine(Map.of(), Map.of(), Set.of(1, 3))).violated());
+    void shouldReportMissedChangeSentByGatun() throws IOException {
+        checkStaleMember("", "");
+        assertEquals(EnumSet.of(Property.C7), checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(2))).violated());
+        assertEquals(Set.of(), checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(1, 3))).violated());
     }
 
     /**
@@ -286,7 +286,7 @@ final class ObservedTraceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldLetViewsNotAddUpByWhatMayBeMissed(final boolean again) throws IOException {
+    void shouldAllowInconsistentViewsOnlyForMissableChanges(final boolean again) throws IOException {
         assertEquals(Set.of(), violatedBySecondClient(again, "", ""));
         assertTrue(violatedBySecondClient(again, "send 0 b0\ntaken\n", "got 2 22 0 b0\n").contains(Property.C1));
     }

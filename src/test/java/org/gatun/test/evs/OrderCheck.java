@@ -8,10 +8,10 @@ import java.util.List;
  * message's deliveries count as one instant.
  */
 final class OrderCheck {
-    private final History history;
-    private final Report report;
+    private final TraceIndex history;
+    private final CheckReport report;
 
-    OrderCheck(final History history, final Report report) {
+    OrderCheck(final TraceIndex history, final CheckReport report) {
         this.history = history;
         this.report = report;
     }
@@ -24,14 +24,14 @@ final class OrderCheck {
      */
     boolean run(final EventGraph merged, final int[] order) {
         count();
-        if (Digraph.isWhole(order)) {
+        if (Digraph.isAcyclic(order)) {
             return true;
         }
         final EventGraph plain = new EventGraph(history, false, false);
         final EventGraph changes = new EventGraph(history, true, false);
-        if (!Digraph.isWhole(plain.graph().order())) {
+        if (!Digraph.isAcyclic(plain.graph().order())) {
             cycle(Property.PARTIAL_ORDER, plain);
-        } else if (!Digraph.isWhole(changes.graph().order())) {
+        } else if (!Digraph.isAcyclic(changes.graph().order())) {
             cycle(Property.ONE_MOMENT, changes);
         } else {
             cycle(Property.TOTAL_ORDER, merged);
@@ -53,7 +53,7 @@ final class OrderCheck {
     private static int shared(final int[][] events, final int what) {
         int count = 0;
         for (final int[] ofProcess : events) {
-            count += ofProcess[what] == History.NEVER ? 0 : 1;
+            count += ofProcess[what] == TraceIndex.NEVER ? 0 : 1;
         }
         return count;
     }

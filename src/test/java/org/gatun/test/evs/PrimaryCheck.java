@@ -9,8 +9,8 @@ import java.util.List;
  * ordered, and consecutive ones must share a member unless an operator forced quorum.
  */
 final class PrimaryCheck {
-    private final History history;
-    private final Report report;
+    private final TraceIndex history;
+    private final CheckReport report;
     private final Digraph graph;
     private final int[] order;
 
@@ -23,7 +23,7 @@ final class PrimaryCheck {
      *
      * @param order the topological order of the merged event graph, which has no cycle
      */
-    PrimaryCheck(final History history, final Report report, final Digraph graph, final int[] order) {
+    PrimaryCheck(final TraceIndex history, final CheckReport report, final Digraph graph, final int[] order) {
         this.history = history;
         this.report = report;
         this.graph = graph;

@@ -4,10 +4,10 @@ import java.util.Arrays;
 
 /** One pass over a process's events that tracks its current configuration and checks each event against it. */
 final class ProcessPass {
-    private final History history;
-    private final Messages messages;
-    private final Report report;
-    private final Steps steps;
+    private final TraceIndex history;
+    private final MessageTable messages;
+    private final CheckReport report;
+    private final ConfigurationTransitions steps;
     private final int p;
     private final ProcessTrace process;
     private final RingDeliveries ring;
@@ -19,7 +19,7 @@ final class ProcessPass {
     private long set;
     private int count;
 
-    ProcessPass(final History history, final Report report, final Steps steps, final int p) {
+    ProcessPass(final TraceIndex history, final CheckReport report, final ConfigurationTransitions steps, final int p) {
         this.history = history;
         this.report = report;
         this.steps = steps;
@@ -31,7 +31,7 @@ final class ProcessPass {
 
     void run() {
         for (int event = 0; event < process.size(); event++) {
-            place(event);
+            checkIndex(event);
             switch (process.kind(event)) {
                 case CONF -> install(event);
                 case SEND -> send(event);
@@ -44,13 +44,13 @@ final class ProcessPass {
         if (!failed && current != Trace.NONE) {
             history.last[p] = current;
             if (history.settled) {
-                steps.made(current, Steps.SETTLED, p, currentFrom, process.size(), set, count);
+                steps.transition(current, ConfigurationTransitions.SETTLED, p, currentFrom, process.size(), set, count);
             }
             ring.close(history.settled, process.size() - 1);
         }
     }
 
-    private void place(final int event) {
+    private void checkIndex(final int event) {
         if (process.incarnation(event) != incarnation || event == 0) {
             if (event > 0 && (!failed || process.incarnation(event) < incarnation)) {
                 report.broken(Property.SEQUENTIAL, "an incarnation starts, but the one before has not failed",
@@ -71,7 +71,7 @@ final class ProcessPass {
         nextIndex = process.index(event) + 1;
     }
 
-    private void claim(final int event) {
+    private void checkConfiguration(final int event) {
         report.exercised(Property.CLAIMED_CONFIGURATION);
         final boolean needsOne = process.kind(event) != EventKind.FAIL;
         if (failed || process.configuration(event, Field.C) != current || current == Trace.NONE && needsOne) {
@@ -84,7 +84,7 @@ final class ProcessPass {
 
     private void quorum(final int event) {
         report.exercised(Property.CLAIMED_CONFIGURATION);
-        if (failed || history.installedAt[p][process.configuration(event, Field.C)] == History.NEVER) {
+        if (failed || history.installedAt[p][process.configuration(event, Field.C)] == TraceIndex.NEVER) {
             report.broken(Property.CLAIMED_CONFIGURATION, "reports on a configuration that it has not installed",
                 history.event(p, event));
         }
@@ -97,13 +97,13 @@ final class ProcessPass {
         if (failed || process.configuration(event, Field.PREV) != current || !follows(next)) {
             report.broken(Property.CLAIMED_CONFIGURATION, "a configuration that does not follow the one before",
                 history.event(p, event));
-        } else if (!History.contains(members, process.id())) {
+        } else if (!TraceIndex.contains(members, process.id())) {
             report.broken(Property.CLAIMED_CONFIGURATION, "installed by a process that is no member",
                 history.event(p, event));
         }
-        agree(next, members, event);
+        checkAgreement(next, members, event);
         if (current != Trace.NONE) {
-            steps.made(current, next, p, currentFrom, event, set, count);
+            steps.transition(current, next, p, currentFrom, event, set, count);
         }
         if (!history.trace.isTransitional(next)) {
             ring.close(true, event);
@@ -131,9 +131,9 @@ final class ProcessPass {
         return !from.transitional() || from.rep() == to.rep() && from.seq() == to.seq();
     }
 
-    private void agree(final int next, final long[] members, final int event) {
+    private void checkAgreement(final int next, final long[] members, final int event) {
         report.exercised(Property.UNIQUE_CONFIGURATION);
-        if (history.installedAt[p][next] != History.NEVER) {
+        if (history.installedAt[p][next] != TraceIndex.NEVER) {
             report.broken(Property.UNIQUE_CONFIGURATION, "installed twice",
                 history.event(p, history.installedAt[p][next]),
                     history.event(p, event));
@@ -153,7 +153,7 @@ final class ProcessPass {
     }
 
     private void send(final int event) {
-        claim(event);
+        checkConfiguration(event);
         final int message = history.messageOf[p][event];
         if (current != Trace.NONE && history.trace.isTransitional(current)) {
             report.broken(Property.ONCE, "sent in a transitional configuration", history.event(p, event));
@@ -164,18 +164,18 @@ final class ProcessPass {
     }
 
     private void deliver(final int event) {
-        claim(event);
+        checkConfiguration(event);
         final int message = history.messageOf[p][event];
         final int before = history.deliveredAt[p][message];
         report.exercised(Property.ONCE);
         report.exercised(Property.SENT);
         history.prefixBefore[p][event] = ring.prefix();
-        if (before != History.NEVER) {
+        if (before != TraceIndex.NEVER) {
             report.broken(Property.ONCE, "delivered twice", history.event(p, before), history.event(p, event));
             return;
         }
         history.deliveredAt[p][message] = event;
-        set += Messages.mix(message + 1);
+        set += MessageTable.mix(message + 1);
         count++;
         final int configuration = process.configuration(event, Field.C);
         if (!messages.isSent(message)) {
@@ -189,7 +189,7 @@ final class ProcessPass {
     }
 
     private void fail(final int event) {
-        claim(event);
+        checkConfiguration(event);
         if (current != Trace.NONE) {
             history.failedIn[p].set(history.trace.regularOf(current));
         }

@@ -21,7 +21,7 @@ public final class ProcessTrace {
     private final long id;
     private long[] words = new long[64 * WORDS];
     private int size;
-    private final BitSet untold = new BitSet();
+    private final BitSet unreportedDeparture = new BitSet();
     private int incompleteFrom = Integer.MAX_VALUE;
     /** Storage for list-valued fields, which events reference by start and length. */
     private long[] lists = new long[64];
@@ -40,7 +40,7 @@ public final class ProcessTrace {
 
     void clear() {
         size = 0;
-        untold.clear();
+        unreportedDeparture.clear();
         incompleteFrom = Integer.MAX_VALUE;
         listsLength = 0;
         incarnation = 0;
@@ -156,17 +156,17 @@ public final class ProcessTrace {
         addToken(EventKind.PASS, rep, ringSeq, tokenSeq, seq, aru);
     }
 
-    private void addToken(final EventKind kind, final int rep, final long itsRing, final long tokenSeq, final long seq,
+    private void addToken(final EventKind kind, final int rep, final long tokenRingSeq, final long tokenSeq, final long seq,
         final long aru) {
         final int at = add(kind);
-        words[at + 2] = ring(rep, itsRing);
+        words[at + 2] = ring(rep, tokenRingSeq);
         words[at + 3] = tokenSeq & LOW;
         words[at + 4] = seq & LOW;
         words[at + 5] = aru & LOW;
     }
 
     /** Records the retransmission of any process's message. The parameters are as in {@link #deliver}. */
-    public void repeat(final int origin, final int epoch, final long counter, final int rep,
+    public void retransmit(final int origin, final int epoch, final long counter, final int rep,
         final long ringSeq, final long seq,
             final long hash) {
         final int at = add(EventKind.REPEAT);
@@ -178,7 +178,7 @@ public final class ProcessTrace {
     }
 
     /** Records that a retransmit request for one message is added to the token. */
-    public void ask(final int rep, final long ringSeq, final long seq, final long ownAru) {
+    public void requestRetransmit(final int rep, final long ringSeq, final long seq, final long ownAru) {
         final int at = add(EventKind.ASK);
         words[at + 2] = ring(rep, ringSeq);
         words[at + 3] = seq & LOW;
@@ -221,8 +221,8 @@ public final class ProcessTrace {
      * Records a change of a group's membership.
      *
      * @param rep with {@code ringSeq}, the node's ring at that time; both are 0 if it is unknown
-     * @param members the ids from {@link Member#id}, in callback order
-     * @param left the ids from {@link Member#because}, in callback order, as for {@code joined}
+     * @param members the ids from {@link MemberIds#id}, in callback order
+     * @param left the ids from {@link MemberIds#withReason}, in callback order, as for {@code joined}
      */
     public void view(final int group, final int rep, final long ringSeq, final long[] members, final long[] left,
         final long[] joined) {
@@ -233,13 +233,13 @@ public final class ProcessTrace {
     }
 
     /** Marks the next event as the first after nodes left and rejoined without the client being notified. */
-    public void untold() {
-        untold.set(size);
+    public void unreportedDeparture() {
+        unreportedDeparture.set(size);
     }
 
-    /** Returns whether {@link #untold} marked an event in this range, including {@code to}. */
-    boolean isUntold(final int from, final int to) {
-        final int next = untold.nextSetBit(from);
+    /** Returns whether {@link #unreportedDeparture} marked an event in this range, including {@code to}. */
+    boolean hasUnreportedDeparture(final int from, final int to) {
+        final int next = unreportedDeparture.nextSetBit(from);
         return next >= 0 && next <= to;
     }
 
@@ -248,7 +248,7 @@ public final class ProcessTrace {
      * leaves.
      */
     public void incomplete() {
-        untold();
+        unreportedDeparture();
         incompleteFrom = Math.min(incompleteFrom, size);
     }
 
@@ -284,8 +284,8 @@ public final class ProcessTrace {
     }
 
     /** Records the delivery of a group message, with the counter and hash that its sender recorded. */
-    public void got(final int group, final int nodeId, final int pid, final long counter, final long hash) {
-        words(EventKind.GOT, group, Member.id(nodeId, pid), tag(0, counter), hash);
+    public void deliverToClient(final int group, final int nodeId, final int pid, final long counter, final long hash) {
+        words(EventKind.GOT, group, MemberIds.id(nodeId, pid), tag(0, counter), hash);
     }
 
     /** Appends an event with these field words. Store any lists first. */
@@ -323,11 +323,11 @@ public final class ProcessTrace {
         }
         size++;
         words[at] = kind.ordinal();
-        words[at + 1] = place(incarnation, index++);
+        words[at + 1] = position(incarnation, index++);
         return at;
     }
 
-    private static long place(final int incarnation, final int index) {
+    private static long position(final int incarnation, final int index) {
         return (long) incarnation << 32 | index;
     }
 
@@ -357,9 +357,9 @@ public final class ProcessTrace {
     }
 
     /** Appends an event verbatim, including its position. For the parser and for tests that falsify traces. */
-    void append(final EventKind kind, final int itsIncarnation, final int itsIndex, final long[] fields) {
+    void append(final EventKind kind, final int eventIncarnation, final int eventIndex, final long[] fields) {
         final int at = add(kind);
-        words[at + 1] = place(itsIncarnation, itsIndex);
+        words[at + 1] = position(eventIncarnation, eventIndex);
         System.arraycopy(fields, 0, words, at + HEADER, fields.length);
     }
 

@@ -54,7 +54,7 @@ public enum Property {
     REQUESTS("G6", "what is asked for is missing"),
     WINDOWS("G7", "the windows of a visit and of a rotation are kept"),
     NO_SEND_BETWEEN("G8", "nothing is sent between two regular configurations"),
-    /** The results do not depend on the initial sequence numbers. Checked by {@link Report#compareStart}. */
+    /** The results do not depend on the initial sequence numbers. Checked by {@link CheckReport#compareStart}. */
     ANY_START("G9", "the verdicts are the same wherever numbers start"),
     C1("C1", "views add up"),
     C2("C2", "reasons fit"),

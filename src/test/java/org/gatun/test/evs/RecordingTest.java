@@ -26,7 +26,7 @@ final class RecordingTest {
 
     /** Once the buffers are large enough for a run, the next run allocates only its configuration ids. */
     @Test
-    void shouldTakeNoMemoryForAnEvent() {
+    void shouldNotAllocatePerEvent() {
         final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long best = Long.MAX_VALUE;
         for (int run = 0; run < 20; run++) {
@@ -40,14 +40,14 @@ final class RecordingTest {
     }
 
     @Test
-    void shouldCheckTheNextRunAfterAnother() {
+    void shouldReuseTraceAfterClear() {
         trace.process(7).regular(7, 4, 7);
         record();
         trace.clear();
         final ProcessTrace process = trace.process(1);
         process.regular(1, 8, 1);
         process.settled();
-        final Report report = Checker.check(trace);
+        final CheckReport report = Checker.check(trace);
         report.requireHeld();
         assertEquals(1, report.exercisedCount(Property.LAST_CONFIGURATION));
         assertEquals("p=1 inc=0 i=0 ev=conf id=R:1.8 prev=- members=1", process.line(0));

@@ -7,20 +7,20 @@ import java.util.BitSet;
  * following transitional one.
  */
 final class RingDeliveries {
-    private final History history;
-    private final Messages messages;
-    private final Report report;
+    private final TraceIndex history;
+    private final MessageTable messages;
+    private final CheckReport report;
     private final int p;
     private int ring = Trace.NONE;
     private final BitSet delivered = new BitSet();
     private int prefix;
-    private int own = Messages.NONE;
+    private int own = MessageTable.NONE;
     private int highestRegular;
     private int highestRegularEvent;
     private int highestTransitional;
     private int highestTransitionalEvent;
 
-    RingDeliveries(final History history, final Report report, final int p) {
+    RingDeliveries(final TraceIndex history, final CheckReport report, final int p) {
         this.history = history;
         this.report = report;
         this.p = p;
@@ -32,7 +32,7 @@ final class RingDeliveries {
         ring = regular;
         delivered.clear();
         prefix = 0;
-        own = Messages.NONE;
+        own = MessageTable.NONE;
         highestRegular = -1;
         highestTransitional = -1;
     }
@@ -79,17 +79,17 @@ final class RingDeliveries {
     /**
      * Ends the ring and checks for gaps.
      *
-     * @param lived whether the process continues or has settled, in which case it must have delivered its own messages
+     * @param survived whether the process continues or has settled, in which case it must have delivered its own messages
      * @param event the event that ends the ring
      */
-    void close(final boolean lived, final int event) {
+    void close(final boolean survived, final int event) {
         if (ring == Trace.NONE) {
             return;
         }
-        if (lived) {
-            for (int message = own; message != Messages.NONE; message = messages.previousOwn[message]) {
+        if (survived) {
+            for (int message = own; message != MessageTable.NONE; message = messages.previousOwn[message]) {
                 report.exercised(Property.SELF_DELIVERY);
-                if (history.deliveredAt[p][message] == History.NEVER) {
+                if (history.deliveredAt[p][message] == TraceIndex.NEVER) {
                     report.broken(Property.SELF_DELIVERY, "not delivered to its sender",
                         history.send(message), history.event(p, event));
                 }
@@ -110,7 +110,7 @@ final class RingDeliveries {
         for (int hole = Math.max(prefix, delivered.nextClearBit(highestRegular + 1)); hole < highestTransitional;
                 hole = delivered.nextClearBit(hole + 1)) {
             final int missing = history.rings.messageAt(ring, hole);
-            if (missing != Messages.NONE && messages.isSent(missing)
+            if (missing != MessageTable.NONE && messages.isSent(missing)
                 && history.isMember(transitional, messages.origin(missing))) {
                 hole(Property.NO_HOLES_BUT_DEPARTED, hole, highestTransitionalEvent);
             }
@@ -120,7 +120,7 @@ final class RingDeliveries {
     private void hole(final Property property, final int position, final int laterEvent) {
         final int missing = history.rings.messageAt(ring, position);
         final EventRef later = history.event(p, laterEvent);
-        if (missing != Messages.NONE && messages.isSent(missing)) {
+        if (missing != MessageTable.NONE && messages.isSent(missing)) {
             report.broken(property, "a message is missing before a later one", history.send(missing), later);
         } else {
             report.broken(property, "missing before a later one: seq="

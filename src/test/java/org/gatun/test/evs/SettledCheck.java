@@ -2,11 +2,11 @@ package org.gatun.test.evs;
 
 /** Checks the properties that need a settled trace: agreement on the final configuration, and safe delivery. */
 final class SettledCheck {
-    private final History history;
-    private final Messages messages;
-    private final Report report;
+    private final TraceIndex history;
+    private final MessageTable messages;
+    private final CheckReport report;
 
-    SettledCheck(final History history, final Report report) {
+    SettledCheck(final TraceIndex history, final CheckReport report) {
         this.history = history;
         this.report = report;
         messages = history.messages;
@@ -19,7 +19,7 @@ final class SettledCheck {
             }
             for (int message = 0; message < messages.count(); message++) {
                 final int event = history.deliveredAt[p][message];
-                if (messages.safe[message] && event != History.NEVER) {
+                if (messages.safe[message] && event != TraceIndex.NEVER) {
                     safe(p, event, message, history.processes[p].configuration(event, Field.C));
                 }
             }
@@ -55,10 +55,10 @@ final class SettledCheck {
         report.exercised(Property.SAFE_INSTALLED, ring == configuration ? 1 : 0);
         for (final long id : history.members[configuration]) {
             final int q = history.process(id);
-            if (q < 0 || history.deliveredAt[q][message] == History.NEVER && !history.failedIn[q].get(ring)) {
+            if (q < 0 || history.deliveredAt[q][message] == TraceIndex.NEVER && !history.failedIn[q].get(ring)) {
                 broken(Property.SAFE, "not delivered by " + EventText.process(id), message, p, event);
             }
-            if (ring == configuration && (q < 0 || history.installedAt[q][ring] == History.NEVER)) {
+            if (ring == configuration && (q < 0 || history.installedAt[q][ring] == TraceIndex.NEVER)) {
                 broken(Property.SAFE_INSTALLED, "configuration not installed by " + EventText.process(id), message, p,
                     event);
             }

@@ -4,20 +4,20 @@ import java.util.Arrays;
 
 /** Finds shortest paths and cycles in a graph by breadth-first search. */
 final class ShortestPath {
-    private static final int[] NO_WAY = {};
+    private static final int[] NO_PATH = {};
     /** Maximum number of start nodes tried when searching for a shortest cycle. */
     private static final int STARTS_MAX = 2000;
 
     private final Digraph graph;
     private final int[] queue;
     /** By node, the edge through which it was reached, or -1. */
-    private final int[] by;
+    private final int[] reachedBy;
     private final int[] parent;
 
     ShortestPath(final Digraph graph) {
         this.graph = graph;
         queue = new int[graph.nodes()];
-        by = new int[graph.nodes()];
+        reachedBy = new int[graph.nodes()];
         parent = new int[graph.nodes()];
     }
 
@@ -26,7 +26,7 @@ final class ShortestPath {
      * an empty array if there is none.
      */
     int[] find(final int from, final int to, final int longest) {
-        Arrays.fill(by, -1);
+        Arrays.fill(reachedBy, -1);
         queue[0] = from;
         int tail = 1;
         int depth = 0;
@@ -36,11 +36,11 @@ final class ShortestPath {
                 for (int i = graph.firstEdge(node); i < graph.endOfEdges(node); i++) {
                     final int edge = graph.edgeAt(i);
                     final int next = graph.target(edge);
-                    if (by[next] < 0) {
-                        by[next] = edge;
+                    if (reachedBy[next] < 0) {
+                        reachedBy[next] = edge;
                         parent[next] = node;
                         if (next == to) {
-                            return way(from, to, depth + 1);
+                            return path(from, to, depth + 1);
                         }
                         if (next != from) {
                             queue[tail++] = next;
@@ -49,7 +49,7 @@ final class ShortestPath {
                 }
             }
         }
-        return NO_WAY;
+        return NO_PATH;
     }
 
     /**
@@ -59,7 +59,7 @@ final class ShortestPath {
      * @param order the graph's {@link Digraph#order}, in which at least one node has no position
      */
     int[] cycle(final int[] order) {
-        int[] best = NO_WAY;
+        int[] best = NO_PATH;
         int starts = 0;
         for (int node = 0; node < graph.nodes() && starts < STARTS_MAX; node++) {
             if (order[node] < 0) {
@@ -71,11 +71,11 @@ final class ShortestPath {
         return best;
     }
 
-    private int[] way(final int from, final int to, final int length) {
+    private int[] path(final int from, final int to, final int length) {
         final int[] edges = new int[length];
         int node = to;
         for (int i = length - 1; i >= 0; i--) {
-            edges[i] = by[node];
+            edges[i] = reachedBy[node];
             node = parent[node];
         }
         return edges;

@@ -10,9 +10,9 @@ import org.gatun.test.evs.TraceEditor.Event;
 
 /** Trace mutations that falsify tokens, retransmit requests and flow control windows. */
 enum TokenFalsification implements Falsification {
-    SENT_AFTER_THE_TOKEN(EnumSet.of(Property.HOLDER_NUMBERS), none(), (trace, choice) -> {
+    SENT_AFTER_THE_TOKEN(EnumSet.of(Property.HOLDER_NUMBERS), none(), (trace, random) -> {
         final Event send =
-            trace.any(choice, event -> event.is("send") && before(event, "pass", "fail", "conf", "gather") != null
+            trace.any(random, event -> event.is("send") && before(event, "pass", "fail", "conf", "gather") != null
                 && next(event, 1, "dlv", "send", "pass").is("pass"));
         if (send == null) {
             return false;
@@ -20,22 +20,22 @@ enum TokenFalsification implements Falsification {
         send.move(next(send, 1, "pass").at() + 1);
         return true;
     }),
-    NUMBER_LEFT_OUT(EnumSet.of(Property.HOLDER_NUMBERS), none(), (trace, choice) -> {
-        final Event pass = trace.any(choice, event -> event.is("pass"));
+    NUMBER_LEFT_OUT(EnumSet.of(Property.HOLDER_NUMBERS), none(), (trace, random) -> {
+        final Event pass = trace.any(random, event -> event.is("pass"));
         return pass != null && pass.set("seq", Long.toString(pass.seq() + 1)) != null;
     }),
-    TWO_TOKENS(EnumSet.of(Property.HOLDER_NUMBERS), EnumSet.of(Property.WINDOWS), (trace, choice) -> {
-        final Event token = trace.any(choice, event -> event.is("token") && other(trace, event) != null);
+    TWO_TOKENS(EnumSet.of(Property.HOLDER_NUMBERS), EnumSet.of(Property.WINDOWS), (trace, random) -> {
+        final Event token = trace.any(random, event -> event.is("token") && other(trace, event) != null);
         return token != null && token.set("tseq", other(trace, token).get("tseq")) != null;
     }),
-    TOKEN_TWICE(EnumSet.of(Property.TOKENS_GROW), EnumSet.of(Property.WINDOWS), (trace, choice) -> {
-        final Event token = trace.any(choice, event -> event.is("token") && next(event, -1, "token") != null
+    TOKEN_TWICE(EnumSet.of(Property.TOKENS_GROW), EnumSet.of(Property.WINDOWS), (trace, random) -> {
+        final Event token = trace.any(random, event -> event.is("token") && next(event, -1, "token") != null
                 && next(event, -1, "token").get("ring").equals(event.get("ring")));
         return token != null && token.set("tseq", next(token, -1, "token").get("tseq")) != null;
     }),
     TOKEN_OF_A_RING_LEFT(EnumSet.of(Property.TOKENS_GROW), EnumSet.of(Property.STABLE, Property.HOLDER_NUMBERS),
-    (trace, choice) -> {
-        final Event token = trace.any(choice, event -> event.is("token") && next(event, -1, "token") != null
+    (trace, random) -> {
+        final Event token = trace.any(random, event -> event.is("token") && next(event, -1, "token") != null
                 && next(event, -1, "token").get("inc").equals(event.get("inc"))
                 && !next(event, -1, "token").get("ring").equals(event.get("ring"))
                 && next(event, 1, "send", "ask", "pass").is("pass"));
@@ -45,42 +45,42 @@ enum TokenFalsification implements Falsification {
         final String ring = next(token, -1, "token").get("ring");
         return token.copy(token.at() + 1).set("ring", ring) != null;
     }),
-    ARU_ABOVE_SEQ(EnumSet.of(Property.STABLE), none(), (trace, choice) -> {
-        final Event token = trace.any(choice, event -> event.is("token") || event.is("pass")
+    ARU_ABOVE_SEQ(EnumSet.of(Property.STABLE), none(), (trace, random) -> {
+        final Event token = trace.any(random, event -> event.is("token") || event.is("pass")
                 && next(event, 1, "token", "discard", "fail") != null
                 && !next(event, 1, "token", "discard", "fail").is("discard"));
         return token != null && token.set("aru", Long.toString(token.seq() + 1)) != null;
     }),
-    FORGOTTEN_TOO_EARLY(EnumSet.of(Property.STABLE), none(), (trace, choice) -> {
-        final Event discard = trace.any(choice, event -> event.is("discard"));
+    RELEASED_TOO_EARLY(EnumSet.of(Property.STABLE), none(), (trace, random) -> {
+        final Event discard = trace.any(random, event -> event.is("discard"));
         return discard != null && discard.set("seq", Long.toString(discard.seq() + 1)) != null;
     }),
-    ASKED_FOR_WHAT_IS_THERE(EnumSet.of(Property.REQUESTS), none(), (trace, choice) -> {
-        final Event ask = trace.any(choice, event -> event.is("ask"));
-        return ask != null && ask.set("seq", ask.get("aru")) != null;
+    REQUESTED_RECEIVED_MESSAGE(EnumSet.of(Property.REQUESTS), none(), (trace, random) -> {
+        final Event request = trace.any(random, event -> event.is("ask"));
+        return request != null && request.set("seq", request.get("aru")) != null;
     }),
-    ASKED_FOR_WHAT_IS_NOT_SENT(EnumSet.of(Property.REQUESTS), none(), (trace, choice) -> {
-        final Event ask = trace.any(choice, event -> event.is("ask"));
-        return ask != null && ask.set("seq", Long.toString(next(ask, -1, "token").seq() + 1)) != null;
+    REQUESTED_UNSENT_MESSAGE(EnumSet.of(Property.REQUESTS), none(), (trace, random) -> {
+        final Event request = trace.any(random, event -> event.is("ask"));
+        return request != null && request.set("seq", Long.toString(next(request, -1, "token").seq() + 1)) != null;
     }),
-    ASKED_ON_ANOTHER_RING(EnumSet.of(Property.REQUESTS), none(), (trace, choice) -> {
-        final Event ask = trace.any(choice, event -> event.is("ask"));
-        return ask != null && ask.set("ring", "R:9.1") != null;
+    REQUESTED_ON_ANOTHER_RING(EnumSet.of(Property.REQUESTS), none(), (trace, random) -> {
+        final Event request = trace.any(random, event -> event.is("ask"));
+        return request != null && request.set("ring", "R:9.1") != null;
     }),
-    VISIT_TOO_LONG(EnumSet.of(Property.WINDOWS), none(), (trace, choice) -> {
-        final Event repeat = trace.any(choice, event -> event.is("repeat") && before(event, "pass", "conf") != null);
-        for (int i = 0; repeat != null && i < 17; i++) {
-            repeat.copy(repeat.at());
+    VISIT_TOO_LONG(EnumSet.of(Property.WINDOWS), none(), (trace, random) -> {
+        final Event retransmission = trace.any(random, event -> event.is("repeat") && before(event, "pass", "conf") != null);
+        for (int i = 0; retransmission != null && i < 17; i++) {
+            retransmission.copy(retransmission.at());
         }
-        return repeat != null;
+        return retransmission != null;
     }),
-    ROTATION_TOO_LONG(EnumSet.of(Property.WINDOWS), none(), (trace, choice) -> {
+    ROTATION_TOO_LONG(EnumSet.of(Property.WINDOWS), none(), (trace, random) -> {
         trace.all(event -> event.is("limits")).forEach(event -> event.set("window", "1"));
         return trace.all(event -> event.is("token")).size() > 12;
     }),
-    SENT_BETWEEN(EnumSet.of(Property.NO_SEND_BETWEEN), EnumSet.of(Property.HOLDER_NUMBERS), (trace, choice) -> {
+    SENT_BETWEEN(EnumSet.of(Property.NO_SEND_BETWEEN), EnumSet.of(Property.HOLDER_NUMBERS), (trace, random) -> {
         final Event send =
-            trace.any(choice, event -> event.is("send") && next(event, 1, "dlv", "gather", "fail", "send") != null
+            trace.any(random, event -> event.is("send") && next(event, 1, "dlv", "gather", "fail", "send") != null
                 && next(event, 1, "dlv", "gather", "fail", "send").is("gather"));
         if (send == null) {
             return false;
@@ -91,9 +91,9 @@ enum TokenFalsification implements Falsification {
 
     private final Fault fault;
 
-    TokenFalsification(final Set<Property> breaks, final Set<Property> mayBreak,
+    TokenFalsification(final Set<Property> violates, final Set<Property> mayViolate,
         final BiPredicate<TraceEditor, Random> change) {
-        fault = new Fault(breaks, mayBreak, change);
+        fault = new Fault(violates, mayViolate, change);
     }
 
     @Override

@@ -20,7 +20,7 @@ public final class Trace {
     /** No configuration, as at the start of an incarnation. */
     static final int NONE = -1;
 
-    private static final Pattern PLACE = Pattern.compile("p=(\\S+) inc=(\\d+) i=(\\d+) ev=");
+    private static final Pattern EVENT_POSITION = Pattern.compile("p=(\\S+) inc=(\\d+) i=(\\d+) ev=");
 
     private final Map<Long, ProcessTrace> processes = new TreeMap<>();
     private final List<ConfigurationId> configurations = new ArrayList<>();
@@ -31,12 +31,12 @@ public final class Trace {
 
     /** Returns the trace of a node's ring process, creating it if necessary. */
     public ProcessTrace process(final int nodeId) {
-        return process(Member.id(nodeId, 0));
+        return process(MemberIds.id(nodeId, 0));
     }
 
     /** Returns the trace of a client, creating it if necessary. A client is in at most one group at a time. */
     public ProcessTrace client(final int nodeId, final int pid) {
-        return process(Member.id(nodeId, pid));
+        return process(MemberIds.id(nodeId, pid));
     }
 
     /**
@@ -67,12 +67,12 @@ public final class Trace {
     }
 
     ProcessTrace[] ringProcesses() {
-        return processes.values().stream().filter(process -> Member.pid(process.id()) == 0)
+        return processes.values().stream().filter(process -> MemberIds.pid(process.id()) == 0)
             .toArray(ProcessTrace[]::new);
     }
 
     ProcessTrace[] clients() {
-        return processes.values().stream().filter(process -> Member.pid(process.id()) != 0)
+        return processes.values().stream().filter(process -> MemberIds.pid(process.id()) != 0)
             .toArray(ProcessTrace[]::new);
     }
 
@@ -92,11 +92,11 @@ public final class Trace {
 
     /** Returns the event that a line of a counterexample refers to, or {@code null} if it is not in this trace. */
     public EventRef event(final String line) {
-        final Matcher place = PLACE.matcher(line);
-        final ProcessTrace process = place.find() ? processes.get(EventText.parseProcess(place.group(1))) : null;
+        final Matcher position = EVENT_POSITION.matcher(line);
+        final ProcessTrace process = position.find() ? processes.get(EventText.parseProcess(position.group(1))) : null;
         for (int event = 0; process != null && event < process.size(); event++) {
-            if (process.incarnation(event) == Integer.parseInt(place.group(2))
-                && process.index(event) == Integer.parseInt(place.group(3))) {
+            if (process.incarnation(event) == Integer.parseInt(position.group(2))
+                && process.index(event) == Integer.parseInt(position.group(3))) {
                 return new EventRef(process, event);
             }
         }

@@ -124,13 +124,13 @@ final class TraceEditor {
     }
 
     /** Returns a random event that matches the predicate, or null. */
-    Event any(final Random choice, final Predicate<Event> wanted) {
-        final List<Event> found = all(wanted);
-        return found.isEmpty() ? null : found.get(choice.nextInt(found.size()));
+    Event any(final Random random, final Predicate<Event> predicate) {
+        final List<Event> found = all(predicate);
+        return found.isEmpty() ? null : found.get(random.nextInt(found.size()));
     }
 
-    List<Event> all(final Predicate<Event> wanted) {
-        return processes.stream().flatMap(List::stream).filter(wanted).toList();
+    List<Event> all(final Predicate<Event> predicate) {
+        return processes.stream().flatMap(List::stream).filter(predicate).toList();
     }
 
     /** Returns the nearest earlier or later event of one of the given kinds in the same process, or null. */
@@ -157,11 +157,11 @@ final class TraceEditor {
                 events.get(at).set("i", Integer.toString(index));
             }
         }
-        return asItIs();
+        return traceWithoutRenumbering();
     }
 
     /** Converts to a trace, keeping the events' current indices. */
-    Trace asItIs() {
+    Trace traceWithoutRenumbering() {
         final Trace trace = new Trace();
         processes.forEach(events -> events.forEach(event -> EventText.parse(event.line(), trace)));
         return trace;

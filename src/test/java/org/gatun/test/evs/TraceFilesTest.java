@@ -20,12 +20,12 @@ final class TraceFilesTest {
     private Path directory;
 
     @Test
-    void shouldReadWhatItWrote() throws IOException {
+    void shouldRoundTripRingTrace() throws IOException {
         requireSame(ModelCluster.settled(7, 6, 30));
     }
 
     @Test
-    void shouldReadWhatItWroteOfClients() throws IOException {
+    void shouldRoundTripClientTrace() throws IOException {
         requireSame(ModelGroup.settled(7, 6, 30));
     }
 
@@ -36,7 +36,7 @@ final class TraceFilesTest {
     }
 
     @Test
-    void shouldAppendWhatCameSince() throws IOException {
+    void shouldAppendOnlyNewEvents() throws IOException {
         final Trace trace = new Trace();
         final ProcessTrace process = trace.process(1);
         final Path file = directory.resolve("1.trace");
@@ -62,7 +62,7 @@ final class TraceFilesTest {
         p=1 inc=0 i=1 ev=send m=1.2.3 c=R:1.2c seq=1 svc=causal h=0      | no service: causal
         p=1 inc=0 i=1 ev=conf id=R:1.2c prev=- members=1,,2              | For input string: ""
         """)
-    void shouldNameFileAndLineOfWhatIsNoEvent(final String line, final String error) throws IOException {
+    void shouldReportFileAndLineOfInvalidEvent(final String line, final String error) throws IOException {
         Files.writeString(directory.resolve("1.trace"), GOOD + line + '\n');
         final String message = assertThrows(IOException.class, () -> TraceFiles.read(directory)).getMessage();
         assertTrue(message.startsWith(directory.resolve("1.trace") + ":2: " + error), message);

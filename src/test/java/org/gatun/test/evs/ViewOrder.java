@@ -5,13 +5,13 @@ import java.util.List;
 
 /** Checks that all clients see messages and shared views in one total order. */
 final class ViewOrder {
-    private final Clients clients;
-    private final Report report;
+    private final ClientTraceIndex clients;
+    private final CheckReport report;
     private final Digraph graph;
     private final List<EventRef> firsts = new ArrayList<>();
     private final List<EventRef> seconds = new ArrayList<>();
 
-    ViewOrder(final Clients clients, final Report report) {
+    ViewOrder(final ClientTraceIndex clients, final CheckReport report) {
         this.clients = clients;
         this.report = report;
         graph = new Digraph(clients.messages.count() + clients.viewCount());
@@ -19,10 +19,10 @@ final class ViewOrder {
 
     void run() {
         for (int p = 0; p < clients.clients.length; p++) {
-            int before = Clients.NEVER;
+            int before = ClientTraceIndex.NEVER;
             for (int event = 0; event < clients.clients[p].size(); event++) {
-                if (node(p, event) != Clients.NEVER) {
-                    if (before != Clients.NEVER) {
+                if (node(p, event) != ClientTraceIndex.NEVER) {
+                    if (before != ClientTraceIndex.NEVER) {
                         graph.edge(node(p, before), node(p, event));
                         firsts.add(clients.event(p, before));
                         seconds.add(clients.event(p, event));
@@ -31,10 +31,10 @@ final class ViewOrder {
                 }
             }
         }
-        graph.close();
+        graph.buildIndex();
         report.exercised(Property.C4, graph.nodes());
         final int[] order = graph.order();
-        if (!Digraph.isWhole(order)) {
+        if (!Digraph.isAcyclic(order)) {
             final List<String> lines = new ArrayList<>();
             lines.add("in each pair the first is before the second, the next pair starts where it ends");
             for (final int edge : new ShortestPath(graph).cycle(order)) {
@@ -47,9 +47,9 @@ final class ViewOrder {
 
     private int node(final int p, final int event) {
         return switch (clients.clients[p].kind(event)) {
-            case GOT -> clients.gotAt[p][clients.nodeOf[p][event]] == event ? clients.nodeOf[p][event] : Clients.NEVER;
+            case GOT -> clients.deliveredAt[p][clients.nodeOf[p][event]] == event ? clients.nodeOf[p][event] : ClientTraceIndex.NEVER;
             case VIEW -> clients.messages.count() + clients.nodeOf[p][event];
-            default -> Clients.NEVER;
+            default -> ClientTraceIndex.NEVER;
         };
     }
 }

@@ -43,8 +43,8 @@ final class ErrorTable {
     }
 
     /** Returns whether the engine may refuse to start if a call at this site fails. */
-    boolean isVital(final Place place) {
-        return vital.stream().anyMatch(pattern -> pattern.matcher(place.toString()).matches());
+    boolean isVital(final NativeCallSite callSite) {
+        return vital.stream().anyMatch(pattern -> pattern.matcher(callSite.toString()).matches());
     }
 
     /** Returns the names of a function's possible errors. Fails if the function is not in the table. */

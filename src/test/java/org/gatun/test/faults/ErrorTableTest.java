@@ -22,7 +22,7 @@ class ErrorTableTest {
     private static final Pattern LINKED = Pattern.compile("(?:function|withErrno)\\(\\s*\"(\\w+)\"");
 
     @Test
-    void shouldHaveWhatTheBindingsLink() throws IOException {
+    void shouldListExactlyTheLinkedFunctions() throws IOException {
         final Set<String> linked = new TreeSet<>();
         try (Stream<Path> sources = Files.walk(Layout.root()
             .resolve("native-bindings/src/main/java/org/gatun/natives"))) {

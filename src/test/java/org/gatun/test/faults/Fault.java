@@ -7,22 +7,22 @@ package org.gatun.test.faults;
  * @param delayMs the delay before the call is made or fails
  * @param times the number of consecutive calls affected
  */
-record Fault(Place place, String error, int delayMs, int times) {
+record Fault(NativeCallSite callSite, String error, int delayMs, int times) {
     private static final int ALWAYS = Integer.MAX_VALUE;
 
-    static Fault once(final Place place, final String error) {
-        return new Fault(place, error, 0, 1);
+    static Fault once(final NativeCallSite callSite, final String error) {
+        return new Fault(callSite, error, 0, 1);
     }
 
-    static Fault lasting(final Place place, final String error) {
-        return new Fault(place, error, 0, ALWAYS);
+    static Fault persistent(final NativeCallSite callSite, final String error) {
+        return new Fault(callSite, error, 0, ALWAYS);
     }
 
-    static Fault slow(final Place place, final int delayMs) {
-        return new Fault(place, "", delayMs, 1);
+    static Fault slow(final NativeCallSite callSite, final int delayMs) {
+        return new Fault(callSite, "", delayMs, 1);
     }
 
-    boolean isLasting() {
+    boolean isPersistent() {
         return times == ALWAYS;
     }
 
@@ -33,6 +33,6 @@ record Fault(Place place, String error, int delayMs, int times) {
     /** Returns the name that {@code bin/faults --only} matches against. */
     @Override
     public String toString() {
-        return place + ":" + (error.isEmpty() ? delayMs + "ms" : error) + (isLasting() ? ":lasting" : "");
+        return callSite + ":" + (error.isEmpty() ? delayMs + "ms" : error) + (isPersistent() ? ":lasting" : "");
     }
 }

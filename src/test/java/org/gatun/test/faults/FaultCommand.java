@@ -27,7 +27,7 @@ public final class FaultCommand implements Runnable {
         description = "the three engines: GCC, or DCC with a dedicated ring thread")
     private String mix = "GCC";
 
-    private final FaultRuns runs = new FaultRuns();
+    private final FaultCampaign runs = new FaultCampaign();
 
     /** Runs the command, and exits with status 1 if the engine did not tolerate a fault. */
     public static void main(final String[] arguments) {

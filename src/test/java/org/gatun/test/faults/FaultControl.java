@@ -28,24 +28,24 @@ import java.util.function.Consumer;
  * messages. Not thread-safe.
  */
 final class FaultControl implements AutoCloseable {
-    private static final int ANSWER_S = 20;
+    private static final int RESPONSE_TIMEOUT_S = 20;
 
     private final Path directory;
     private final ServerSocketChannel server;
-    private final Consumer<Place> seen;
+    private final Consumer<NativeCallSite> onNewCallSite;
     /** The call sites at which a fault has triggered, in order of first occurrence. */
-    private final Set<Place> struck = Collections.synchronizedSet(new LinkedHashSet<>());
-    private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+    private final Set<NativeCallSite> triggered = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
     private SocketChannel engine;
     private Thread listener;
 
     /**
      * Opens the control socket.
      *
-     * @param seen called on the background thread when the engine first uses a call site
+     * @param onNewCallSite called on the background thread when the engine first uses a call site
      */
-    FaultControl(final Consumer<Place> seen) {
-        this.seen = seen;
+    FaultControl(final Consumer<NativeCallSite> onNewCallSite) {
+        this.onNewCallSite = onNewCallSite;
         try {
             directory = Files.createTempDirectory("gatun-faults");
             server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -66,10 +66,10 @@ final class FaultControl implements AutoCloseable {
      * first.
      */
     void accept(final List<Fault> faults, final BooleanSupplier isRunning) {
-        struck.clear();
+        triggered.clear();
         try {
             SocketChannel accepted = server.accept();
-            for (final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(ANSWER_S); accepted == null;
+            for (final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(RESPONSE_TIMEOUT_S); accepted == null;
                 accepted = server.accept()) {
                 if (!isRunning.getAsBoolean()) {
                     return;
@@ -95,22 +95,22 @@ final class FaultControl implements AutoCloseable {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 final String[] words = line.split(" ");
                 switch (words[0]) {
-                    case "seen" -> seen.accept(new Place(words[1], words[2]));
-                    case "struck" -> struck.add(new Place(words[1], words[2]));
-                    default -> answers.add(line);
+                    case "seen" -> onNewCallSite.accept(new NativeCallSite(words[1], words[2]));
+                    case "struck" -> triggered.add(new NativeCallSite(words[1], words[2]));
+                    default -> responses.add(line);
                 }
             }
         } catch (final IOException e) {
-            answers.add("gone " + e.getMessage());
+            responses.add("gone " + e.getMessage());
         }
         // Wake a thread that waits for a response, so that it notices that the engine has exited.
-        answers.add("gone");
+        responses.add("gone");
     }
 
     void arm(final List<Fault> faults) {
-        struck.clear();
+        triggered.clear();
         for (final Fault fault : faults) {
-            command("arm " + fault.place().function() + " " + fault.place().site() + " " + fault.errno()
+            command("arm " + fault.callSite().function() + " " + fault.callSite().site() + " " + fault.errno()
                 + " " + fault.delayMs() + " "
                 + fault.times());
         }
@@ -121,10 +121,10 @@ final class FaultControl implements AutoCloseable {
     }
 
     private void command(final String line) {
-        answers.clear();
+        responses.clear();
         write(line);
         try {
-            if (answers.poll(ANSWER_S, TimeUnit.SECONDS) == null) {
+            if (responses.poll(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS) == null) {
                 throw new AssertionError("the engine's injector does not answer");
             }
         } catch (final InterruptedException e) {
@@ -136,12 +136,12 @@ final class FaultControl implements AutoCloseable {
         try {
             engine.write(ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.US_ASCII)));
         } catch (final IOException e) {
-            answers.add("gone");
+            responses.add("gone");
         }
     }
 
     /** Waits until all messages of an engine that has exited have been read. */
-    void awaitEnd() {
+    void awaitDisconnect() {
         try {
             if (listener != null) {
                 listener.join();
@@ -152,9 +152,9 @@ final class FaultControl implements AutoCloseable {
     }
 
     /** Returns the call sites at which faults have triggered since they were armed, in order. */
-    List<Place> struck() {
-        synchronized (struck) {
-            return List.copyOf(struck);
+    List<NativeCallSite> triggered() {
+        synchronized (triggered) {
+            return List.copyOf(triggered);
         }
     }
 

@@ -22,31 +22,31 @@ import org.gatun.test.hosts.HostThread;
 
 /**
  * A three-node ring for fault injection. The first node's engine is driven by a {@link FaultControl}, and the third
- * node leaves and rejoins. A {@link Witness} on each node observes the outcome. Not thread-safe.
+ * node leaves and rejoins. A {@link DeliveryProbe} on each node observes the outcome. Not thread-safe.
  */
 final class FaultRing implements AutoCloseable {
     private static final int FAULTY = 1;
     private static final int STEADY = 2;
-    private static final int MOVING = 3;
+    private static final int RESTARTING = 3;
     /** A timeout that exceeds every normal operation, even on a busy machine. */
-    private static final long PATIENCE_MS = 30_000;
+    private static final long TIMEOUT_MS = 30_000;
     private static final int STEP_MS = 2;
     private static final int MESSAGES = 10;
     /** How long calls keep failing under a persistent fault. */
-    private static final long LASTING_MS = 500;
+    private static final long PERSISTENT_FAULT_MS = 500;
     /** Time within which the engine reaches the call sites of a stage. The next constant applies to startup. */
     private static final long REACH_MS = 300;
     private static final long START_MS = 5000;
     /** Maximum number of log lines per fault. */
     private static final int LINES_MAX = 60;
 
-    private final Map<Place, Stage> places = new ConcurrentHashMap<>();
+    private final Map<NativeCallSite, Stage> callSites = new ConcurrentHashMap<>();
     private final Cluster cluster;
     private final Engine faulty;
     private final String gatund;
-    private final FaultControl control = new FaultControl(place -> places.putIfAbsent(place, stage()));
-    private final List<Witness> witnesses;
-    private HostThread guests;
+    private final FaultControl control = new FaultControl(callSite -> callSites.putIfAbsent(callSite, stage()));
+    private final List<DeliveryProbe> probes;
+    private HostThread transientClients;
     private volatile Stage stage = Stage.START;
     private boolean isReloaded;
 
@@ -54,12 +54,12 @@ final class FaultRing implements AutoCloseable {
         cluster = Cluster.bridged(mix, settings);
         faulty = cluster.engine(FAULTY);
         faulty.setEnvironment("GATUN_FAULTS", control.socket());
-        gatund = FaultyImage.gatund().toString();
+        gatund = FaultInjectionImage.gatund().toString();
         wrap();
         cluster.engine(STEADY).start();
-        cluster.engine(MOVING).start();
-        witnesses = cluster.engines().stream().map(engine -> new Witness(engine.host())).toList();
-        guests = new HostThread(faulty.host());
+        cluster.engine(RESTARTING).start();
+        probes = cluster.engines().stream().map(engine -> new DeliveryProbe(engine.host())).toList();
+        transientClients = new HostThread(faulty.host());
     }
 
     private Stage stage() {
@@ -73,8 +73,8 @@ final class FaultRing implements AutoCloseable {
     }
 
     /** Returns the call sites that the engine has used, each with the stage in which it first did. */
-    Map<Place, Stage> places() {
-        return places;
+    Map<NativeCallSite, Stage> callSites() {
+        return callSites;
     }
 
     /** Runs through all stages without faults, to discover the call sites. */
@@ -91,14 +91,14 @@ final class FaultRing implements AutoCloseable {
 
     private void expectGood(final Outcome outcome) {
         if (!outcome.isGood()) {
-            throw new AssertionError("without a fault: " + outcome + ", " + witnesses + "\n" + cluster.diagnosis());
+            throw new AssertionError("without a fault: " + outcome + ", " + probes + "\n" + cluster.diagnosis());
         }
     }
 
     /**
      * Injects faults whose call sites are all reached in one stage.
      *
-     * @return the combined outcome of those that were {@link #struck}
+     * @return the combined outcome of those that were {@link #triggered}
      */
     Outcome run(final Stage when, final List<Fault> faults) {
         final int[] before;
@@ -121,8 +121,8 @@ final class FaultRing implements AutoCloseable {
             }
             enter(when);
         }
-        letThemHappen(faults);
-        final Outcome outcome = judge(before);
+        awaitFaults(faults);
+        final Outcome outcome = evaluate(before);
         if (!outcome.isGood() && faulty.isRunning()) {
             faulty.kill();
         }
@@ -158,30 +158,30 @@ final class FaultRing implements AutoCloseable {
         try {
             return !outcome.isGood() || outcome == Outcome.REFUSED_TO_START ? outcome
                 : Files.readString(log).matches("(?s).*\\((INJECTED|DELAYED)\\).*")
-                ? Outcome.GOES_ON : Outcome.UNTOUCHED;
+                ? Outcome.CONTINUED : Outcome.NOT_TRIGGERED;
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** Returns the call sites at which the last run's faults triggered, in order. */
-    List<Place> struck() {
-        return control.struck();
+    List<NativeCallSite> triggered() {
+        return control.triggered();
     }
 
     /**
      * Waits until the faults have triggered or the stage is over, then disarms them, after a delay if they are
      * persistent.
      */
-    private void letThemHappen(final List<Fault> faults) {
+    private void awaitFaults(final List<Fault> faults) {
         final long endNs =
             System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(stage == Stage.START ? START_MS : REACH_MS);
-        while (control.struck().size() < faults.size() && !hasStarted() && faulty.isRunning()
+        while (control.triggered().size() < faults.size() && !hasStarted() && faulty.isRunning()
             && System.nanoTime() - endNs < 0) {
             pause(STEP_MS);
         }
-        if (faults.stream().anyMatch(Fault::isLasting)) {
-            pause(LASTING_MS);
+        if (faults.stream().anyMatch(Fault::isPersistent)) {
+            pause(PERSISTENT_FAULT_MS);
         }
         if (faulty.isRunning()) {
             control.disarm();
@@ -189,7 +189,7 @@ final class FaultRing implements AutoCloseable {
     }
 
     private boolean hasStarted() {
-        return stage == Stage.START && witness(FAULTY).view().size() == witnesses.size();
+        return stage == Stage.START && probe(FAULTY).view().size() == probes.size();
     }
 
     private void start(final List<Fault> faults) {
@@ -202,12 +202,12 @@ final class FaultRing implements AutoCloseable {
         stage = next;
         switch (next) {
             case MESSAGES -> exchange();
-            case CLIENTS -> guests();
+            case CLIENTS -> transientClients();
             case RELOAD -> reload();
-            case LEAVE -> cluster.engine(MOVING).stop();
+            case LEAVE -> cluster.engine(RESTARTING).stop();
             case JOIN -> {
-                if (!cluster.engine(MOVING).isRunning()) {
-                    cluster.engine(MOVING).start();
+                if (!cluster.engine(RESTARTING).isRunning()) {
+                    cluster.engine(RESTARTING).start();
                 }
             }
             default -> throw new IllegalArgumentException(next.toString());
@@ -216,19 +216,19 @@ final class FaultRing implements AutoCloseable {
 
     private void exchange() {
         for (int i = 0; i < MESSAGES; i++) {
-            witnesses.forEach(Witness::send);
+            probes.forEach(DeliveryProbe::send);
             pause(STEP_MS);
         }
     }
 
-    private void guests() {
+    private void transientClients() {
         final CompletableFuture<Boolean> calls =
-            CompletableFuture.supplyAsync(() -> guests.call(ServiceCalls::makeAll));
+            CompletableFuture.supplyAsync(() -> transientClients.call(ServiceCalls::makeAll));
         try {
-            calls.orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS).join();
+            calls.orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
         } catch (final CompletionException e) {
             // The evaluation will detect the unresponsive engine. Abandon the blocked thread.
-            guests = new HostThread(faulty.host());
+            transientClients = new HostThread(faulty.host());
         }
     }
 
@@ -243,32 +243,32 @@ final class FaultRing implements AutoCloseable {
      * client, and log lines.
      */
     private int[] state() {
-        witnesses.forEach(Witness::forgetGap);
-        return new int[] {witness(STEADY).departures(), witness(FAULTY).connections(), faulty.logOfLastRun().size()};
+        probes.forEach(DeliveryProbe::clearGap);
+        return new int[] {probe(STEADY).departures(), probe(FAULTY).connections(), faulty.logOfLastRun().size()};
     }
 
-    private Witness witness(final int nodeId) {
-        return witnesses.get(nodeId - 1);
+    private DeliveryProbe probe(final int nodeId) {
+        return probes.get(nodeId - 1);
     }
 
-    private Outcome judge(final int[] before) {
+    private Outcome evaluate(final int[] before) {
         final Outcome outcome = settle();
-        final boolean isReached = !control.struck().isEmpty();
+        final boolean isReached = !control.triggered().isEmpty();
         if (outcome == Outcome.REFUSED_TO_START) {
-            return stage == Stage.START ? outcome : Outcome.ENDED;
+            return stage == Stage.START ? outcome : Outcome.EXITED;
         }
         if (!outcome.isGood() || !isReached) {
-            return outcome.isGood() ? Outcome.UNTOUCHED : outcome;
+            return outcome.isGood() ? Outcome.NOT_TRIGGERED : outcome;
         }
         final int[] after = state();
-        if (stage != Stage.START && after[2] - before[2] > LINES_MAX * control.struck().size()) {
-            return Outcome.FLOODS;
+        if (stage != Stage.START && after[2] - before[2] > LINES_MAX * control.triggered().size()) {
+            return Outcome.FLOODED_LOG;
         }
         if (stage == Stage.START) {
             return outcome;
         }
         final int others = stage == Stage.LEAVE ? 1 : 0;
-        return after[0] > before[0] + others ? Outcome.RING_LEFT : after[1] > before[1] ? Outcome.CLIENT_CUT : outcome;
+        return after[0] > before[0] + others ? Outcome.RING_LEFT : after[1] > before[1] ? Outcome.CLIENT_DISCONNECTED : outcome;
     }
 
     private Outcome end() {
@@ -277,42 +277,42 @@ final class FaultRing implements AutoCloseable {
         } catch (final IllegalStateException e) {
             return Outcome.HANGS;
         }
-        control.awaitEnd();
-        return faulty.exitStatus() != 0 ? howItEnded() : control.struck().isEmpty()
-            ? Outcome.UNTOUCHED : Outcome.GOES_ON;
+        control.awaitDisconnect();
+        return faulty.exitStatus() != 0 ? classifyExit() : control.triggered().isEmpty()
+            ? Outcome.NOT_TRIGGERED : Outcome.CONTINUED;
     }
 
     /** Waits until all running nodes form one ring and each receives messages from all. */
     private Outcome settle() {
         final Set<Integer> running = new TreeSet<>();
-        final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
+        final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
         while (System.nanoTime() - endNs < 0) {
             running.clear();
             cluster.engines().stream().filter(Engine::isRunning).forEach(engine -> running.add(engine.nodeId()));
             if (!running.contains(FAULTY)) {
-                return howItEnded();
+                return classifyExit();
             }
-            if (running.stream().allMatch(id -> witness(id).view().equals(running)) && isHeardByAll(running)) {
-                return witnesses.stream().allMatch(witness -> witness.gap().isEmpty()) ? Outcome.GOES_ON : Outcome.LOST;
+            if (running.stream().allMatch(id -> probe(id).view().equals(running)) && isDeliveredEverywhere(running)) {
+                return probes.stream().allMatch(probe -> probe.gap().isEmpty()) ? Outcome.CONTINUED : Outcome.LOST_MESSAGES;
             }
             pause(STEP_MS);
         }
-        return running.stream().filter(id -> id != FAULTY).allMatch(id -> witness(id).view().contains(STEADY))
-            ? Outcome.STAYS_OUT : Outcome.OTHERS_HIT;
+        return running.stream().filter(id -> id != FAULTY).allMatch(id -> probe(id).view().contains(STEADY))
+            ? Outcome.NEVER_REJOINED : Outcome.BROKE_OTHER_NODES;
     }
 
-    private boolean isHeardByAll(final Set<Integer> running) {
+    private boolean isDeliveredEverywhere(final Set<Integer> running) {
         for (final int from : running) {
-            if (!witness(from).send()) {
+            if (!probe(from).send()) {
                 return false;
             }
         }
-        final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
+        final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
         for (final int from : running) {
-            final long last = witness(from).sent();
+            final long last = probe(from).sent();
             for (final int to : running) {
-                while (!witness(to).has(from, last)) {
-                    if (!witness(to).view().equals(running) || System.nanoTime() - endNs > 0) {
+                while (!probe(to).hasReceived(from, last)) {
+                    if (!probe(to).view().equals(running) || System.nanoTime() - endNs > 0) {
                         return false;
                     }
                     pause(1);
@@ -323,20 +323,20 @@ final class FaultRing implements AutoCloseable {
     }
 
     /** Classifies an engine that exited on its own: with a proper exit status and a logged reason, or abnormally. */
-    private Outcome howItEnded() {
-        control.awaitEnd();
+    private Outcome classifyExit() {
+        control.awaitDisconnect();
         final int status = faulty.exitStatus();
         final List<String> log = faulty.logOfLastRun();
         if (status <= 0 || status >= 128 || log.isEmpty()) {
-            return Outcome.SILENT_END;
+            return Outcome.EXITED_SILENTLY;
         }
         return log.stream().anyMatch(line -> line.contains("because of an internal error") || line.contains("Exception"))
-            ? Outcome.ENDED
+            ? Outcome.EXITED
             : Outcome.REFUSED_TO_START;
     }
 
     /** Returns the last lines of the faulty engine's log. */
-    String lastWords(final int lines) {
+    String lastLogLines(final int lines) {
         return faulty.lastLogLines(lines);
     }
 
@@ -349,8 +349,8 @@ final class FaultRing implements AutoCloseable {
         if (faulty.isRunning()) {
             faulty.kill();
         }
-        witnesses.forEach(Witness::close);
-        guests.close();
+        probes.forEach(DeliveryProbe::close);
+        transientClients.close();
         control.close();
         cluster.close();
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs as many faults of {@link FaultRuns} as fit in the time limit. {@code bin/faults} runs all of them. */
+/** Runs as many faults of {@link FaultCampaign} as fit in the time limit. {@code bin/faults} runs all of them. */
 @Tag("interop")
 final class FaultsTest {
     private static final int SECONDS = 35;
@@ -20,8 +20,8 @@ final class FaultsTest {
     @ParameterizedTest
     @EnumSource(names = {"UDPU_IPV4", "KNET_IPV4"})
     @Timeout(value = 4, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldGoOnOrSayWhyItEndsWhenCallsFail(final Transport transport) {
-        final FaultRuns runs = new FaultRuns();
+    void shouldContinueOrExitWithReasonWhenNativeCallsFail(final Transport transport) {
+        final FaultCampaign runs = new FaultCampaign();
         try (FaultRing ring = new FaultRing(new Mix("GCC"), ClusterSettings.QUICK.withTransport(transport))) {
             runs.run(ring, fault -> true, SECONDS);
         }

@@ -2,24 +2,24 @@ package org.gatun.test.faults;
 
 /** How the engine reacted to an injected fault. */
 enum Outcome {
-    UNTOUCHED("the call did not come", true),
-    GOES_ON("goes on", true),
-    CLIENT_CUT("goes on, a client was cut off", true),
+    NOT_TRIGGERED("the call did not come", true),
+    CONTINUED("goes on", true),
+    CLIENT_DISCONNECTED("goes on, a client was cut off", true),
     RING_LEFT("was out of the ring, and came back", true),
     REFUSED_TO_START("did not start, and said why", true),
-    ENDED("ENDED", false),
-    SILENT_END("ENDED WITHOUT A WORD", false),
-    STAYS_OUT("DOES NOT COME BACK", false),
+    EXITED("ENDED", false),
+    EXITED_SILENTLY("ENDED WITHOUT A WORD", false),
+    NEVER_REJOINED("DOES NOT COME BACK", false),
     HANGS("DOES NOT END", false),
-    LOST("LOST MESSAGES", false),
-    OTHERS_HIT("THE OTHERS' RING FELL", false),
-    FLOODS("FLOODS THE LOG", false);
+    LOST_MESSAGES("LOST MESSAGES", false),
+    BROKE_OTHER_NODES("THE OTHERS' RING FELL", false),
+    FLOODED_LOG("FLOODS THE LOG", false);
 
-    private final String words;
+    private final String description;
     private final boolean isGood;
 
-    Outcome(final String words, final boolean isGood) {
-        this.words = words;
+    Outcome(final String description, final boolean isGood) {
+        this.description = description;
         this.isGood = isGood;
     }
 
@@ -29,6 +29,6 @@ enum Outcome {
 
     @Override
     public String toString() {
-        return words;
+        return description;
     }
 }

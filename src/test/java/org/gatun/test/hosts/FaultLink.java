@@ -14,7 +14,7 @@ final class FaultLink {
     private final SplittableRandom random;
     private final LinkCounters counters = new LinkCounters();
     private volatile LinkFaults faults = LinkFaults.NONE;
-    private boolean concerned;
+    private boolean affected;
     private int copies;
     private int corruptBit;
 
@@ -45,8 +45,8 @@ final class FaultLink {
         final LinkFaults now = faults;
         copies = 0;
         corruptBit = -1;
-        concerned = now.etherType() == LinkFaults.ANY || now.etherType() == etherType;
-        if (!concerned) {
+        affected = now.etherType() == LinkFaults.ANY || now.etherType() == etherType;
+        if (!affected) {
             copies = 1;
         } else if (now.cut()) {
             counters.addCut();
@@ -76,9 +76,9 @@ final class FaultLink {
     }
 
     /** Returns a random delay for one copy of the frame in nanoseconds, or 0 to forward it immediately. */
-    long drawDelayNs() {
+    long nextDelayNs() {
         final LinkFaults now = faults;
-        if (!concerned) {
+        if (!affected) {
             return 0;
         }
         long delay = now.delayNs();

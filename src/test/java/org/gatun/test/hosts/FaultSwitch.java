@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Events;
+import org.gatun.natives.linux.EventFds;
 import org.gatun.natives.linux.Files;
 
 /**
@@ -29,7 +29,7 @@ final class FaultSwitch implements Runnable {
     private static final int IPV6_FRAGMENT = 14 + 40 + 2;
     private static final int IPV6_FRAGMENT_OFFSET = 0xfff8;
     private static final int FRAME_MAX = 65_536 + 14;
-    private static final int FRAMES_PER_TURN = 32;
+    private static final int FRAMES_PER_CYCLE = 32;
     private static final long NS_PER_MS = 1_000_000;
     private static final int STOP = -1;
 
@@ -65,7 +65,7 @@ final class FaultSwitch implements Runnable {
                 links[from][to] = new FaultLink(seed * 1_000_003 + from * 251L + to);
             }
         }
-        stopEvent = Errno.check("eventfd", Events.eventfd(0, Events.EFD_CLOEXEC | Events.EFD_NONBLOCK));
+        stopEvent = Errno.check("eventfd", EventFds.eventfd(0, EventFds.EFD_CLOEXEC | EventFds.EFD_NONBLOCK));
         thread.setDaemon(true);
     }
 
@@ -84,7 +84,7 @@ final class FaultSwitch implements Runnable {
 
     /** Stops the switch thread and closes the devices. */
     void close() {
-        Events.eventfdWrite(stopEvent, 1);
+        EventFds.eventfdWrite(stopEvent, 1);
         try {
             thread.join();
         } catch (final InterruptedException e) {
@@ -124,7 +124,7 @@ final class FaultSwitch implements Runnable {
                 }
                 receive(port, buffer);
             }
-            passDue(buffer);
+            forwardDueFrames(buffer);
         }
     }
 
@@ -138,7 +138,7 @@ final class FaultSwitch implements Runnable {
     }
 
     private void receive(final int port, final MemorySegment buffer) {
-        for (int i = 0; i < FRAMES_PER_TURN; i++) {
+        for (int i = 0; i < FRAMES_PER_CYCLE; i++) {
             final int length = devices.get(port).read(buffer);
             if (length <= 0) {
                 return;
@@ -151,13 +151,13 @@ final class FaultSwitch implements Runnable {
         final int known = destination(buffer);
         if (known >= 0) {
             if (known != from) {
-                pass(from, known, buffer, length);
+                forwardTo(from, known, buffer, length);
             }
             return;
         }
         for (int to = 0; to < devices.size(); to++) {
             if (to != from) {
-                pass(from, to, buffer, length);
+                forwardTo(from, to, buffer, length);
             }
         }
     }
@@ -169,15 +169,15 @@ final class FaultSwitch implements Runnable {
         return group || port < 0 || port >= devices.size() ? -1 : port;
     }
 
-    private void pass(final int from, final int to, final MemorySegment buffer, final int length) {
+    private void forwardTo(final int from, final int to, final MemorySegment buffer, final int length) {
         final FaultLink link = links[from][to];
         link.decide(length, etherType(buffer), isLaterFragment(buffer));
         if (link.copies() == 0) {
             return;
         }
-        turnBit(buffer, link.corruptBit());
+        flipBit(buffer, link.corruptBit());
         for (int copy = 0; copy < link.copies(); copy++) {
-            final long delayNs = link.drawDelayNs();
+            final long delayNs = link.nextDelayNs();
             if (delayNs == 0) {
                 write(to, link, buffer, length);
             } else {
@@ -185,7 +185,7 @@ final class FaultSwitch implements Runnable {
                 delayed.add(new Delayed(System.nanoTime() + delayNs, order++, to, link, frame));
             }
         }
-        turnBit(buffer, link.corruptBit());
+        flipBit(buffer, link.corruptBit());
     }
 
     private static int etherType(final MemorySegment frame) {
@@ -201,14 +201,14 @@ final class FaultSwitch implements Runnable {
         };
     }
 
-    private static void turnBit(final MemorySegment frame, final int bit) {
+    private static void flipBit(final MemorySegment frame, final int bit) {
         if (bit >= 0) {
             final byte old = frame.get(ValueLayout.JAVA_BYTE, bit / 8);
             frame.set(ValueLayout.JAVA_BYTE, bit / 8, (byte) (old ^ (1 << (bit % 8))));
         }
     }
 
-    private void passDue(final MemorySegment buffer) {
+    private void forwardDueFrames(final MemorySegment buffer) {
         for (Delayed next = delayed.peek(); next != null && next.dueNs() - System.nanoTime() <= 0;
             next = delayed.peek()) {
             delayed.remove();

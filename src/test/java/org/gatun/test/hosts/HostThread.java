@@ -17,9 +17,9 @@ public final class HostThread implements AutoCloseable {
 
     public HostThread(final Host host) {
         thread = Executors.newSingleThreadExecutor(task -> {
-            final Thread made = new Thread(task, "on-" + host.namespace());
-            made.setDaemon(true);
-            return made;
+            final Thread worker = new Thread(task, "on-" + host.namespace());
+            worker.setDaemon(true);
+            return worker;
         });
         call(() -> {
             final int fd =

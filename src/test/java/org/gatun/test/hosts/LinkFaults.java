@@ -39,8 +39,8 @@ public record LinkFaults(double loss, double duplicate, double reorder, double c
         return new LinkFaults(loss, probability, reorder, corrupt, delayNs, jitterNs, reorderNs, mtu, cut, etherType);
     }
 
-    public LinkFaults withReorder(final double probability, final long longestNs) {
-        return new LinkFaults(loss, duplicate, probability, corrupt, delayNs, jitterNs, longestNs, mtu, cut, etherType);
+    public LinkFaults withReorder(final double probability, final long maxDelayNs) {
+        return new LinkFaults(loss, duplicate, probability, corrupt, delayNs, jitterNs, maxDelayNs, mtu, cut, etherType);
     }
 
     public LinkFaults withCorrupt(final double probability) {
@@ -55,9 +55,9 @@ public record LinkFaults(double loss, double duplicate, double reorder, double c
         return new LinkFaults(loss, duplicate, reorder, corrupt, delayNs, jitterNs, reorderNs, bytes, cut, etherType);
     }
 
-    public LinkFaults withCut(final boolean nothingPasses) {
+    public LinkFaults withCut(final boolean dropAll) {
         return new LinkFaults(loss, duplicate, reorder, corrupt, delayNs, jitterNs, reorderNs,
-            mtu, nothingPasses, etherType);
+            mtu, dropAll, etherType);
     }
 
     /** Returns a copy whose faults apply only to frames of the given EtherType. */

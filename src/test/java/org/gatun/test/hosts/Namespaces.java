@@ -13,14 +13,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Namespaces {
     private static final String PREFIX = "gatun";
     private static final AtomicInteger NEXT = new AtomicInteger();
-    private static final Set<String> MADE = ConcurrentHashMap.newKeySet();
+    private static final Set<String> CREATED = ConcurrentHashMap.newKeySet();
     private static volatile boolean exiting;
 
     static {
         removeStale();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             exiting = true;
-            MADE.forEach(Namespaces::remove);
+            CREATED.forEach(Namespaces::remove);
         }, "namespaces-clean-up"));
     }
 
@@ -36,7 +36,7 @@ final class Namespaces {
         if (exiting) {
             throw new IllegalStateException("the JVM is exiting");
         }
-        MADE.add(name);
+        CREATED.add(name);
         Commands.run("ip", "netns", "add", name).orThrow();
     }
 
@@ -46,7 +46,7 @@ final class Namespaces {
             ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
         }
         Commands.run("ip", "netns", "del", name);
-        MADE.remove(name);
+        CREATED.remove(name);
     }
 
     private static List<Long> pids(final String name) {

@@ -12,13 +12,13 @@ public abstract class Network implements AutoCloseable {
         if (hostCount < 1 || hostCount > 250) {
             throw new IllegalArgumentException("host count out of range 1..250: hostCount=" + hostCount);
         }
-        final List<Host> made = new ArrayList<>();
+        final List<Host> created = new ArrayList<>();
         for (int i = 1; i <= hostCount; i++) {
             final Host host = new Host(i, Namespaces.newName("n" + i));
             Namespaces.add(host.namespace());
-            made.add(host);
+            created.add(host);
         }
-        hosts = List.copyOf(made);
+        hosts = List.copyOf(created);
     }
 
     /** Returns the hosts in index order. */

@@ -39,8 +39,8 @@ class AgreedOrderTest extends RingScenario {
     }
 
     /** Returns the full load if the current mix is in the given list, and a reduced load otherwise. */
-    private Load load(final List<String> all) {
-        return Load.of(all.contains(mix().letters()) ? FULL : REDUCED);
+    private Load load(final List<String> fullLoadMixes) {
+        return Load.of(fullLoadMixes.contains(mix().letters()) ? FULL : REDUCED);
     }
 
     private void assertAllDeliver(final Load load) {
@@ -81,7 +81,7 @@ class AgreedOrderTest extends RingScenario {
         group().send(nodes(), 2, load.kinds());
         group().awaitDelivered(1, "load", load.count() / 4, LOAD_TIMEOUT);
         cluster().engine(victim).kill();
-        group().forget(victim);
+        group().removeExited(victim);
         group().awaitSent(survivors, 1, LOAD_TIMEOUT);
         group().awaitMembers(survivors);
         group().mark("done");

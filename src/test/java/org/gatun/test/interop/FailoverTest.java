@@ -61,7 +61,7 @@ class FailoverTest {
             ring.closeFirewall(2, "accept", "meta nfproto ipv4 drop");
             assertExcludedAtOnce(ring, 2, Engine::kill);
             ring.await("the exit in the history, and that of node 1 on node 3", () -> {
-                ring.engine(3).run("corosync-cmapctl", "-s", HistoryKeys.ASK_KEY, "u8", "2").orThrow();
+                ring.engine(3).run("corosync-cmapctl", "-s", HistoryKeys.REQUEST_KEY, "u8", "2").orThrow();
                 final String keys = ring.engine(3).run("corosync-cmapctl", "-m", "stats", HistoryKeys.KEYS).output();
                 return keys.contains(HistoryKeys.KEYS + 1) && keys.contains("ended 2") ? Optional.empty()
                     : Optional.of(keys);
@@ -137,8 +137,8 @@ class FailoverTest {
      * Asserts that a node is excluded within the token timeout. Detection by timeout takes 2.5 times as long.
      * {@code bin/bench failover} measures the actual time.
      */
-    private static void assertExcludedAtOnce(final ObservedRing ring, final int nodeId, final Consumer<Engine> end) {
-        final List<Long> timesMs = ring.end(nodeId, end);
+    private static void assertExcludedAtOnce(final ObservedRing ring, final int nodeId, final Consumer<Engine> terminate) {
+        final List<Long> timesMs = ring.terminate(nodeId, terminate);
         assertTrue(timesMs.stream().allMatch(ms -> ms < TOKEN_MS), () -> timesMs + " ms\n" + ring.cluster().diagnosis());
     }
 }

@@ -38,7 +38,7 @@ class FiveNodeRingTest extends RingScenario {
     }
 
     @Test
-    void shouldMergeWhenMinorityIsPartedAndHealed() {
+    void shouldMergeWhenMinorityPartitionHeals() {
         final List<Integer> minority = List.of(1, 4);
         final List<Integer> majority = List.of(2, 3, 5);
         group().mark("parted");
@@ -61,8 +61,8 @@ class FiveNodeRingTest extends RingScenario {
         group().mark("killed");
         cluster().engine(1).kill();
         cluster().engine(4).kill();
-        group().forget(1);
-        group().forget(4);
+        group().removeExited(1);
+        group().removeExited(4);
         cluster().awaitRing(survivors, CHANGE);
         group().awaitMembers(survivors);
         group().mark("gone");

@@ -12,7 +12,7 @@ import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.Tools;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
@@ -45,7 +45,7 @@ class FormationTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("mixes")
-    void shouldFormOneRingAndShowItWithEveryToolWhenTwoLinksAreSealed(final Mix mix) {
+    void shouldFormOneRingAndShowItWithEveryToolWhenTwoLinksAreEncrypted(final Mix mix) {
         assertFormsOneRing(mix, ClusterSettings.DEFAULT.withTransport(Transport.KNET_TWO_LINKS)
             .with(ClusterSettings.crypto("openssl", "aes256", "sha256")));
     }
@@ -79,13 +79,13 @@ class FormationTest {
     }
 
     private static void assertToolsAgree(final Cluster cluster) {
-        final Tools first = new Tools(cluster.engine(1));
+        final CorosyncTools first = new CorosyncTools(cluster.engine(1));
         final String groups = first.groups();
         final String quorum = first.quorum();
         final String nodeList = first.configuration();
         final String members = first.members();
         for (final Engine engine : cluster.engines()) {
-            final Tools tools = new Tools(engine);
+            final CorosyncTools tools = new CorosyncTools(engine);
             assertEquals(quorum, tools.quorum(), () -> "corosync-quorumtool -s of " + engine);
             assertEquals(groups, tools.groups(), () -> "corosync-cpgtool of " + engine);
             assertEquals(nodeList, tools.configuration(), () -> "corosync-cmapctl nodelist and totem of " + engine);

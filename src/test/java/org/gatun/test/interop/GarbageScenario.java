@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Garbage;
+import org.gatun.test.engines.GarbageSender;
 
 /**
  * Base class for tests that flood node 1 with invalid datagrams from the address of node 2. The node must not crash,
@@ -31,7 +31,7 @@ abstract class GarbageScenario extends RingScenario {
      *
      * @return the number of datagrams sent, including the warm-up
      */
-    final int sendWithoutGrowth(final Garbage.Kind kind, final int percent) {
+    final int sendWithoutGrowth(final GarbageSender.Kind kind, final int percent) {
         final int count = COUNT / 100 * percent;
         send(kind, WARM_UP, 1);
         final long before = target().residentKib();
@@ -41,8 +41,8 @@ abstract class GarbageScenario extends RingScenario {
         return WARM_UP + count;
     }
 
-    private void send(final Garbage.Kind kind, final int count, final long seed) {
-        Garbage.send(cluster().network().host(SENDER), target().host(), kind, count, seed);
+    private void send(final GarbageSender.Kind kind, final int count, final long seed) {
+        GarbageSender.send(cluster().network().host(SENDER), target().host(), kind, count, seed);
         assertTrue(target().isRunning(), () -> target() + " ended\n" + cluster().diagnosis());
     }
 

@@ -50,7 +50,7 @@ class MembershipTest extends RingScenario {
             () -> mix() + ": no " + what + " in " + changes);
     }
 
-    private void assertComesBack(final int id, final List<Integer> others) {
+    private void assertRejoins(final int id, final List<Integer> others) {
         cluster().engine(id).start();
         cluster().awaitRing(nodes(), Cluster.FORMATION);
         group().join(List.of(id));
@@ -61,34 +61,34 @@ class MembershipTest extends RingScenario {
 
     @ParameterizedTest
     @EnumSource
-    void shouldReportNodeDownAndComeBackWhenNodeIsKilled(final Victim victim) {
+    void shouldReportNodeDownAndRejoinWhenNodeIsKilled(final Victim victim) {
         final int id = nodeId(victim);
         final List<Integer> others = without(id);
         group().mark("killed");
         cluster().engine(id).kill();
-        group().forget(id);
+        group().removeExited(id);
         cluster().awaitRing(others, CHANGE);
         group().awaitMembers(others);
         group().mark("gone");
         assertReported(sameChanges("killed", others), " left=" + id + "/3");
-        assertComesBack(id, others);
+        assertRejoins(id, others);
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldReportLeaveAndComeBackWhenNodeIsStopped(final Victim victim) {
+    void shouldReportLeaveAndRejoinWhenNodeIsStopped(final Victim victim) {
         final int id = nodeId(victim);
         final List<Integer> others = without(id);
         group().mark("stopped");
         cluster().engine(id).stop();
         assertEquals(0, cluster().engine(id).exitStatus(),
             () -> cluster().engine(id) + " ended\n" + cluster().diagnosis());
-        group().forget(id);
+        group().removeExited(id);
         cluster().awaitRing(others, CHANGE);
         group().awaitMembers(others);
         group().mark("gone");
         assertReported(sameChanges("stopped", others), " left=" + id + "/");
-        assertComesBack(id, others);
+        assertRejoins(id, others);
     }
 
     @ParameterizedTest

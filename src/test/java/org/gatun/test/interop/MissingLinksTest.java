@@ -11,7 +11,7 @@ import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Tools;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,8 +36,8 @@ class MissingLinksTest {
         cut(cluster, 1, 4);
     }
 
-    private static List<Long> changes(final Cluster cluster) {
-        return cluster.engines().stream().map(engine -> new Tools(engine).counter("stats.srp.gather_entered")).toList();
+    private static List<Long> gatherCounts(final Cluster cluster) {
+        return cluster.engines().stream().map(engine -> new CorosyncTools(engine).counter("stats.srp.gather_entered")).toList();
     }
 
     /**
@@ -50,9 +50,9 @@ class MissingLinksTest {
             startAndCut(cluster);
             Await.until("a ring of 2, 3 and 4", STEP, () -> cluster.ringProblem(List.of(2, 3, 4)), cluster::diagnosis);
             cluster.awaitRing(List.of(1), STEP);
-            final List<Long> settled = changes(cluster);
+            final List<Long> settled = gatherCounts(cluster);
             Thread.sleep(6_000);
-            assertEquals(settled, changes(cluster), cluster::diagnosis);
+            assertEquals(settled, gatherCounts(cluster), cluster::diagnosis);
             for (final Engine engine : cluster.engines()) {
                 assertTrue(engine.log().stream()
                     .anyMatch(line ->
@@ -66,7 +66,7 @@ class MissingLinksTest {
 
     /** A C node that reaches both sides keeps starting new rings until the links are restored. */
     @Test
-    void shouldMeetAgainWhenTheNodeBetweenIsC() throws InterruptedException {
+    void shouldMergeAfterHealWhenBridgingNodeIsC() throws InterruptedException {
         try (Cluster cluster = new Cluster(new Mix("GCGG"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4),
             132)) {
             startAndCut(cluster);

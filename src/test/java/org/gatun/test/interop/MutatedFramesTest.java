@@ -2,7 +2,7 @@ package org.gatun.test.interop;
 
 import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
-import org.gatun.test.engines.Garbage;
+import org.gatun.test.engines.GarbageSender;
 import org.gatun.test.engines.Mix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class MutatedFramesTest extends GarbageScenario {
 
     @Test
     void shouldBeOneRingAgainWhenFramesWereMutated() {
-        sendWithoutGrowth(Garbage.Kind.ANY, 20);
+        sendWithoutGrowth(GarbageSender.Kind.ANY, 20);
         cluster().awaitRing(nodes(), Cluster.FORMATION);
         group().awaitMembers(nodes());
         assertMessagesFlow("after");

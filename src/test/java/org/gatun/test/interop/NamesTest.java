@@ -32,7 +32,7 @@ class NamesTest {
     Path directory;
 
     @Test
-    void shouldGoByTheNamesOfTheMoment() throws IOException {
+    void shouldResolveHostNamesAgainOnReload() throws IOException {
         final Path names = Files.writeString(directory.resolve("hosts"), "10.77.0.1 member1\n10.77.0.2 member2\n");
         final Path servers =
             Files.writeString(directory.resolve("resolv.conf"), "nameserver 10.77.0.2\noptions timeout:3 attempts:1\n");
@@ -48,13 +48,13 @@ class NamesTest {
             final String ring = cluster.status(1).orElseThrow().ringId();
 
             Files.writeString(names, "10.77.0.1 member1\nfd77::1 member1\n10.77.0.2 member2\nfd77::2 member2\n");
-            assertRefused(one, "addr changed from 10.77.0.1 to fd77::1");
+            assertReloadRejected(one, "addr changed from 10.77.0.1 to fd77::1");
             Files.writeString(names, "10.77.0.1 member1\n");
             // The name server never replies, so the lookup blocks for three times the token timeout.
             try (HostThread host = new HostThread(cluster.engine(2).host());
                 DatagramSocket silent = host.call(() -> new DatagramSocket(53))) {
                 assertTrue(silent.isBound());
-                assertRefused(one, "\"member2\" cannot be resolved");
+                assertReloadRejected(one, "\"member2\" cannot be resolved");
             }
             cluster.awaitRing(List.of(1, 2), CHANGE);
             assertEquals(ring, cluster.status(1).orElseThrow().ringId());
@@ -80,7 +80,7 @@ class NamesTest {
         return engine.run("corosync-cfgtool", "-R");
     }
 
-    private static void assertRefused(final Engine engine, final String reason) {
+    private static void assertReloadRejected(final Engine engine, final String reason) {
         assertTrue(!reload(engine).isSuccess(), "the reload was taken");
         Await.until(engine + " says why", CHANGE,
             () -> engine.log().stream().anyMatch(line -> line.contains("Unable to reload")
@@ -89,7 +89,7 @@ class NamesTest {
 
     /** The node's only interface has no carrier when it looks up its own nodelist entry. */
     @Test
-    void shouldFindItselfByAnAddressWithoutACable() throws IOException {
+    void shouldFindLocalNodeWhenInterfaceHasNoCarrier() throws IOException {
         try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 37)) {
             final Engine engine = cluster.engine(1);
             final String namespace = engine.host().namespace();

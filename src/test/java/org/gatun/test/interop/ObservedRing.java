@@ -96,7 +96,7 @@ final class ObservedRing implements AutoCloseable {
      * Terminates an engine and returns the times at which the other nodes excluded it. Asserts that they stay together
      * and keep quorum.
      */
-    List<Long> end(final int nodeId, final Consumer<Engine> action) {
+    List<Long> terminate(final int nodeId, final Consumer<Engine> action) {
         mark();
         action.accept(engine(nodeId));
         return without(nodeId).stream().map(this::awaitLoss).map(view -> {

@@ -87,7 +87,7 @@ class ReloadTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldTakeTimersFromTheFileAndFromClients(final Mix mix) {
+    void shouldApplyTimeoutsFromReloadAndFromCmap(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 32).start()) {
             final String ring = cluster.status(1).orElseThrow().ringId();
             reload(cluster, mix.nodeIds(), text -> text.replace("token: 1000", "token: 1700"));
@@ -111,7 +111,7 @@ class ReloadTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldLogAsKeysSay(final Mix mix) {
+    void shouldEnableDebugLoggingWhenCmapKeyIsSet(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 33).start()) {
             for (final Engine engine : cluster.engines()) {
                 assertFalse(hasDebugLine(engine));
@@ -131,7 +131,7 @@ class ReloadTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldChangeNothingWhenTheFileIsWrong(final Mix mix) {
+    void shouldKeepConfigWhenReloadedFileIsInvalid(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 34).start()) {
             final Engine gatun = cluster.engines().stream().filter(engine -> engine.kind() == EngineKind.GATUN)
                 .findFirst().orElseThrow();
@@ -151,7 +151,7 @@ class ReloadTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldNotRunTwice(final Mix mix) {
+    void shouldRefuseToStartSecondInstance(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 35).start()) {
             final Engine gatun = cluster.engines().stream().filter(engine -> engine.kind() == EngineKind.GATUN)
                 .findFirst().orElseThrow();

@@ -33,7 +33,7 @@ abstract class RingScenario {
     }
 
     @AfterParameterizedClassInvocation
-    final void endRing() {
+    final void closeCluster() {
         if (cluster != null) {
             cluster.close();
             cluster = null;
@@ -41,7 +41,7 @@ abstract class RingScenario {
     }
 
     @BeforeEach
-    final void makeWhole(final TestInfo test) {
+    final void restoreRing(final TestInfo test) {
         if (cluster == null) {
             // Created here rather than once per class, so that a missing requirement is reported for each test.
             cluster = new Cluster(mix, settings(), 42);
@@ -53,7 +53,7 @@ abstract class RingScenario {
     }
 
     @AfterEach
-    final void endRecorders() {
+    final void closeRecorders() {
         if (group != null) {
             group.close();
             group = null;

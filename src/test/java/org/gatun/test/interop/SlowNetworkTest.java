@@ -15,7 +15,7 @@ import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.Tools;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,11 +30,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 class SlowNetworkTest {
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
-    private static final String REFUSED = "stats.engine.tx_dropped";
-    private static final String SENT_AGAIN = "stats.srp.mcast_retx";
+    private static final String TX_DROPPED = "stats.engine.tx_dropped";
+    private static final String RETRANSMITS = "stats.srp.mcast_retx";
     private static final String LINK = "stats.knet.node2.link0.";
-    private static final Duration SEARCH = Duration.ofSeconds(60);
-    private static final int LONGEST = 1000;
+    private static final Duration PMTUD_TIMEOUT = Duration.ofSeconds(60);
+    private static final int BURST_BYTES = 1000;
 
     static Stream<Mix> mixes() {
         return Mix.selected("GGG", "CGG");
@@ -42,7 +42,7 @@ class SlowNetworkTest {
 
     @ParameterizedTest
     @MethodSource("mixes")
-    void shouldWaitForRoomInsteadOfLosingTheToken(final Mix mix) {
+    void shouldBackOffInsteadOfLosingTokenWhenSocketBufferIsFull(final Mix mix) {
         final ClusterSettings settings = ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4)
             .with(List.of("knet_mtu: 1500")).with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
         try (Cluster cluster = Cluster.bridged(mix, settings)) {
@@ -59,7 +59,7 @@ class SlowNetworkTest {
                 // Covers a lone sender, for which the token stays on one node.
                 group.send(List.of(mix.size()), 1, load.kinds());
                 group.awaitSent(List.of(mix.size()), 1, LOAD_TIMEOUT);
-                assertEquals(0, new Tools(cluster.engine(mix.size())).counter(SENT_AGAIN), cluster::diagnosis);
+                assertEquals(0, new CorosyncTools(cluster.engine(mix.size())).counter(RETRANSMITS), cluster::diagnosis);
                 group.mark("load");
                 group.send(mix.nodeIds(), 2, load.kinds());
                 group.awaitSent(mix.nodeIds(), 1, LOAD_TIMEOUT);
@@ -68,7 +68,7 @@ class SlowNetworkTest {
                 group.assertSameSection("load", mix.nodeIds());
                 assertEquals(List.of(), group.changes(1, "load"), cluster::diagnosis);
                 assertTrue(group.end(1, "load").contains(" n=" + load.count() * mix.size() + " "));
-                assertEquals(0, new Tools(cluster.engine(2)).counter(REFUSED), cluster::diagnosis);
+                assertEquals(0, new CorosyncTools(cluster.engine(2)).counter(TX_DROPPED), cluster::diagnosis);
             }
         }
     }
@@ -77,14 +77,14 @@ class SlowNetworkTest {
      * A traffic shaper always drops packets larger than its burst size, and reports the same error as for a full queue.
      */
     @Test
-    void shouldNotWaitForRoomThatNeverComes() {
+    void shouldNotRetryForeverWhenShaperDropsPackets() {
         try (Cluster cluster = Cluster.bridged(new Mix("GG"),
             ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4))) {
             final Engine engine = cluster.engine(1);
-            shape(engine, LONGEST);
+            shape(engine, BURST_BYTES);
             cluster.start();
-            final Tools tools = new Tools(engine);
-            await(cluster, "mtu", mtu -> mtu > LONGEST - 100 && mtu < LONGEST);
+            final CorosyncTools tools = new CorosyncTools(engine);
+            await(cluster, "mtu", mtu -> mtu > BURST_BYTES - 100 && mtu < BURST_BYTES);
 
             shape(engine, 1);
             await(cluster, "connected", connected -> connected == 0);
@@ -98,7 +98,7 @@ class SlowNetworkTest {
     /** Some kernels corrupt datagrams sent with UDP segmentation offload. Here the hosts drop such sends entirely. */
     @ParameterizedTest
     @EnumSource(names = {"KNET_IPV4", "UDPU_IPV4"})
-    void shouldCarryWhatTheKernelSpoils(final Transport transport) {
+    void shouldRetransmitWhenSegmentedSendsAreDropped(final Transport transport) {
         final Mix mix = new Mix("GGG");
         try (Cluster cluster = Cluster.bridged(mix, ClusterSettings.QUICK.withTransport(transport))) {
             for (final Engine engine : cluster.engines()) {
@@ -117,15 +117,15 @@ class SlowNetworkTest {
                 group.assertSameSection("load", mix.nodeIds());
                 assertTrue(group.end(1, "load").contains(" n=" + load.count() * mix.size() + " "));
                 assertEquals(List.of(), group.changes(1, "load"), cluster::diagnosis);
-                assertTrue(new Tools(cluster.engine(1)).counter(SENT_AGAIN) > 0, "nothing was spoilt");
+                assertTrue(new CorosyncTools(cluster.engine(1)).counter(RETRANSMITS) > 0, "nothing was spoilt");
             }
         }
     }
 
-    private static void await(final Cluster cluster, final String figure, final LongPredicate wanted) {
-        Await.until(figure, SEARCH, () -> {
-            final long now = new Tools(cluster.engine(1)).counter(LINK + figure);
-            return wanted.test(now) ? Optional.empty() : Optional.of(figure + " is " + now);
+    private static void await(final Cluster cluster, final String statistic, final LongPredicate wanted) {
+        Await.until(statistic, PMTUD_TIMEOUT, () -> {
+            final long now = new CorosyncTools(cluster.engine(1)).counter(LINK + statistic);
+            return wanted.test(now) ? Optional.empty() : Optional.of(statistic + " is " + now);
         }, cluster::diagnosis);
     }
 

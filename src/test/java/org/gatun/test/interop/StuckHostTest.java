@@ -10,7 +10,7 @@ import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Tools;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.hosts.SmallDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class StuckHostTest {
     private static final Duration STEP = Duration.ofSeconds(20);
     private static final int STATE_KIB = 64;
     /** Shell wrapper that runs a command with its standard error on a pipe that is already full. */
-    private static final String UNREAD =
+    private static final String BLOCKED_STDERR =
         "mkfifo \"$0\" && exec 3<>\"$0\" && head -c 65536 /dev/zero >&3 && exec \"$@\" 2>&3 3>&-";
 
     @Test
@@ -31,7 +31,7 @@ class StuckHostTest {
         try (Cluster cluster = new Cluster(new Mix("GGC"), ClusterSettings.QUICK, 94);
             SmallDisk one = state(cluster.engine(1)); SmallDisk other = state(cluster.engine(2))) {
             final Engine stuck = cluster.engine(2);
-            stuck.setWrapper("sh", "-c", UNREAD, stuck.configuration().resolveSibling("unread").toString());
+            stuck.setWrapper("sh", "-c", BLOCKED_STDERR, stuck.configuration().resolveSibling("unread").toString());
             cluster.start();
             one.fill();
             other.fill();
@@ -42,7 +42,7 @@ class StuckHostTest {
             stuck.run("corosync-cmapctl", "-s", "runtime.blackbox.dump_state", "str", "now").orThrow();
             stuck.run("corosync-cmapctl", "-s", "runtime.blackbox.dump_flight_data", "str", "now").orThrow();
             assertEquals(ring, cluster.awaitRing(List.of(1, 2), STEP), cluster::diagnosis);
-            assertTrue(new Tools(stuck).counter("stats.engine.max_cycle_time_us") > 0);
+            assertTrue(new CorosyncTools(stuck).counter("stats.engine.max_cycle_time_us") > 0);
             stuck.stop();
             assertEquals(0, stuck.exitStatus());
         }

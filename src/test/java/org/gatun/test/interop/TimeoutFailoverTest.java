@@ -65,7 +65,7 @@ class TimeoutFailoverTest {
     void shouldNotLeaveQuorumOnBothSidesOfARejectingFirewall() {
         try (ObservedRing ring = new ObservedRing(new Mix("GGG"), SETTINGS)) {
             ring.restore();
-            final List<Long> survivorsMs = ring.end(3, engine -> ring.closeFirewall(3, "reject", "drop"));
+            final List<Long> survivorsMs = ring.terminate(3, engine -> ring.closeFirewall(3, "reject", "drop"));
             final View isolated = ring.awaitLoss(3);
             assertFalse(isolated.quorate(), ring.cluster()::diagnosis);
             assertTrue(survivorsMs.stream().allMatch(ms -> isolated.atMs() - ms < SKEW_MS),
@@ -89,7 +89,7 @@ class TimeoutFailoverTest {
     }
 
     private static void assertExcludedByTimeouts(final ObservedRing ring, final Consumer<Engine> fault) {
-        final List<Long> timesMs = ring.end(1, fault);
+        final List<Long> timesMs = ring.terminate(1, fault);
         assertTrue(timesMs.stream().allMatch(ms -> ms > TOKEN_MS + CONSENSUS_MS - SKEW_MS),
             () -> timesMs + " ms\n" + ring.cluster().diagnosis());
         assertEquals(List.of(0L, 0L), List.of(ring.noticesReceived(2), ring.noticesReceived(3)));

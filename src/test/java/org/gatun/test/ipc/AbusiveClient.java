@@ -15,7 +15,7 @@ import org.gatun.test.engines.Engine;
  * process is killed if it runs for too long. Not thread-safe.
  */
 final class AbusiveClient implements AutoCloseable {
-    private static final long LONGEST_S = 60;
+    private static final long TIMEOUT_S = 60;
 
     private final Process process;
     private final BufferedReader reports;
@@ -31,7 +31,7 @@ final class AbusiveClient implements AutoCloseable {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-        CompletableFuture.delayedExecutor(LONGEST_S, TimeUnit.SECONDS).execute(process::destroyForcibly);
+        CompletableFuture.delayedExecutor(TIMEOUT_S, TimeUnit.SECONDS).execute(process::destroyForcibly);
         reports = process.inputReader();
         await("ready");
     }
@@ -49,7 +49,7 @@ final class AbusiveClient implements AutoCloseable {
     }
 
     /** Closes the process's standard input. */
-    void endInput() {
+    void closeInput() {
         try {
             process.outputWriter().close();
         } catch (final IOException e) {
@@ -66,7 +66,7 @@ final class AbusiveClient implements AutoCloseable {
     public void close() {
         process.destroyForcibly();
         try {
-            process.waitFor(LONGEST_S, TimeUnit.SECONDS);
+            process.waitFor(TIMEOUT_S, TimeUnit.SECONDS);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

@@ -20,35 +20,35 @@ class AccessTest {
     private static final int OTHER = 2;
 
     @Test
-    void shouldLetInWhomTheConfigurationNames() {
+    void shouldAdmitOnlyConfiguredUsers() {
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 52)) {
             cluster.engines()
                 .forEach(engine -> engine.editConfiguration(text -> text + "uidgid {\n    uid: nobody\n}\n"));
             cluster.start();
             for (final Engine engine : cluster.engines()) {
-                assertTrue(askAs(engine, NOBODY, OTHER).isSuccess(), engine::toString);
-                assertFalse(askAs(engine, OTHER, NOBODY).isSuccess(), engine::toString);
+                assertTrue(connectAs(engine, NOBODY, OTHER).isSuccess(), engine::toString);
+                assertFalse(connectAs(engine, OTHER, NOBODY).isSuccess(), engine::toString);
             }
         }
     }
 
     @Test
-    void shouldLetInWhomAKeyNamesAsLongAsItIsThere() {
+    void shouldAdmitUserOnlyWhileUidgidKeyExists() {
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 53).start()) {
             for (final Engine engine : cluster.engines()) {
-                assertFalse(askAs(engine, NOBODY, NOBODY).isSuccess(), engine::toString);
+                assertFalse(connectAs(engine, NOBODY, NOBODY).isSuccess(), engine::toString);
                 for (final String key : new String[] {"uidgid.uid." + NOBODY, "uidgid.gid." + NOBODY}) {
                     engine.run("corosync-cmapctl", "-s", key, "u8", "1").orThrow();
-                    assertTrue(askAs(engine, NOBODY, NOBODY).isSuccess(), () -> key + " on " + engine);
-                    assertFalse(askAs(engine, OTHER, OTHER).isSuccess(), () -> key + " on " + engine);
+                    assertTrue(connectAs(engine, NOBODY, NOBODY).isSuccess(), () -> key + " on " + engine);
+                    assertFalse(connectAs(engine, OTHER, OTHER).isSuccess(), () -> key + " on " + engine);
                     engine.run("corosync-cmapctl", "-d", key).orThrow();
-                    assertFalse(askAs(engine, NOBODY, NOBODY).isSuccess(), () -> key + " on " + engine);
+                    assertFalse(connectAs(engine, NOBODY, NOBODY).isSuccess(), () -> key + " on " + engine);
                 }
             }
         }
     }
 
-    private static Commands.Result askAs(final Engine engine, final int uid, final int gid) {
+    private static Commands.Result connectAs(final Engine engine, final int uid, final int gid) {
         return engine.run("setpriv", "--reuid", Integer.toString(uid), "--regid",
             Integer.toString(gid), "--clear-groups", "corosync-cpgtool");
     }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Crowd;
+import org.gatun.test.engines.ClientSwarm;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.Mix;
@@ -40,7 +40,7 @@ class CrowdTest {
     /**
      * Number of clients for a C engine, which was seen to abort on an assertion in cpg.c when 200 clients sent at once.
      */
-    private static final int CLIENTS_OF_C = 50;
+    private static final int C_ENGINE_CLIENTS = 50;
     private static final int KILLS = 200;
     private static final int JAVA_KILLS = 2;
     private static final int ROUNDS = 3;
@@ -53,7 +53,7 @@ class CrowdTest {
     private static final Pattern DONE =
         Pattern.compile(
         "done cpg=(\\d+) cmap=(\\d+) quorum=(\\d+) votequorum=(\\d+) cfg=(\\d+) allowed=(\\d+) refused=(\\d+)");
-    private static final int ANSWERS_MIN = 100;
+    private static final int RESPONSES_MIN = 100;
     /**
      * Allowed growth of resident memory, in KiB. The heap is reserved at startup but touched gradually, so live objects
      * are measured separately.
@@ -67,7 +67,7 @@ class CrowdTest {
 
     @ParameterizedTest
     @MethodSource("mixes")
-    void shouldServeOthersAndKeepNothingOfClientsThatDie(final Mix mix) throws IOException {
+    void shouldServeOthersAndLeakNothingWhenClientsAreKilled(final Mix mix) throws IOException {
         Requirement.require(Requirement.SHARED_MEMORY);
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 54)) {
             for (final Engine engine : cluster.engines()) {
@@ -75,18 +75,18 @@ class CrowdTest {
                 Files.writeString(directory.resolve("crowd"), "uidgid {\n    uid: " + ALLOWED + "\n}\n");
             }
             cluster.start();
-            final List<Crowd> witnesses = new ArrayList<>();
+            final List<ClientSwarm> witnesses = new ArrayList<>();
             try {
-                cluster.engines().forEach(engine -> witnesses.add(Crowd.witness(engine, cluster::diagnosis)));
+                cluster.engines().forEach(engine -> witnesses.add(ClientSwarm.latencyProbe(engine, cluster::diagnosis)));
                 witnesses.forEach(witness -> witness.await("ready", ROUND));
                 rounds(cluster, witnesses);
             } finally {
-                witnesses.forEach(Crowd::close);
+                witnesses.forEach(ClientSwarm::close);
             }
         }
     }
 
-    private static void rounds(final Cluster cluster, final List<Crowd> witnesses) {
+    private static void rounds(final Cluster cluster, final List<ClientSwarm> witnesses) {
         final Engine engine = cluster.engine(1);
         final boolean isGatun = engine.kind() == EngineKind.GATUN;
         round(cluster, witnesses, 1);
@@ -108,27 +108,27 @@ class CrowdTest {
         assertTrue(heap < HEAP_GROWTH_MAX, "the heap has grown by " + heap);
     }
 
-    private static void round(final Cluster cluster, final List<Crowd> witnesses, final int round) {
+    private static void round(final Cluster cluster, final List<ClientSwarm> witnesses, final int round) {
         final Engine engine = cluster.engine(1);
-        witnesses.forEach(Crowd::longestWait);
-        final int clients = engine.kind() == EngineKind.GATUN ? CLIENTS : CLIENTS_OF_C;
-        try (Crowd crowd = Crowd.clients(engine, round, clients, KILLS, ALLOWED, REFUSED, cluster::diagnosis)) {
+        witnesses.forEach(ClientSwarm::maxLatencyUs);
+        final int clients = engine.kind() == EngineKind.GATUN ? CLIENTS : C_ENGINE_CLIENTS;
+        try (ClientSwarm crowd = ClientSwarm.clients(engine, round, clients, KILLS, ALLOWED, REFUSED, cluster::diagnosis)) {
             crowd.await("ready", ROUND);
             for (int i = 0; i < JAVA_KILLS; i++) {
-                try (Crowd java = Crowd.ofJava(engine, JavaClients.class, cluster::diagnosis)) {
+                try (ClientSwarm java = ClientSwarm.ofJava(engine, JavaClients.class, cluster::diagnosis)) {
                     java.await("ready", ROUND);
                     assertEquals(List.of("ready"), java.reports());
                 }
             }
-            crowd.awaitEnd(ROUND);
+            crowd.awaitExit(ROUND);
             final Matcher done = DONE.matcher(crowd.reports().getLast());
             assertTrue(done.matches(), crowd::lastReports);
             for (int i = 1; i <= done.groupCount(); i++) {
-                assertTrue(Integer.parseInt(done.group(i)) > ANSWERS_MIN, crowd::lastReports);
+                assertTrue(Integer.parseInt(done.group(i)) > RESPONSES_MIN, crowd::lastReports);
             }
         }
-        for (final Crowd witness : witnesses) {
-            final long wait = witness.longestWait();
+        for (final ClientSwarm witness : witnesses) {
+            final long wait = witness.maxLatencyUs();
             // Gatun only: an overloaded C engine has been seen to time out the token, which stalled clients on both
             // nodes for seconds.
             if (engine.kind() == EngineKind.GATUN) {

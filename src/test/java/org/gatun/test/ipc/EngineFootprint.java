@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Tools;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.hosts.Commands;
 
 /**
@@ -26,13 +26,13 @@ import org.gatun.test.hosts.Commands;
  * @param directories the number of connection directories in /dev/shm
  */
 record EngineFootprint(long connections, int descriptors, long threads, long mappings, int directories) {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String TRANSIENT = "(C[12] CompilerThre|process reaper ?)\n";
     private static final Pattern HISTOGRAM_SUM = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
 
     static EngineFootprint of(final Engine engine) {
         // Queried first, so that at most the tool's own connection is left when the rest is measured.
-        final long connections = new Tools(engine).counter("stats.ipcs.global.active");
+        final long connections = new CorosyncTools(engine).counter("stats.ipcs.global.active");
         final Path process = Path.of("/proc", Long.toString(engine.pid()));
         return new EngineFootprint(connections, process.resolve("fd").toFile().list().length,
             threads(process.resolve("task")),
@@ -77,7 +77,7 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
      */
     static EngineFootprint settled(final Engine engine) {
         final EngineFootprint[] last = {of(engine)};
-        Await.until("a settled footprint", PATIENCE, () -> {
+        Await.until("a settled footprint", TIMEOUT, () -> {
             final EngineFootprint now = of(engine);
             final boolean same = now.equals(last[0]) && now.directories == now.connections - 1;
             last[0] = now;

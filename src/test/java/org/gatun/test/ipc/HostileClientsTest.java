@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
 class HostileClientsTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String LOAD = "200:1:1400 5:1:100000";
     /**
      * Allowed growth of resident memory in KiB, for heap warm-up. Leaking 200 connections would take several hundred
@@ -59,7 +59,7 @@ class HostileClientsTest {
     }
 
     @BeforeEach
-    void begin(final TestInfo test) {
+    void setUp(final TestInfo test) {
         if (cluster == null) {
             // Created here rather than once per class, so that a missing requirement is reported for each test.
             cluster = new Cluster(mix, ClusterSettings.QUICK, 51).start();
@@ -71,7 +71,7 @@ class HostileClientsTest {
 
     /** Asserts that all recorders saw the same events and that the engine's footprint is unchanged. */
     @AfterEach
-    void everythingIsAsBefore() {
+    void assertNoLeakOrDisruption() {
         if (group == null) {
             return;
         }
@@ -79,7 +79,7 @@ class HostileClientsTest {
             group.mark("after");
             group.assertSameSection("hostile", mix.nodeIds());
             assertEquals(List.of(), group.changes(1, "hostile"));
-            Await.until("the engine is as before", SOON, () -> {
+            Await.until("the engine is as before", TIMEOUT, () -> {
                 final EngineFootprint now = EngineFootprint.of(engine());
                 return now.equals(before) ? Optional.empty() : Optional.of(now + ", before: " + before);
             }, cluster::diagnosis);
@@ -90,7 +90,7 @@ class HostileClientsTest {
     }
 
     @AfterParameterizedClassInvocation
-    void end() {
+    void closeCluster() {
         if (cluster != null) {
             cluster.close();
             cluster = null;
@@ -105,12 +105,12 @@ class HostileClientsTest {
     private void load(final int times) {
         for (int i = 1; i <= times; i++) {
             group.send(mix.nodeIds(), i, LOAD);
-            group.awaitSent(mix.nodeIds(), i, SOON);
+            group.awaitSent(mix.nodeIds(), i, TIMEOUT);
         }
     }
 
     @Test
-    void shouldGoOnWhenClientsAreKilledAmongTheirRequests() {
+    void shouldSurviveClientsKilledMidRequest() {
         for (int round = 0; round < 10; round++) {
             try (AbusiveClient one = new AbusiveClient(engine(), "busy", "other");
                 AbusiveClient two = new AbusiveClient(engine(), "busy", "other")) {
@@ -118,15 +118,15 @@ class HostileClientsTest {
                 assertTrue(one.isAlive() && two.isAlive());
             }
         }
-        group.awaitSent(mix.nodeIds(), 10, SOON);
+        group.awaitSent(mix.nodeIds(), 10, TIMEOUT);
     }
 
     @Test
-    void shouldGoOnWhenAClientStopsReading() {
-        try (AbusiveClient deaf = new AbusiveClient(engine(), "deaf", "busy");
+    void shouldSurviveClientThatStopsReading() {
+        try (AbusiveClient stalled = new AbusiveClient(engine(), "deaf", "busy");
             AbusiveClient busy = new AbusiveClient(engine(), "busy", "busy")) {
             load(3);
-            assertTrue(deaf.isAlive() && busy.isAlive());
+            assertTrue(stalled.isAlive() && busy.isAlive());
         }
     }
 
@@ -136,14 +136,14 @@ class HostileClientsTest {
         // More data than a ring buffer holds.
         if (mix.size() > 1) {
             group.send(List.of(2), 1, "20:1000000:1000000 500:1:1400");
-            group.awaitSent(List.of(2), 1, SOON);
+            group.awaitSent(List.of(2), 1, TIMEOUT);
         }
         group.recorder(1).resume();
         load(mix.size() > 1 ? 2 : 1);
     }
 
     @Test
-    void shouldGoOnWhenClientsBreakTheirRings() {
+    void shouldSurviveCorruptedRingBuffers() {
         try (AbusiveClient scribble = new AbusiveClient(engine(), "scribble", "other", "1", "144")) {
             load(3);
             scribble.await("done");
@@ -151,7 +151,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void shouldGoOnWhenClientsBreakTheSetUp() {
+    void shouldSurviveInvalidHandshakes() {
         try (AbusiveClient setup = new AbusiveClient(engine(), "setup", "2", "600")) {
             load(3);
             setup.await("done");
@@ -159,7 +159,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void shouldBeAsBeforeWhenManyClientsDieAtOnce() {
+    void shouldLeakNothingWhenManyClientsDieAtOnce() {
         Requirement.require(Requirement.SHARED_MEMORY);
         crowd();
         final long resident = engine().residentKib();
@@ -171,10 +171,10 @@ class HostileClientsTest {
     private void crowd() {
         try (AbusiveClient crowd = new AbusiveClient(engine(), "crowd", "other", Integer.toString(CROWD))) {
             assertEquals(before.connections() + CROWD, EngineFootprint.of(engine()).connections());
-            crowd.endInput();
+            crowd.closeInput();
             crowd.await("done");
         }
-        Await.until("all connections are gone", SOON,
+        Await.until("all connections are gone", TIMEOUT,
             () -> EngineFootprint.of(engine()).equals(before) ? Optional.empty() : Optional.of("not yet"),
             cluster::diagnosis);
     }

@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Crowd;
+import org.gatun.test.engines.ClientSwarm;
 import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Tools;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.hosts.Requirement;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,33 +40,33 @@ class HostileHostTest {
      * causes longer delays.
      */
     private static final int WAIT_MAX_US = 100_000;
-    private static final int STANDSTILL_US = ClusterSettings.QUICK.tokenMs() * 1000;
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final int STALL_US = ClusterSettings.QUICK.tokenMs() * 1000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String RINGS = "stats.srp.operational_entered";
 
     @Test
-    void shouldHardlyBeNoticedOnAnotherNode() throws IOException {
+    void shouldKeepLatencyLowOnOtherNodeWhenLocalUsersAttack() throws IOException {
         Requirement.require(Requirement.SHARED_MEMORY);
         try (Cluster cluster = new Cluster(new Mix("GG"), ClusterSettings.QUICK.withRealTime(true), 55)) {
             final Path directory =
                 Files.createDirectories(cluster.engine(1).configuration().resolveSibling("uidgid.d"));
             Files.writeString(directory.resolve("hostile"), "uidgid {\n    uid: " + ALLOWED + "\n}\n");
             cluster.start();
-            final Tools tools = new Tools(cluster.engine(1));
-            try (Crowd witness = Crowd.witness(cluster.engine(2), cluster::diagnosis)) {
-                witness.await("ready", SOON);
+            final CorosyncTools tools = new CorosyncTools(cluster.engine(1));
+            try (ClientSwarm witness = ClientSwarm.latencyProbe(cluster.engine(2), cluster::diagnosis)) {
+                witness.await("ready", TIMEOUT);
                 final long rings = tools.counter(RINGS);
-                witness.longestWait();
+                witness.maxLatencyUs();
                 final long[] waits = new long[SECONDS];
-                try (Crowd hostile = Crowd.hostile(cluster.engine(1), REFUSED, ALLOWED, cluster::diagnosis)) {
-                    hostile.await("ready", SOON);
+                try (ClientSwarm hostile = ClientSwarm.hostile(cluster.engine(1), REFUSED, ALLOWED, cluster::diagnosis)) {
+                    hostile.await("ready", TIMEOUT);
                     for (int second = 0; second < SECONDS; second++) {
                         final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
-                        Await.until("root is served all the time", SOON, () -> {
+                        Await.until("root is served all the time", TIMEOUT, () -> {
                             assertEquals(rings, tools.counter(RINGS), cluster::diagnosis);
                             return System.nanoTime() - endNs > 0 ? Optional.empty() : Optional.of("goes on");
                         }, cluster::diagnosis);
-                        waits[second] = witness.longestWait();
+                        waits[second] = witness.maxLatencyUs();
                     }
                     assertEquals(List.of("ready"), hostile.reports());
                 }
@@ -74,7 +74,7 @@ class HostileHostTest {
                 final Supplier<String> message = () -> "waited each second for at most " + Arrays.toString(waits)
                     + " us\n" + cluster.diagnosis();
                 assertTrue(waits[SECONDS / 2] < WAIT_MAX_US, message);
-                assertTrue(waits[SECONDS - 1] < STANDSTILL_US, message);
+                assertTrue(waits[SECONDS - 1] < STALL_US, message);
             }
         }
     }

@@ -28,7 +28,7 @@ import org.gatun.ipc.message.CsError;
  * exits. The argument is 1 to iterate over cmap keys, or 0 not to.
  */
 final class JavaClients {
-    private static final int CLIENTS_OF_EACH = 4;
+    private static final int CLIENTS_PER_SERVICE = 4;
     private static final int ROUNDS = 50;
     private static final int PAUSE_MAX_MS = 30;
     private static final int KEYS = 16;
@@ -49,9 +49,9 @@ final class JavaClients {
         isIterating = "1".equals(arguments[0]);
         final List<Client> clients = List.of(JavaClients::cpg, JavaClients::cmap, JavaClients::quorum,
             JavaClients::votequorum, JavaClients::cfg);
-        final CountDownLatch connected = new CountDownLatch(clients.size() * CLIENTS_OF_EACH);
+        final CountDownLatch connected = new CountDownLatch(clients.size() * CLIENTS_PER_SERVICE);
         for (final Client client : clients) {
-            for (int i = 0; i < CLIENTS_OF_EACH; i++) {
+            for (int i = 0; i < CLIENTS_PER_SERVICE; i++) {
                 Thread.ofPlatform().start(() -> loop(client, connected));
             }
         }
@@ -87,29 +87,29 @@ final class JavaClients {
         }
     }
 
-    private static int draw(final int bound) {
+    private static int randomInt(final int bound) {
         return ThreadLocalRandom.current().nextInt(bound);
     }
 
     private static void pause() {
         try {
-            Thread.sleep(draw(PAUSE_MAX_MS));
+            Thread.sleep(randomInt(PAUSE_MAX_MS));
         } catch (final InterruptedException e) {
             throw new IllegalStateException(e);
         }
     }
 
     private static void cpg(final CountDownLatch connected) throws CsException {
-        final CpgListener deaf = (nodeId, pid, message, offset, length) -> { };
-        try (Cpg cpg = Cpg.open(IpcEndpoint.abstractNames(), deaf, false); Arena arena = Arena.ofConfined()) {
+        final CpgListener noOpListener = (nodeId, pid, message, offset, length) -> { };
+        try (Cpg cpg = Cpg.open(IpcEndpoint.abstractNames(), noOpListener, false); Arena arena = Arena.ofConfined()) {
             // A process can join a group only once, so each thread needs its own group.
-            final String group = "crowd-java-" + Thread.currentThread().threadId() + "-" + draw(GROUPS);
+            final String group = "crowd-java-" + Thread.currentThread().threadId() + "-" + randomInt(GROUPS);
             final CsError joined = cpg.join(group);
             check(joined, CsError.OK);
             connected.countDown();
             final MemorySegment message = arena.allocate(MESSAGE_MAX);
             for (int i = 0; i < ROUNDS && joined == CsError.OK; i++) {
-                check(cpg.multicast(message, 0, draw(MESSAGE_MAX)), CsError.OK);
+                check(cpg.multicast(message, 0, randomInt(MESSAGE_MAX)), CsError.OK);
                 cpg.membership(group);
                 dispatched(cpg.dispatch(Integer.MAX_VALUE, 0));
                 pause();
@@ -122,8 +122,8 @@ final class JavaClients {
             cmap.trackPrefix("crowd.", EnumSet.allOf(Cmap.Event.class), (change, key, newValue, oldValue) -> { });
             connected.countDown();
             for (int i = 0; i < ROUNDS; i++) {
-                final String key = "crowd.key" + draw(KEYS);
-                check(cmap.set(key, CmapValue.ofU64(draw(KEYS))), CsError.OK);
+                final String key = "crowd.key" + randomInt(KEYS);
+                check(cmap.set(key, CmapValue.ofU64(randomInt(KEYS))), CsError.OK);
                 check(cmap.adjust(key, 1), CsError.NOT_EXIST);
                 if (isIterating) {
                     cmap.keys("crowd.");

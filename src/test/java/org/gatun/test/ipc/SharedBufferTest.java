@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("interop")
 class SharedBufferTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String LOAD = "200:1:1400 5:1:100000";
     private static final int ROUNDS = 60;
     private static final int TOO_LONG = 2_000_000;
@@ -52,7 +52,7 @@ class SharedBufferTest {
 
     @ParameterizedTest
     @MethodSource("mixes")
-    void shouldCostOthersNoMessage(final Mix mix) throws IOException {
+    void shouldDeliverOtherMessagesWhenZeroCopyBufferIsInvalid(final Mix mix) throws IOException {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 55).start();
             RecorderGroup group = new RecorderGroup(cluster, "others").join(mix.nodeIds());
             HostThread host = new HostThread(cluster.engine(1).host());
@@ -66,7 +66,7 @@ class SharedBufferTest {
                 assertEquals(CsError.INVALID_PARAM, send(client, TOO_LONG, false));
                 assertEquals(CsError.LIBRARY, send(client, LONG, true));
             }
-            group.awaitSent(mix.nodeIds(), 3, SOON);
+            group.awaitSent(mix.nodeIds(), 3, TIMEOUT);
             group.mark("after");
             group.assertSameSection("hostile", mix.nodeIds());
             assertEquals(List.of(), group.changes(1, "hostile"));
@@ -86,8 +86,8 @@ class SharedBufferTest {
         return request;
     }
 
-    private static CsError callWhenThereIsRoom(final IpcClient client, final MemorySegment request) {
-        final long end = System.nanoTime() + SOON.toNanos();
+    private static CsError callWithRetry(final IpcClient client, final MemorySegment request) {
+        final long end = System.nanoTime() + TIMEOUT.toNanos();
         CsError error = call(client, request);
         while (error == CsError.TRY_AGAIN && System.nanoTime() - end < 0) {
             error = call(client, request);
@@ -99,13 +99,13 @@ class SharedBufferTest {
         final MemorySegment request = MemorySegment.ofArray(new byte[CpgMessages.JOIN_LENGTH]);
         CpgMessages.putJoin(request, 0, "hostile".getBytes(StandardCharsets.US_ASCII),
             (int)ProcessHandle.current().pid(), 0);
-        assertEquals(CsError.OK, callWhenThereIsRoom(client, request));
+        assertEquals(CsError.OK, callWithRetry(client, request));
     }
 
     /**
      * Sends a zero-copy message of the given length from a new file, optionally truncating the file to one page first.
      */
-    private static CsError send(final IpcClient client, final int length, final boolean isCut) throws IOException {
+    private static CsError send(final IpcClient client, final int length, final boolean truncate) throws IOException {
         final int size = REQUEST + CpgMessages.MULTICAST_DATA + length;
         final Path file = Files.createTempFile(Path.of("/dev/shm"), "gatun-test-", "");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -113,19 +113,19 @@ class SharedBufferTest {
             final MemorySegment allocate = request(CpgMessages.ZERO_COPY_ALLOC, CpgMessages.ALLOC_LENGTH);
             Marshal.putLong(allocate, CpgMessages.ALLOC_MAP_SIZE, size);
             Marshal.putText(allocate, CpgMessages.ALLOC_PATH, CpgMessages.ALLOC_PATH_CAPACITY, file.toString());
-            assertEquals(CsError.OK, callWhenThereIsRoom(client, allocate));
+            assertEquals(CsError.OK, callWithRetry(client, allocate));
             final long token = view.getLong(TOKEN);
             assertTrue(token != 0 && Files.notExists(file));
             view.putInt(REQUEST + CpgMessages.MULTICAST_MESSAGE_LENGTH, length);
-            if (isCut) {
+            if (truncate) {
                 channel.truncate(4096);
             }
             final MemorySegment execute = request(CpgMessages.ZERO_COPY_EXECUTE, CpgMessages.EXECUTE_LENGTH);
             Marshal.putLong(execute, CpgMessages.EXECUTE_SERVER_ADDRESS, token);
-            final CsError error = callWhenThereIsRoom(client, execute);
+            final CsError error = callWithRetry(client, execute);
             final MemorySegment free = request(CpgMessages.ZERO_COPY_FREE, CpgMessages.FREE_LENGTH);
             Marshal.putLong(free, CpgMessages.FREE_SERVER_ADDRESS, token);
-            assertEquals(CsError.OK, callWhenThereIsRoom(client, free));
+            assertEquals(CsError.OK, callWithRetry(client, free));
             return error;
         }
     }

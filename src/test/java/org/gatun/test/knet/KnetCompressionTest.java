@@ -8,7 +8,7 @@ import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Tools;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,16 +31,16 @@ class KnetCompressionTest {
 
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("mixesAndModels")
-    void shouldCarryWhatIsCompressed(final Mix mix, final List<String> models) {
+    void shouldDeliverCompressedMessages(final Mix mix, final List<String> models) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 24)) {
             for (final Engine engine : cluster.engines()) {
                 engine.editConfiguration(text -> text.replace("totem {\n", "totem {\n    knet_compression_model: "
                     + models.get(engine.nodeId() - 1) + "\n    knet_compression_threshold: 200\n"));
             }
             cluster.start();
-            Carried.assertEverything(cluster);
+            DeliveryAssertions.assertAllDelivered(cluster);
             for (final Engine engine : cluster.engines()) {
-                final Tools tools = new Tools(engine);
+                final CorosyncTools tools = new CorosyncTools(engine);
                 for (final String direction : List.of("tx", "rx")) {
                     final String prefix = "stats.knet.handle." + direction + "_compressed_";
                     assertTrue(tools.counter(prefix + "packets") > 0, () -> engine + ": " + direction);

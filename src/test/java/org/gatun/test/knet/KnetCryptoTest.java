@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 class KnetCryptoTest {
     private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4);
-    private static final Duration REFUSAL = Duration.ofSeconds(20);
+    private static final Duration REJECTION_TIMEOUT = Duration.ofSeconds(20);
 
     static Stream<Arguments> suites() {
         return Stream.of(
@@ -40,22 +40,22 @@ class KnetCryptoTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0} {1} {2} {3}")
     @MethodSource("suites")
-    void shouldCarryMessagesWhenSealed(final Mix mix, final String model, final String cipher, final String hash) {
+    void shouldDeliverMessagesWhenEncrypted(final Mix mix, final String model, final String cipher, final String hash) {
         try (Cluster cluster = new Cluster(mix, SETTINGS.with(ClusterSettings.crypto(model, cipher, hash)), 1)
             .start()) {
-            Carried.assertEverything(cluster);
+            DeliveryAssertions.assertAllDelivered(cluster);
         }
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldCarryMessagesWhenNodesUseDifferentLibraries(final Mix mix) {
+    void shouldDeliverMessagesWhenNodesUseDifferentLibraries(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS.with(ClusterSettings.crypto("openssl", "aes256", "sha256")),
             2)) {
             cluster.engine(1).editConfiguration(text -> text.replace("crypto_model: openssl", "crypto_model: nss"));
             cluster.start();
-            Carried.assertEverything(cluster);
+            DeliveryAssertions.assertAllDelivered(cluster);
         }
     }
 
@@ -74,7 +74,7 @@ class KnetCryptoTest {
             cluster.awaitRing(others, Cluster.FORMATION);
             cluster.engine(3).start();
             for (final Engine engine : cluster.engines()) {
-                Await.until(engine + " says that it cannot open packets", REFUSAL,
+                Await.until(engine + " says that it cannot open packets", REJECTION_TIMEOUT,
                     () -> engine.log().stream()
                     .anyMatch(line -> line.contains("Digest does not match. Check crypto key and configuration."))
                         && engine.log().stream().anyMatch(line -> line.contains("Unable to decrypt packet from "))

@@ -26,16 +26,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests rings with one IPv4 and one IPv6 link. Messages must be delivered in order despite any fault on one link. */
 @Tag("interop")
 class KnetLinksTest {
-    private static final ClusterSettings CLEAR = ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS);
-    private static final ClusterSettings SETTINGS = CLEAR.with(ClusterSettings.crypto("nss", "aes256", "sha256"));
+    private static final ClusterSettings PLAINTEXT = ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS);
+    private static final ClusterSettings SETTINGS = PLAINTEXT.with(ClusterSettings.crypto("nss", "aes256", "sha256"));
     /** Settings with which libknet detects a dead link long before the token times out. */
-    private static final ClusterSettings PATIENT = SETTINGS.withTokenMs(6000).with(Stream.of(0, 1).map(link ->
+    private static final ClusterSettings LONG_TOKEN_TIMEOUT = SETTINGS.withTokenMs(6000).with(Stream.of(0, 1).map(link ->
         "interface {\n        linknumber: " + link
         + "\n        knet_ping_interval: 200\n        knet_ping_timeout: 400\n    }").toList());
     private static final Duration CHANGE = Duration.ofSeconds(20);
     /** Timeout for path MTU discovery, which is slow because each oversized probe has to time out. */
     private static final Duration DISCOVERY = Duration.ofSeconds(60);
-    private static final Duration SENDING = Duration.ofSeconds(60);
+    private static final Duration SEND_TIMEOUT = Duration.ofSeconds(60);
     private static final String LOAD = "150:1:1400 3:1:100000";
     private static final int LOAD_COUNT = 153;
     private static final String LONG_LOAD = "20000:1:1400 200:1401:65536";
@@ -53,18 +53,18 @@ class KnetLinksTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("mixesAndModes")
-    void shouldKeepOrderWhenLinksComeAndGo(final Mix mix, final String mode) {
+    void shouldKeepOrderWhenLinksFailAndRecover(final Mix mix, final String mode) {
         try (Cluster cluster = new Cluster(mix, SETTINGS.with(List.of("link_mode: " + mode)), 4).start()) {
             awaitLinks(cluster, "33");
-            assertCarriesWith(cluster, "clean", faults -> LinkFaults.NONE);
-            assertCarriesWith(cluster, "loss", faults -> faults.withOnly(LinkFaults.IPV6).withLoss(0.1));
+            assertDeliversWith(cluster, "clean", faults -> LinkFaults.NONE);
+            assertDeliversWith(cluster, "loss", faults -> faults.withOnly(LinkFaults.IPV6).withLoss(0.1));
             cluster.network().heal();
             cluster.network().setFaults(faults -> faults.withOnly(LinkFaults.IPV4).withCut(true));
             awaitLinks(cluster, "13");
             cluster.engines().forEach(engine -> assertTrue(
                 engine.log().stream().anyMatch(line -> line.matches(".*\\[KNET  \\] link: host: \\d link: 0 is down")),
                 () -> engine + "\n" + engine.lastLogLines(20)));
-            assertCarriesWith(cluster, "cut", faults -> faults);
+            assertDeliversWith(cluster, "cut", faults -> faults);
             cluster.network().heal();
             awaitLinks(cluster, "33");
             cluster.awaitRing(mix.nodeIds(), CHANGE);
@@ -80,7 +80,7 @@ class KnetLinksTest {
             cluster.awaitRing(List.of(1, 2), CHANGE);
             cluster.network().heal();
             cluster.awaitRing(mix.nodeIds(), CHANGE);
-            assertCarriesWith(cluster, "healed", faults -> faults);
+            assertDeliversWith(cluster, "healed", faults -> faults);
         }
     }
 
@@ -90,7 +90,7 @@ class KnetLinksTest {
     void shouldLoseNothingWhenLinksFlapUnderLoad(final Mix mix) {
         final List<Integer> nodes = mix.nodeIds();
         final int flaps = 4;
-        try (Cluster cluster = new Cluster(mix, PATIENT, 7).start();
+        try (Cluster cluster = new Cluster(mix, LONG_TOKEN_TIMEOUT, 7).start();
             RecorderGroup group = new RecorderGroup(cluster, "flaps").join(nodes)) {
             awaitLinks(cluster, "33");
             group.mark("load");
@@ -105,7 +105,7 @@ class KnetLinksTest {
                 group.send(nodes, 2 * flaps + flap, LOAD);
                 awaitLinks(cluster, "33");
             }
-            group.awaitSent(nodes, 3 * flaps, SENDING);
+            group.awaitSent(nodes, 3 * flaps, SEND_TIMEOUT);
             group.mark("done");
             group.assertSameSection("load", nodes);
             assertTrue(group.end(1, "load").contains(" n=" + 3 * flaps * LOAD_COUNT * nodes.size() + " "),
@@ -123,17 +123,17 @@ class KnetLinksTest {
             group.mark("load");
             group.watch(1, LONG_LOAD_COUNT / 4);
             group.send(mix.nodeIds(), 5, LONG_LOAD);
-            group.awaitDelivered(1, "load", LONG_LOAD_COUNT / 4, SENDING);
+            group.awaitDelivered(1, "load", LONG_LOAD_COUNT / 4, SEND_TIMEOUT);
             cluster.network().partition(List.of(together, List.of(3)));
             cluster.awaitRing(together, CHANGE);
             cluster.awaitRing(List.of(3), CHANGE);
             cluster.network().heal();
             cluster.awaitRing(mix.nodeIds(), CHANGE);
             group.awaitMembers(mix.nodeIds());
-            group.awaitSent(mix.nodeIds(), 1, SENDING);
+            group.awaitSent(mix.nodeIds(), 1, SEND_TIMEOUT);
             group.mark("healed");
             group.send(mix.nodeIds(), 6, LOAD);
-            group.awaitSent(mix.nodeIds(), 2, SENDING);
+            group.awaitSent(mix.nodeIds(), 2, SEND_TIMEOUT);
             group.mark("done");
             group.assertSameSection("load", together);
             together.forEach(id -> assertDelivered(group.end(1, "load"), id, LONG_LOAD_COUNT));
@@ -152,11 +152,11 @@ class KnetLinksTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldFindTheMtuOfThePath(final Mix mix) {
-        try (Cluster cluster = new Cluster(mix, CLEAR, 6)) {
+    void shouldDiscoverPathMtu(final Mix mix) {
+        try (Cluster cluster = new Cluster(mix, PLAINTEXT, 6)) {
             cluster.network().setFaults(faults -> faults.withOnly(LinkFaults.IPV4).withMtu(1300));
             cluster.start();
-            assertCarriesWith(cluster, "small", faults -> faults);
+            assertDeliversWith(cluster, "small", faults -> faults);
             for (final Engine engine : cluster.engines()) {
                 Await.until(engine + " has found the MTU", DISCOVERY, () -> {
                     final String status = engine.run("corosync-cfgtool", "-n").output();
@@ -174,7 +174,7 @@ class KnetLinksTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldCarrySealedMessagesWhenOnePathIsNarrow(final Mix mix) {
+    void shouldDeliverEncryptedMessagesWhenOnePathHasSmallMtu(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 9)) {
             final UnaryOperator<LinkFaults> cut = faults -> faults.withOnly(LinkFaults.IPV4).withCut(true);
             cluster.network().setFaults(1, 3, cut);
@@ -184,9 +184,9 @@ class KnetLinksTest {
             cluster.network().setFaults(1, 3, narrow);
             cluster.network().setFaults(3, 1, narrow);
             awaitLinks(cluster, "33");
-            assertCarriesWith(cluster, "both", faults -> faults);
+            assertDeliversWith(cluster, "both", faults -> faults);
             cluster.network().setFaults(2, 3, faults -> faults.withOnly(LinkFaults.IPV6).withCut(true));
-            assertCarriesWith(cluster, "crossed", faults -> faults);
+            assertDeliversWith(cluster, "crossed", faults -> faults);
         }
     }
 
@@ -194,14 +194,14 @@ class KnetLinksTest {
      * Sends from all nodes under the given faults. Asserts that all nodes deliver every message in the same order and
      * that the membership does not change.
      */
-    private static void assertCarriesWith(final Cluster cluster, final String name,
+    private static void assertDeliversWith(final Cluster cluster, final String name,
         final UnaryOperator<LinkFaults> faults) {
         final List<Integer> nodes = cluster.mix().nodeIds();
         try (RecorderGroup group = new RecorderGroup(cluster, name).join(nodes)) {
             cluster.network().setFaults(faults);
             group.mark("load");
             group.send(nodes, 5, LOAD);
-            group.awaitSent(nodes, 1, SENDING);
+            group.awaitSent(nodes, 1, SEND_TIMEOUT);
             group.mark("done");
             group.assertSameSection("load", nodes);
             assertTrue(group.end(1, "load").contains(" n=" + LOAD_COUNT * nodes.size() + " "),

@@ -36,7 +36,7 @@ class KnetNozzleTest {
     private static final Duration CHANGE = Duration.ofSeconds(20);
     private static final int PORT = 7007;
     private static final int DATAGRAM = 4000;
-    private static final int ANSWER_MS = 500;
+    private static final int REPLY_TIMEOUT_MS = 500;
     private static final String DEVICE = "noz0";
     private static final String IPV4 = "nozzle {\n    name: noz0\n    ipaddr: 172.31.7.0\n    ipprefix: 24\n}\n";
     private static final String IPV6 =
@@ -49,7 +49,7 @@ class KnetNozzleTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldCarryIpBetweenAllNodes(final Mix mix) {
+    void shouldTunnelIpBetweenAllNodes(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 21)) {
             cluster.engines().forEach(engine -> configure(engine, IPV4));
             cluster.start();
@@ -57,17 +57,17 @@ class KnetNozzleTest {
                 awaitDevice(engine, "172.31.7." + engine.nodeId() + "/24", cluster);
                 assertTrue(link(engine).contains(" 54:54:01:00:00:0" + engine.nodeId() + " "), () -> link(engine));
             });
-            assertCarries(cluster, "172.31.7.");
+            assertIpConnectivity(cluster, "172.31.7.");
             final Engine left = cluster.engine(1);
             left.stop();
             assertEquals("", link(left));
             left.start();
             cluster.awaitRing(mix.nodeIds(), Cluster.FORMATION);
             awaitDevice(left, "172.31.7.1/24", cluster);
-            assertCarries(cluster, "172.31.7.");
+            assertIpConnectivity(cluster, "172.31.7.");
             setDown(left, cluster);
             assertEquals(0, left.run("ip", "link", "set", DEVICE, "up").status());
-            assertCarries(cluster, "172.31.7.");
+            assertIpConnectivity(cluster, "172.31.7.");
         }
     }
 
@@ -90,7 +90,7 @@ class KnetNozzleTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldMakeChangeAndRemoveTheDeviceAtAReload(final Mix mix) {
+    void shouldCreateChangeAndRemoveDeviceOnReload(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 22).start()) {
             cluster.engines().forEach(engine -> assertEquals("", link(engine)));
             cluster.engines().forEach(KnetNozzleTest::addScripts);
@@ -101,7 +101,7 @@ class KnetNozzleTest {
                 awaitDevice(engine, "fd77:1::" + engine.nodeId() + "/64", cluster);
                 assertTrue(link(engine).contains(" 02:aa:bb:cc:00:0" + engine.nodeId() + " "), () -> link(engine));
             });
-            assertCarries(cluster, "fd77:1::");
+            assertIpConnectivity(cluster, "fd77:1::");
             reload(cluster, "");
             // The log line appears shortly after the device is removed.
             cluster.engines().forEach(engine -> Await.until(engine + " has removed its device", CHANGE,
@@ -118,7 +118,7 @@ class KnetNozzleTest {
     /** As in the C engine, an invalid nozzle section disables the device but does not affect the ring. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldGoOnWithoutADeviceWhenAValueIsWrong(final Mix mix) {
+    void shouldRunWithoutDeviceWhenSectionIsInvalid(final Mix mix) {
         final List<UnaryOperator<String>> mistakes = List.of(
             text -> text.replaceAll("    ipaddr.*\n", ""),
             text -> text.replaceAll("    ipprefix.*\n", ""),
@@ -136,7 +136,7 @@ class KnetNozzleTest {
             }
             reload(cluster, IPV4);
             cluster.engines().forEach(engine -> awaitDevice(engine, "172.31.7." + engine.nodeId() + "/24", cluster));
-            assertCarries(cluster, "172.31.7.");
+            assertIpConnectivity(cluster, "172.31.7.");
             final List<String> expected = nozzleLines(cluster.engine(2));
             cluster.engines().forEach(engine -> assertEquals(expected, nozzleLines(engine), engine.toString()));
         }
@@ -167,8 +167,8 @@ class KnetNozzleTest {
      */
     private static void reload(final Cluster cluster) {
         final List<Long> before = cluster.engines().stream().map(KnetNozzleTest::configurations).toList();
-        final String answer = cluster.engine(1).run("corosync-cfgtool", "-R").output();
-        assertTrue(answer.contains("Done"), () -> answer + cluster.diagnosis());
+        final String output = cluster.engine(1).run("corosync-cfgtool", "-R").output();
+        assertTrue(output.contains("Done"), () -> output + cluster.diagnosis());
         cluster.engines().forEach(engine -> Await.until(engine + " has read its file", CHANGE,
             () -> configurations(engine) > before.get(engine.nodeId() - 1) ? Optional.empty()
             : Optional.of(engine.lastLogLines(10)), cluster::diagnosis));
@@ -211,7 +211,7 @@ class KnetNozzleTest {
     }
 
     /** Asserts that every host can ping every other and send it a datagram larger than one frame. */
-    private static void assertCarries(final Cluster cluster, final String network) {
+    private static void assertIpConnectivity(final Cluster cluster, final String network) {
         for (final Engine to : cluster.engines()) {
             try (HostThread receiving = new HostThread(to.host());
                 DatagramSocket socket = receiving.call(() -> new DatagramSocket(PORT))) {
@@ -230,10 +230,10 @@ class KnetNozzleTest {
         final DatagramPacket received = new DatagramPacket(new byte[DATAGRAM + 1], DATAGRAM + 1);
         try (HostThread sending = new HostThread(from.host());
             DatagramSocket source = sending.call(() -> new DatagramSocket())) {
-            socket.setSoTimeout(ANSWER_MS);
+            socket.setSoTimeout(REPLY_TIMEOUT_MS);
             Await.until("IP from " + from + " to " + to, CHANGE, () -> {
                 try {
-                    if (!sending.call(() -> address.isReachable(ANSWER_MS))) {
+                    if (!sending.call(() -> address.isReachable(REPLY_TIMEOUT_MS))) {
                         return Optional.of("no answer to a ping");
                     }
                     source.send(new DatagramPacket(sent, DATAGRAM, address, PORT));

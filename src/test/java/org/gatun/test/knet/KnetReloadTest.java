@@ -17,7 +17,7 @@ import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.Tools;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.gatun.test.hosts.Commands;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +32,7 @@ class KnetReloadTest {
     /** Number of messages that each node sends during a change. */
     private static final int LOAD = 20_000;
     private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS);
-    private static final ClusterSettings SEALED = SETTINGS.with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+    private static final ClusterSettings ENCRYPTED = SETTINGS.with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
 
     static Stream<Mix> mixes() {
         return Mix.selected("GCC", "CLG");
@@ -46,7 +46,7 @@ class KnetReloadTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixesAndGatun")
     void shouldLoseNothingWhenCipherAndKeyChange(final Mix mix) {
-        try (Cluster cluster = new Cluster(mix, SEALED.withTokenMs(5000), 7).start();
+        try (Cluster cluster = new Cluster(mix, ENCRYPTED.withTokenMs(5000), 7).start();
             RecorderGroup group = new RecorderGroup(cluster, "rollover").join(mix.nodeIds());
             RecorderGroup marks = new RecorderGroup(cluster, "marks").join(mix.nodeIds())) {
             // Changing only the cipher loses packets with libknet: the old HMAC still matches, so it does not try the
@@ -68,7 +68,7 @@ class KnetReloadTest {
     void shouldNotLoseTheTokenWhenTheKeyChanges(final String letters) {
         final Mix mix = new Mix(letters);
         final int tokenMs = 20_000;
-        try (Cluster cluster = new Cluster(mix, SEALED.withTokenMs(tokenMs), 7).start();
+        try (Cluster cluster = new Cluster(mix, ENCRYPTED.withTokenMs(tokenMs), 7).start();
             RecorderGroup marks = new RecorderGroup(cluster, "marks").join(mix.nodeIds())) {
             for (final List<String> keys : List.of(List.of("k3y-", "n3w-"), List.of("n3w-", "k3y-"))) {
                 final long startNs = System.nanoTime();
@@ -105,8 +105,8 @@ class KnetReloadTest {
     /** Switches a running ring through all suites in turn. */
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = "CGG")
-    void shouldCarryMessagesWithEveryCipherAndHash(final String mix) {
-        try (Cluster cluster = new Cluster(new Mix(mix), SEALED.withTokenMs(5000), 10).start()) {
+    void shouldDeliverMessagesWithEveryCipherAndHash(final String mix) {
+        try (Cluster cluster = new Cluster(new Mix(mix), ENCRYPTED.withTokenMs(5000), 10).start()) {
             for (final String suite : suites()) {
                 final String[] words = suite.split("/");
                 reload(cluster, text -> text.replaceAll("crypto_model: .*", "crypto_model: " + words[0])
@@ -114,7 +114,7 @@ class KnetReloadTest {
                     "crypto_hash: " + words[2]));
                 awaitLog(cluster, ": " + suite);
                 awaitQuiet(cluster);
-                Carried.assertEverything(cluster);
+                DeliveryAssertions.assertAllDelivered(cluster);
             }
         }
     }
@@ -164,7 +164,7 @@ class KnetReloadTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldChangeNothingWhenTheFileIsWrong(final Mix mix) {
+    void shouldKeepConfigWhenReloadedFileIsInvalid(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 9).start()) {
             final Engine gatun = cluster.engines().get(mix.letters().indexOf('G'));
             final String ring = cluster.status(1).orElseThrow().ringId();
@@ -180,7 +180,7 @@ class KnetReloadTest {
 
     /** Waits until no node has sent a message for a while. */
     private static void awaitQuiet(final Cluster cluster) {
-        final List<Tools> tools = cluster.engines().stream().map(Tools::new).toList();
+        final List<CorosyncTools> tools = cluster.engines().stream().map(CorosyncTools::new).toList();
         final List<Long> last = new ArrayList<>();
         Await.until("no more messages", CHANGE, () -> {
             final List<Long> sent = tools.stream().map(node -> node.counter("stats.srp.mcast_tx")).toList();

@@ -35,14 +35,14 @@ class PacemakerTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldRunAResourceOnALiveNode(final Mix mix) {
+    void shouldFailOverResourceWhenItsNodeIsLost(final Mix mix) {
         Requirement.require(Requirement.PACEMAKER, Requirement.FENCE_DUMMY, Requirement.PCS_AND_CRM);
         try (Cluster cluster = new Cluster(mix, ClusterSettings.DEFAULT.withTransport(Transport.KNET_TWO_LINKS)
             .with(ClusterSettings.crypto("openssl", "aes256", "sha256")), 81).start();
-             Pacemakers pacemakers = new Pacemakers(cluster, "", FENCING + Pacemakers.dummy("probe"))) {
+             PacemakerCluster pacemakers = new PacemakerCluster(cluster, "", FENCING + PacemakerCluster.dummy("probe"))) {
             pacemakers.start(ALL);
             pacemakers.awaitOnline(ALL);
-            final int first = place(pacemakers);
+            final int first = resourceNode(pacemakers);
             for (final String tool : List.of("pcs", "crm")) {
                 final String status = pacemakers.run(first, tool, "status");
                 assertTrue(status.contains("Online: [ node1 node2 node3 ]") && status.contains("Started node" + first),
@@ -50,25 +50,25 @@ class PacemakerTest {
             }
             pacemakers.run(first, "crm_attribute", "-N", "node" + first, "-n", "standby", "-v", "on");
             pacemakers.run(first, "crm_resource", "--wait");
-            final int second = place(pacemakers);
+            final int second = resourceNode(pacemakers);
             assertTrue(first != second, "standby");
             pacemakers.run(first, "crm_attribute", "-N", "node" + first, "-n", "standby", "-D");
             // A node that leaves while it runs resources is fenced too.
             cluster.engine(second).stop();
-            final int third = shouldGoOnWithout(pacemakers, second);
+            final int third = assertFailsOverFrom(pacemakers, second);
             cluster.engine(second).start();
             cluster.awaitRing(ALL, Cluster.FORMATION);
             pacemakers.start(List.of(second));
             pacemakers.awaitOnline(ALL);
-            assertEquals(third, place(pacemakers), "it stays where it is");
+            assertEquals(third, resourceNode(pacemakers), "it stays where it is");
             pacemakers.kill(third);
             cluster.engine(third).kill();
-            shouldGoOnWithout(pacemakers, third);
+            assertFailsOverFrom(pacemakers, third);
         }
     }
 
-    private static int place(final Pacemakers pacemakers) {
-        final Map<String, Pacemakers.Run> resources = pacemakers.resources();
+    private static int resourceNode(final PacemakerCluster pacemakers) {
+        final Map<String, PacemakerCluster.Run> resources = pacemakers.resources();
         assertEquals(Set.of("probe"), resources.keySet());
         return resources.get("probe").node();
     }
@@ -78,13 +78,13 @@ class PacemakerTest {
      *
      * @return the node that now runs the resource
      */
-    private static int shouldGoOnWithout(final Pacemakers pacemakers, final int lost) {
+    private static int assertFailsOverFrom(final PacemakerCluster pacemakers, final int lost) {
         final Set<Integer> others = new TreeSet<>(ALL);
         others.remove(lost);
         pacemakers.awaitOnline(others);
         final String fenced = pacemakers.run(others.iterator().next(), "stonith_admin", "--history", "node" + lost);
         assertTrue(fenced.contains("reboot of node" + lost), fenced);
         pacemakers.kill(lost);
-        return place(pacemakers);
+        return resourceNode(pacemakers);
     }
 }

@@ -32,22 +32,22 @@ import org.junit.jupiter.api.Timeout;
 class UpgradeTest {
     private static final Set<Integer> ALL = Set.of(1, 2, 3);
     private static final String RESOURCES =
-        Pacemakers.dummy("address") + Pacemakers.dummy("disk") + Pacemakers.dummy("service");
+        PacemakerCluster.dummy("address") + PacemakerCluster.dummy("disk") + PacemakerCluster.dummy("service");
     /** About 500 messages per second from each node. */
     private static final String LOAD = "flow 2000";
 
     private Cluster cluster;
-    private Pacemakers pacemakers;
+    private PacemakerCluster pacemakers;
     private RecorderGroup group;
     private String section = "start";
 
     @Test
-    void shouldChangeTheEngineOfEachNodeAndBack() {
+    void shouldUpgradeAndRollBackNodeByNode() {
         Requirement.require(Requirement.PACEMAKER, Requirement.GATUN_IMAGE);
         final ClusterSettings settings = ClusterSettings.DEFAULT.withTransport(Transport.KNET_TWO_LINKS)
             .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
         try (Cluster started = new Cluster(new Mix("CCC"), settings, 82).start();
-             Pacemakers resources = new Pacemakers(started,
+             PacemakerCluster resources = new PacemakerCluster(started,
              "<nvpair id=\"stonith\" name=\"stonith-enabled\" value=\"false\"/>", RESOURCES);
              RecorderGroup recorders = new RecorderGroup(started, "upgrade").join(ALL)) {
             cluster = started;
@@ -60,12 +60,12 @@ class UpgradeTest {
             final String advice = pacemakers.run(1, Layout.gatun().toString(), "adopt");
             assertTrue(advice.contains("while this node is down, the others need 2 votes and have 2"), advice);
             for (final int node : List.of(1, 2, 3)) {
-                shouldMoveOnlyWhatRunsOn(node);
+                assertUpgradeMovesOnlyResourcesOf(node);
             }
             pacemakers.run(1, "crm_attribute", "-n", "maintenance-mode", "-v", "true");
-            final Map<String, Pacemakers.Run> before = pacemakers.resources();
+            final Map<String, PacemakerCluster.Run> before = pacemakers.resources();
             for (final int node : List.of(1, 2, 3)) {
-                change(node, EngineKind.COROSYNC);
+                replaceEngine(node, EngineKind.COROSYNC);
             }
             pacemakers.run(1, "crm_attribute", "-n", "maintenance-mode", "-D");
             pacemakers.awaitOnline(ALL);
@@ -78,23 +78,23 @@ class UpgradeTest {
         group.recorder(node).command(LOAD);
     }
 
-    private void shouldMoveOnlyWhatRunsOn(final int node) {
-        final Map<String, Pacemakers.Run> stay = new TreeMap<>(pacemakers.resources());
-        final int count = stay.size();
-        stay.values().removeIf(run -> run.node() == node);
-        change(node, EngineKind.GATUN);
-        final Map<String, Pacemakers.Run> after = pacemakers.resources();
+    private void assertUpgradeMovesOnlyResourcesOf(final int node) {
+        final Map<String, PacemakerCluster.Run> unaffected = new TreeMap<>(pacemakers.resources());
+        final int count = unaffected.size();
+        unaffected.values().removeIf(run -> run.node() == node);
+        replaceEngine(node, EngineKind.GATUN);
+        final Map<String, PacemakerCluster.Run> after = pacemakers.resources();
         assertEquals(count, after.size(), after::toString);
-        after.keySet().retainAll(stay.keySet());
-        assertEquals(stay, after, "while node " + node + " changed");
+        after.keySet().retainAll(unaffected.keySet());
+        assertEquals(unaffected, after, "while node " + node + " changed");
     }
 
     /** Stops a node's clients and engine gracefully, starts an engine of the given kind, and restarts the clients. */
-    private void change(final int node, final EngineKind kind) {
+    private void replaceEngine(final int node, final EngineKind kind) {
         final List<Integer> others = ALL.stream().filter(id -> id != node).sorted().toList();
         beginSection(node, "without-" + node + "-" + kind, ALL);
         group.recorder(node).command("quit");
-        group.forget(node);
+        group.removeExited(node);
         pacemakers.stop(node);
         cluster.engine(node).stop();
         assertEquals(0, cluster.engine(node).exitStatus(), cluster::diagnosis);
@@ -112,8 +112,8 @@ class UpgradeTest {
      * Starts a new section of the message log, and asserts that the previous one was identical on the given nodes, if
      * any.
      */
-    private void beginSection(final int by, final String next, final Collection<Integer> same) {
-        group.mark(by, next, ALL);
+    private void beginSection(final int sender, final String next, final Collection<Integer> same) {
+        group.mark(sender, next, ALL);
         if (!same.isEmpty()) {
             group.assertSameSection(section, same);
             assertFalse(group.end(same.iterator().next(), section).contains(" n=0 "), section);

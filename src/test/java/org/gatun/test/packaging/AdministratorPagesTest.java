@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 class AdministratorPagesTest {
     private static final String BOTH_ONLINE = "crm_mon -1 | grep -F 'Online: [ alpha beta ]'";
     /** Mounts a file over a sysctl, because the test hosts cannot change real kernel settings. */
-    private static final String SOMETHING_TO_TUNE =
+    private static final String FAKE_SYSCTL =
         "echo 1 >/run/timers && mount --bind /run/timers /proc/sys/kernel/timer_migration";
 
     @BeforeAll
@@ -29,7 +29,7 @@ class AdministratorPagesTest {
     /** Starts from hosts that have no cluster engine installed. */
     @Test
     void shouldSetUpAndRunACluster() {
-        try (PageHosts hosts = new PageHosts("pages-new",
+        try (DocExampleHosts hosts = new DocExampleHosts("pages-new",
             "[ $0 = gamma ] || dpkg --force-depends --purge "
             + "corosync-notifyd corosync-qdevice corosync pacemaker pacemaker-cli-utils crmsh")) {
             hosts.follow("INSTALL.md");
@@ -37,7 +37,7 @@ class AdministratorPagesTest {
             assertTrue(version.contains("Gatun"), version);
             hosts.await("beta", BOTH_ONLINE);
             hosts.follow("OPERATE.md");
-            hosts.run("alpha", SOMETHING_TO_TUNE);
+            hosts.run("alpha", FAKE_SYSCTL);
             List.of("TUNE.md", "TROUBLESHOOTING.md", "METRICS.md", "MESSAGES.md").forEach(hosts::follow);
             final String votes = hosts.run("beta", "corosync-quorumtool");
             assertTrue(votes.contains("Expected votes:   2"), votes);
@@ -46,15 +46,15 @@ class AdministratorPagesTest {
 
     /** Starts from a running C corosync cluster with the configuration from INSTALL.md. */
     @Test
-    void shouldMoveAClusterAndBack() {
-        try (PageHosts hosts = new PageHosts("pages-move", "")) {
-            for (final PageStep step : PageStep.of("INSTALL.md")) {
+    void shouldMigrateClusterAndRollBack() {
+        try (DocExampleHosts hosts = new DocExampleHosts("pages-move", "")) {
+            for (final DocStep step : DocStep.of("INSTALL.md")) {
                 if (step.file().filter(name -> name.endsWith("corosync.conf")).isPresent()
                     || step.text().contains("corosync-keygen") || step.text().contains("bin/package")) {
                     hosts.follow(step);
                 }
             }
-            PageHosts.WITH_PACKAGE.forEach(host -> hosts.run(host, "systemctl restart corosync pacemaker"));
+            DocExampleHosts.WITH_PACKAGE.forEach(host -> hosts.run(host, "systemctl restart corosync pacemaker"));
             hosts.await("alpha", BOTH_ONLINE);
             hosts.follow("MIGRATE.md");
             hosts.await("alpha", BOTH_ONLINE);

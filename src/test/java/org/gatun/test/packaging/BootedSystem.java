@@ -55,14 +55,14 @@ final class BootedSystem implements AutoCloseable {
     }
 
     /** Returns the system's init process, as seen from outside its PID namespace. */
-    private Optional<ProcessHandle> first() {
+    private Optional<ProcessHandle> initProcess() {
         return process.children().flatMap(ProcessHandle::children).findFirst();
     }
 
     /** Runs a command inside the system. */
     Commands.Result run(final String... command) {
         final List<String> all =
-            new ArrayList<>(List.of("nsenter", "-t", first().map(ProcessHandle::pid).orElse(0L).toString(), "-a",
+            new ArrayList<>(List.of("nsenter", "-t", initProcess().map(ProcessHandle::pid).orElse(0L).toString(), "-a",
             "--root", "--wd", "env", "-i", "PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
             "timeout", "-k", "1", "80"));
         all.addAll(List.of(command));
@@ -84,7 +84,7 @@ final class BootedSystem implements AutoCloseable {
 
     @Override
     public void close() {
-        first().ifPresent(ProcessHandle::destroyForcibly);
+        initProcess().ifPresent(ProcessHandle::destroyForcibly);
         process.onExit().join();
     }
 }

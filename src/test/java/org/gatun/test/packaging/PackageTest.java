@@ -45,7 +45,7 @@ class PackageTest {
     private static final String CONFIGURATION = "/etc/corosync/corosync.conf";
     private static final String ENABLED = "/etc/systemd/system/multi-user.target.wants/" + UNIT;
     /** Files that belong to no package. */
-    private static final List<String> OWN = List.of("/etc/corosync/authkey", "/etc/corosync/uidgid.d/operators",
+    private static final List<String> UNPACKAGED = List.of("/etc/corosync/authkey", "/etc/corosync/uidgid.d/operators",
         "/var/lib/corosync/ringid_1", "/var/lib/corosync/ev_tracking");
     /**
      * Configuration files that corosync's packages also ship. The tests edit this group and leave the next one
@@ -88,10 +88,10 @@ class PackageTest {
         Requirement.require(Requirement.ROOT, Requirement.DPKG, Requirement.OVERLAY, Requirement.UNSHARE,
             Requirement.C_COROSYNC, Requirement.GATUN_IMAGE);
         final Path directory = Layout.work("package");
-        gatun = Packages.ofGatun(directory);
+        gatun = Packages.buildGatun(directory);
         empty = Commands.run("sh", "-c", "ls \"$0\"/*+gatun_all.deb", directory.toString()).orThrow().output().lines()
             .toList();
-        corosync = Packages.ofThisMachine(directory, "corosync", "corosync-notifyd");
+        corosync = Packages.repackInstalled(directory, "corosync", "corosync-notifyd");
     }
 
     /**
@@ -110,7 +110,7 @@ class PackageTest {
         assertFalse(root.run("corosync", "-v").orThrow().output().contains("Gatun"));
     }
 
-    private static void change(final SystemRoot root) throws IOException {
+    private static void editConffiles(final SystemRoot root) throws IOException {
         for (final String name : CHANGED) {
             Files.writeString(root.file(name), "# changed\n", StandardOpenOption.APPEND);
         }
@@ -125,22 +125,22 @@ class PackageTest {
     }
 
     @Test
-    void shouldTakeThePlaceOfCorosyncAndGiveItBack() throws IOException {
+    void shouldReplaceCorosyncAndRollBack() throws IOException {
         try (SystemRoot root = new SystemRoot("package-with-corosync")) {
-            change(root);
-            for (final String name : OWN) {
+            editConffiles(root);
+            for (final String name : UNPACKAGED) {
                 Files.createDirectories(root.file(name).getParent());
                 Files.writeString(root.file(name), "kept");
             }
-            final List<String> names = Stream.of(CHANGED, UNCHANGED, OWN).flatMap(List::stream).toList();
+            final List<String> names = Stream.of(CHANGED, UNCHANGED, UNPACKAGED).flatMap(List::stream).toList();
             final Map<String, String> before = read(root, names);
             final String dependencies = root.run("apt-get", "check").output();
             // No --force-depends: the package must satisfy the dependencies of other packages.
             root.run("dpkg", "--install", gatun).orThrow();
             assertEquals(dependencies, root.run("apt-get", "check").output());
             assertEquals(before, read(root, names));
-            shouldHaveTheFilesOfCorosync(root);
-            shouldFormARing(root);
+            assertHasCorosyncFiles(root);
+            assertFormsRing(root);
             installCorosync(root);
             assertEquals(before, read(root, names), "corosync is back");
             dpkg(root, "--install", List.of(gatun));
@@ -160,17 +160,17 @@ class PackageTest {
         }
     }
 
-    private static void shouldHaveTheFilesOfCorosync(final SystemRoot root) {
+    private static void assertHasCorosyncFiles(final SystemRoot root) {
         assertEquals(List.of(), Commands.run("dpkg-query", "-L", "corosync", "corosync-notifyd").orThrow().output()
             .lines().filter(name -> Files.isRegularFile(Path.of(name)) && !MISSING.matcher(name).matches())
             .filter(name -> !root.run("test", "-e", name).isSuccess()).toList());
     }
 
-    private static void shouldFormARing(final SystemRoot root) {
+    private static void assertFormsRing(final SystemRoot root) {
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.DEFAULT.withTransport(Transport.KNET_IPV4)
             .with(ClusterSettings.crypto("openssl", "aes256", "sha256")), 91)) {
             final Engine engine = cluster.engine(1);
-            engine.setWrapper(root.inPlace("/usr/sbin/corosync"));
+            engine.setWrapper(root.wrapperFor("/usr/sbin/corosync"));
             cluster.start();
             final String nodes = engine.run(root.command("corosync-cfgtool", "-n")).orThrow().output();
             assertTrue(nodes.contains("nodeid: 2 reachable"), nodes);
@@ -179,7 +179,7 @@ class PackageTest {
     }
 
     @Test
-    void shouldLeaveNothingOfItsOwn() throws IOException {
+    void shouldRemoveOwnFilesOnPurge() throws IOException {
         try (SystemRoot root = new SystemRoot("package-without-corosync")) {
             final Map<String, String> corosyncs = read(root, UNCHANGED);
             dpkg(root, "--purge", List.of("corosync-notifyd", "corosync"));
@@ -188,7 +188,7 @@ class PackageTest {
             assertFalse(Files.exists(root.file(CONFIGURATION)), "the package has configured a cluster");
             root.run("cp", "/usr/share/doc/gatun/examples/corosync.conf", CONFIGURATION).orThrow();
             root.run("corosync", "-t").orThrow();
-            change(root);
+            editConffiles(root);
             final Map<String, String> changed = read(root, CHANGED);
             final Map<String, String> defaults = read(root, List.of("/etc/logrotate.d/corosync"));
             Files.delete(root.file("/etc/default/corosync"));
@@ -247,9 +247,9 @@ class PackageTest {
 
     /** Configuration management that requires corosync's packages must find them installed and leave Gatun in place. */
     @Test
-    void shouldBeThereForWhoWantsCorosync() throws IOException {
+    void shouldStayInstalledWhenCorosyncPackageIsRequested() throws IOException {
         try (SystemRoot root = new SystemRoot("package-wanted")) {
-            change(root);
+            editConffiles(root);
             // A file that the administrator deleted under corosync must not be reinstalled by this package.
             Files.delete(root.file("/etc/default/corosync"));
             final Map<String, String> before = read(root, CHANGED);
@@ -298,7 +298,7 @@ class PackageTest {
     }
 
     /** Boots the installed engine as a service and returns a summary of its startup time, memory use and disk use. */
-    private static String bootedFigures(final SystemRoot root, final String name) {
+    private static String measureService(final SystemRoot root, final String name) {
         try (Network network = new BridgedNetwork(1);
              BootedSystem system = new BootedSystem(root, UNIT, network.host(1), "node1")) {
             system.awaitActive(UNIT);
@@ -313,12 +313,12 @@ class PackageTest {
     }
 
     @Test
-    void shouldBeAServiceThatOthersNeed() throws IOException {
+    void shouldRunAsSystemdServiceWithDependentUnits() throws IOException {
         Requirement.require(Requirement.SYSTEMD, Requirement.PACEMAKER);
         try (SystemRoot root = new SystemRoot("package-booted")) {
-            final String corosync = bootedFigures(root, "corosync");
+            final String corosync = measureService(root, "corosync");
             root.run("dpkg", "--install", gatun).orThrow();
-            System.out.println("as a service: corosync " + corosync + "; gatun " + bootedFigures(root, "gatun"));
+            System.out.println("as a service: corosync " + corosync + "; gatun " + measureService(root, "gatun"));
             final Path extra = root.file("/etc/systemd/system/corosync.service.d/extra.conf");
             Files.createDirectories(extra.getParent());
             // Commands added by an administrator must have the same permissions as in corosync's unit.
@@ -340,9 +340,9 @@ class PackageTest {
                 assertEquals("5s", system.property("gatun-metrics.service", "RestartUSec"), "waits for its address");
                 system.run("systemctl", "start", "gatun-metrics.service").orThrow();
                 Await.until("metrics", Duration.ofSeconds(30), () -> {
-                    final String answer = system.run("bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/19405 && "
+                    final String response = system.run("bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/19405 && "
                         + "printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3 && cat <&3").output();
-                    return answer.contains("\ncorosync_up 1") ? Optional.empty() : Optional.of(answer);
+                    return response.contains("\ncorosync_up 1") ? Optional.empty() : Optional.of(response);
                 }, () -> system.run("journalctl", "--no-pager", "-u", "gatun-metrics.service").output());
                 system.run("systemctl", "stop", UNIT).orThrow();
                 for (final String unit : List.of(UNIT, "corosync-notifyd.service", "pacemaker.service")) {

@@ -41,7 +41,7 @@ final class Packages {
     }
 
     /** Builds the Gatun package from this checkout and returns its path. */
-    static String ofGatun(final Path directory) {
+    static String buildGatun(final Path directory) {
         // Compression is off, because the best compression takes a minute.
         return Commands.run("sh", "-c", BUILD, Layout.root().toString(),
             Layout.gatund().getParent().getParent().toString(), directory.toString()).orThrow().output()
@@ -49,7 +49,7 @@ final class Packages {
     }
 
     /** Repacks the named packages that are installed on this machine and returns their paths. */
-    static List<String> ofThisMachine(final Path directory, final String... names) {
+    static List<String> repackInstalled(final Path directory, final String... names) {
         final List<String> command = new ArrayList<>(List.of("sh", "-c", REPACK, "repack", directory.toString()));
         command.addAll(List.of(names));
         try (SystemRoot root = new SystemRoot(directory.getParent().getFileName() + "-repacked")) {

@@ -99,24 +99,24 @@ final class SystemRoot implements AutoCloseable {
 
     /** Runs a command inside the root. It gets its own PID namespace, because package scripts kill services by name. */
     Commands.Result run(final String... command) {
-        return Commands.run(entering(List.of("unshare", "-m", "--pid", "--fork", "--mount-proc"),
+        return Commands.run(chrootCommand(List.of("unshare", "-m", "--pid", "--fork", "--mount-proc"),
             command).toArray(String[]::new));
     }
 
     /** Wraps a command so that it runs inside the root, in the machine's PID namespace and without forking. */
     String[] command(final String... command) {
-        return entering(List.of("unshare", "-m"), command).toArray(String[]::new);
+        return chrootCommand(List.of("unshare", "-m"), command).toArray(String[]::new);
     }
 
     /**
      * Returns a wrapper for {@link org.gatun.test.engines.Engine#setWrapper} that runs the given program of the root
      * instead of the machine's.
      */
-    String[] inPlace(final String program) {
+    String[] wrapperFor(final String program) {
         return new String[] {"sh", "-c", "shift; set -- " + root + " " + program + " \"$@\"; " + ENTER, "enter"};
     }
 
-    private List<String> entering(final List<String> namespaces, final String... command) {
+    private List<String> chrootCommand(final List<String> namespaces, final String... command) {
         final List<String> all = new ArrayList<>(namespaces);
         all.addAll(List.of("sh", "-c", ENTER, "enter", root.toString()));
         all.addAll(List.of(command));

@@ -29,7 +29,7 @@ class PloadTest {
 
     @ParameterizedTest
     @CsvSource({"CG,2000,300", "GC,2000,300", "GCC,100,70000", "CGD,100,70000"})
-    void shouldLoadAndEndAllNodes(final String mix, final int count, final int size) {
+    void shouldRunLoadAndExitOnAllNodes(final String mix, final int count, final int size) {
         try (Cluster cluster = new Cluster(new Mix(mix), ClusterSettings.QUICK, 71).start()) {
             final Engine first = cluster.engine(1);
             set(first, "pload.count", "u32", Integer.toString(count));

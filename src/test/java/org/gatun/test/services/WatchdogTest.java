@@ -121,7 +121,7 @@ class WatchdogTest {
      * set.
      */
     @Test
-    void shouldTellTheDeviceTheSame(@TempDir final Path directory) throws IOException {
+    void shouldMakeSameDeviceCallsAsCorosync(@TempDir final Path directory) throws IOException {
         Requirement.require(Requirement.STRACE);
         final Path device = Files.writeString(directory.resolve("watchdog"), "");
         try (Cluster cluster = new Cluster(new Mix("CG"), ClusterSettings.QUICK, 74)) {
@@ -181,7 +181,7 @@ class WatchdogTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @CsvSource({"C,reboot,129", "G,reboot,129", "C,shutdown,130", "G,shutdown,130"})
-    void shouldRestartTheMachineOrSwitchItOff(final String kind, final String recovery, final int status) {
+    void shouldRebootOrPowerOffWhenResourceFails(final String kind, final String recovery, final int status) {
         Requirement.require(Requirement.UNSHARE);
         try (Cluster cluster = new Cluster(new Mix(kind), ClusterSettings.QUICK, 75)) {
             final Engine engine = cluster.engine(1);

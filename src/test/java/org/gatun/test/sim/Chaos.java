@@ -20,7 +20,7 @@ final class Chaos {
         return cluster.node(1 + random.nextInt(nodes));
     }
 
-    void strike() {
+    void injectRandomFault() {
         final SimNode node = anyNode();
         switch (random.nextInt(24)) {
             case 0, 1 -> crash(node);
@@ -50,9 +50,9 @@ final class Chaos {
             }
             case 20 -> {
                 if (node.runs()) {
-                    final boolean byCall = random.nextBoolean();
-                    cluster.fault(node, Fault.CLIENT_DEATH, byCall ? "it leaves" : "it dies");
-                    node.endClient(byCall);
+                    final boolean gracefully = random.nextBoolean();
+                    cluster.fault(node, Fault.CLIENT_DEATH, gracefully ? "it leaves" : "it dies");
+                    node.endClient(gracefully);
                 }
             }
             case 21 -> {
@@ -88,10 +88,10 @@ final class Chaos {
 
     private void restart(final SimNode node) {
         if (!node.isUp()) {
-            final boolean forgetful = cluster.plan().forgetful() && random.nextBoolean();
-            cluster.fault(node, forgetful ? Fault.RESTART_WITHOUT_RING_ID : Fault.RESTART, "");
+            final boolean losesRingIds = cluster.plan().losesRingIds() && random.nextBoolean();
+            cluster.fault(node, losesRingIds ? Fault.RESTART_WITHOUT_RING_ID : Fault.RESTART, "");
             node.disk.full(false);
-            node.start(forgetful);
+            node.start(losesRingIds);
         }
     }
 
@@ -125,14 +125,14 @@ final class Chaos {
     private List<List<SimNode>> partition(final int[] group, final int groups) {
         final List<List<SimNode>> sides = new ArrayList<>();
         for (int side = 0; side < groups; side++) {
-            final List<SimNode> its = new ArrayList<>();
+            final List<SimNode> members = new ArrayList<>();
             for (int id = 1; id <= nodes; id++) {
                 if (group[id] == side) {
-                    its.add(cluster.node(id));
+                    members.add(cluster.node(id));
                 }
             }
-            if (!its.isEmpty()) {
-                sides.add(its);
+            if (!members.isEmpty()) {
+                sides.add(members);
             }
         }
         cluster.fault(null, Fault.PARTITION,
@@ -154,13 +154,13 @@ final class Chaos {
 
     /** Cuts one outgoing link of a node, all its incoming links, or all its outgoing links. */
     private void cutOneWay(final SimNode node) {
-        final int way = random.nextInt(3);
+        final int direction = random.nextInt(3);
         final SimNode other = anyNode();
-        cluster.fault(node, Fault.ONE_WAY_CUT, way == 0 ? "to " + other.id : way == 1
+        cluster.fault(node, Fault.ONE_WAY_CUT, direction == 0 ? "to " + other.id : direction == 1
             ? "it hears nobody" : "nobody hears it");
         for (int id = 1; id <= nodes; id++) {
-            if (way == 0 ? id == other.id : id != node.id) {
-                cluster.network().cut(way == 1 ? id : node.id, way == 1 ? node.id : id, true);
+            if (direction == 0 ? id == other.id : id != node.id) {
+                cluster.network().cut(direction == 1 ? id : node.id, direction == 1 ? node.id : id, true);
             }
         }
     }
@@ -183,7 +183,7 @@ final class Chaos {
     }
 
     /** Clears all faults and restarts the nodes that are down. */
-    void end() {
+    void clearAllFaults() {
         heal();
         resumeAll();
         for (int id = 1; id <= nodes; id++) {

@@ -5,14 +5,14 @@ import java.util.function.Consumer;
 import org.gatun.engine.config.ConfigFile;
 import org.gatun.engine.config.ConfigReload;
 import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.SettingsInForce;
+import org.gatun.engine.config.EffectiveConfig;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.srp.RingOptions;
 import org.gatun.engine.totem.srp.RingTrace;
-import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.ipc.message.CsError;
 import org.gatun.test.evs.ProcessTrace;
@@ -25,19 +25,19 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
     final SimTransport transport;
     private final SafetyHost host;
     private final ConfigFile file;
-    private SettingsInForce inForce;
+    private EffectiveConfig effectiveConfig;
 
     /** A transport decorator that passes the ring's outgoing frames to its recorder. */
     private record RecordingTransport(TotemTransport target, SafetyHost host) implements TotemTransport {
         @Override
         public void multicast(final MemorySegment segment, final long offset, final int length) {
-            host.engine().recorder.leaves(segment, offset, length);
+            host.engine().recorder.onMulticast(segment, offset, length);
             target.multicast(segment, offset, length);
         }
 
         @Override
         public void sendToken(final int nodeId, final MemorySegment segment, final long offset, final int length) {
-            host.engine().recorder.passesToken(segment, offset);
+            host.engine().recorder.onTokenForwarded(segment, offset);
             target.sendToken(nodeId, segment, offset, length);
         }
 
@@ -47,13 +47,13 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
         }
 
         @Override
-        public boolean isWaiting() {
-            return target.isWaiting();
+        public boolean isBackPressured() {
+            return target.isBackPressured();
         }
 
         @Override
-        public void giveUpWaiting() {
-            target.giveUpWaiting();
+        public void discardPendingSends() {
+            target.discardPendingSends();
         }
 
         @Override
@@ -69,7 +69,7 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
         this.host = host;
         this.file = file;
         this.transport = transport;
-        inForce = new SettingsInForce(file.keys().copy(), totem);
+        effectiveConfig = new EffectiveConfig(file.keys().copy(), totem);
         services.load(new CfgService());
     }
 
@@ -82,7 +82,7 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
 
     /** Runs one duty cycle of the transport, ring and service timers. */
     void doWork(final long localNs) {
-        recorder.arrives(MemorySegment.NULL);
+        recorder.onIncoming(MemorySegment.NULL);
         transport.doWork(localNs);
         ring.doWork(localNs);
         transport.output().flush();
@@ -95,7 +95,7 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
 
     @Override
     public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
-        recorder.arrives(segment.asSlice(offset, length));
+        recorder.onIncoming(segment.asSlice(offset, length));
         ring.onFrame(segment, offset, length, nowNs);
     }
 
@@ -112,21 +112,21 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
     private Reload reload() {
         final ConfigReload fresh;
         try {
-            fresh = ConfigReload.prepare(host.readConfiguration(), inForce, new SimHostNames(host.id));
+            fresh = ConfigReload.prepare(host.readConfiguration(), effectiveConfig, new SimHostNames(host.id));
         } catch (final ConfigurationException e) {
             throw new AssertionError("the generated configuration is refused: " + e.getMessage(), e);
         }
-        inForce = fresh.inForce();
-        final Sealing sealing = knet().sealing();
-        sealing.prepare(inForce.totem().knet().crypto());
-        final Sealing.Load crypto = sealing.load(inForce.totem().knet().crypto());
-        if (crypto == Sealing.Load.REFUSED) {
+        effectiveConfig = fresh.effective();
+        final KeyRotation sealing = knet().sealing();
+        sealing.prepare(effectiveConfig.totem().knet().crypto());
+        final KeyRotation.LoadResult crypto = sealing.load(effectiveConfig.totem().knet().crypto());
+        if (crypto == KeyRotation.LoadResult.REFUSED) {
             throw new AssertionError("the generated crypto settings are refused");
         }
         fresh.commit(file.keys());
-        ring.updateParameters(inForce.totem().parameters());
-        knet().reconfigure(inForce.totem());
-        return new Reload(CsError.OK, crypto == Sealing.Load.LOADED);
+        ring.updateParameters(effectiveConfig.totem().parameters());
+        knet().reconfigure(effectiveConfig.totem());
+        return new Reload(CsError.OK, crypto == KeyRotation.LoadResult.LOADED);
     }
 
     /** Returns the knet protocol. Only clusters that use knet are reloaded. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the same seed reproduces the same events and traces, even in another JVM. */
 @Tag("slow")
-@ExtendWith(SilentEngines.class)
+@ExtendWith(DisableLoggingExtension.class)
 final class DeterminismTest {
     private static final int SEEDS = 120;
 
@@ -118,7 +118,7 @@ final class DeterminismTest {
 
     /** Another JVM has a different {@code Set.of} iteration order and different identity hash codes. */
     @Test
-    void shouldRunTheSameInAnotherVirtualMachine() throws IOException, InterruptedException {
+    void shouldProduceSameDigestsInAnotherJvm() throws IOException, InterruptedException {
         final Process process =
             new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-ea",
             "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),

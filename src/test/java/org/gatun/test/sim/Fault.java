@@ -10,7 +10,7 @@ public enum Fault {
     CLIENT_DEATH;
 
     /** Returns true if this fault affects a single frame on a link that was cut or degraded earlier. */
-    boolean isOfFrames() {
+    boolean isFrameFault() {
         return ordinal() <= FRAME_CORRUPTED.ordinal();
     }
 

@@ -27,10 +27,10 @@ public final class FaultCounts {
      * Returns the number of injected single-frame faults if {@code ofFrames} is true, or else of injected node and link
      * faults.
      */
-    public long injected(final boolean ofFrames) {
+    public long injected(final boolean frameFaults) {
         long sum = 0;
         for (final Fault fault : Fault.values()) {
-            sum += fault.isOfFrames() == ofFrames && !fault.isConsequence() ? of(fault) : 0;
+            sum += fault.isFrameFault() == frameFaults && !fault.isConsequence() ? of(fault) : 0;
         }
         return sum;
     }
@@ -43,8 +43,8 @@ public final class FaultCounts {
     @Override
     public String toString() {
         return String.format("faults of nodes and links: %d (%s)%nfaults of frames: %d (%s)%nand so: %s%n",
-            injected(false), kinds(fault -> !fault.isOfFrames()), injected(true),
-            kinds(fault -> fault.isOfFrames() && !fault.isConsequence()),
+            injected(false), kinds(fault -> !fault.isFrameFault()), injected(true),
+            kinds(fault -> fault.isFrameFault() && !fault.isConsequence()),
             kinds(Fault::isConsequence));
     }
 

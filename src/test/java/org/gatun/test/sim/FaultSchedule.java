@@ -33,7 +33,7 @@ final class FaultSchedule {
     }
 
     /** Returns one random fault, or up to three that overlap. The first begins at {@code startMs}. */
-    List<InjectedFault> draw(final long startMs) {
+    List<InjectedFault> generate(final long startMs) {
         final int special = random.nextInt(24);
         if (special < 2 && plan.encrypted()) {
             return List.of(action(FaultKind.FORGERY, startMs, cluster.exclusionMs()));

@@ -36,7 +36,7 @@ import org.gatun.ipc.message.RingId;
 final class Frames {
     static final int PAYLOAD = 45;
     /** Length of the shortest frame type, in bytes. */
-    static final int SHORTEST = 25;
+    static final int MIN_LENGTH = 25;
     static final int TOKEN = 0;
     static final int MCAST = 1;
     private static final int ENCAPSULATED = 1;
@@ -137,9 +137,9 @@ final class Frames {
      *
      * @param ring the ring that the node belongs to or is forming
      */
-    static RingEvent event(final MemorySegment s, final int nodeId, final RingId ring, final boolean gathers) {
+    static RingEvent event(final MemorySegment s, final int nodeId, final RingId ring, final boolean gathering) {
         return switch (type(s, 0)) {
-            case TOKEN -> !tokenRing(s, 0).equals(ring) ? RingEvent.TOKEN_FOREIGN : gathers
+            case TOKEN -> !tokenRing(s, 0).equals(ring) ? RingEvent.TOKEN_FOREIGN : gathering
                 ? RingEvent.TOKEN_OF_RING_LEFT : RingEvent.TOKEN_AGAIN;
             case MCAST -> !messageRing(s, 0).equals(ring) ? RingEvent.MCAST_FOREIGN
                 : isOrdinaryMcast(s, 0) ? RingEvent.MCAST_OWN_RING : RingEvent.MCAST_RECOVERED;
@@ -154,10 +154,10 @@ final class Frames {
 
     /** Returns a short label for a diagram. Messages are numbered relative to {@code firstSeq}. */
     static String label(final MemorySegment s, final int firstSeq) {
-        final boolean whole = s.byteSize() >= PAYLOAD;
+        final boolean complete = s.byteSize() >= PAYLOAD;
         return switch (type(s, 0)) {
-            case TOKEN -> whole ? "token " + Integer.toUnsignedString(tokenSeq(s, 0)) : "token";
-            case MCAST -> !whole ? "?" : (isOrdinaryMcast(s, 0) ? "#" : "old #") + (seq(s, 0) - firstSeq);
+            case TOKEN -> complete ? "token " + Integer.toUnsignedString(tokenSeq(s, 0)) : "token";
+            case MCAST -> !complete ? "?" : (isOrdinaryMcast(s, 0) ? "#" : "old #") + (seq(s, 0) - firstSeq);
             case MERGE_DETECT -> "merge detect";
             case JOIN -> s.get(JAVA_INT_UNALIGNED, 5) == 0 ? "leave" : "join";
             case COMMIT_TOKEN -> "commit";

@@ -15,15 +15,15 @@ import org.gatun.ipc.message.RingId;
 /** A simulated client of the quorum service that uses model 1. */
 final class QuorumClient implements ClientSession {
     /** A quorum notification. */
-    record Notice(boolean quorate, RingId ring, int[] members) {
+    record Notification(boolean quorate, RingId ring, int[] members) {
     }
 
     private final LibraryGateway gateway;
-    private final Consumer<Notice> listener;
+    private final Consumer<Notification> listener;
     private final int pid;
     private Object attachment;
 
-    QuorumClient(final int pid, final LibraryGateway gateway, final Consumer<Notice> listener) {
+    QuorumClient(final int pid, final LibraryGateway gateway, final Consumer<Notification> listener) {
         this.pid = pid;
         this.gateway = gateway;
         this.listener = listener;
@@ -39,12 +39,12 @@ final class QuorumClient implements ClientSession {
             return false;
         }
         gateway.connected(QuorumService.ID, this);
-        ask(QuorumMessages.MODEL_GET_TYPE, 1);
-        ask(QuorumMessages.TRACK_START, QuorumMessages.TRACK_CURRENT | QuorumMessages.TRACK_CHANGES);
+        sendRequest(QuorumMessages.MODEL_GET_TYPE, 1);
+        sendRequest(QuorumMessages.TRACK_START, QuorumMessages.TRACK_CURRENT | QuorumMessages.TRACK_CHANGES);
         return true;
     }
 
-    private void ask(final int id, final int argument) {
+    private void sendRequest(final int id, final int argument) {
         final MemorySegment request = Arena.ofAuto().allocate(QuorumMessages.ARGUMENT_REQUEST_LENGTH, 8);
         RequestHeader.put(request, 0, id, QuorumMessages.ARGUMENT_REQUEST_LENGTH);
         Marshal.putInt(request, QuorumMessages.ARGUMENT, argument);
@@ -61,7 +61,7 @@ final class QuorumClient implements ClientSession {
             }
             final RingId ring = new RingId(Marshal.getInt(head, headOffset + QuorumMessages.QUORUM_RING),
                 head.get(ValueLayout.JAVA_LONG_UNALIGNED, headOffset + QuorumMessages.QUORUM_RING + 8));
-            listener.accept(new Notice(Marshal.getInt(head, headOffset + QuorumMessages.QUORUM_QUORATE) != 0, ring,
+            listener.accept(new Notification(Marshal.getInt(head, headOffset + QuorumMessages.QUORUM_QUORATE) != 0, ring,
                 members));
         }
     }

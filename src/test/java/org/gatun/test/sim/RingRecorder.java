@@ -24,7 +24,7 @@ final class RingRecorder implements RingListener {
     private ConfigurationId current;
     private int[] members = NONE;
     private MemorySegment incoming;
-    private boolean tookToken;
+    private boolean acceptedToken;
     private int[] requestsTaken = NONE;
     private RingId deliveredIn;
     private int deliveredUpTo;
@@ -65,29 +65,29 @@ final class RingRecorder implements RingListener {
     }
 
     /** Called before an incoming frame is passed to the ring. */
-    void arrives(final MemorySegment frame) {
-        tookToken = false;
+    void onIncoming(final MemorySegment frame) {
+        acceptedToken = false;
         final MemorySegment content = Frames.unwrapRelay(frame);
         incoming = content.byteSize() >= 57 && Frames.isToken(content, 0) ? content : null;
     }
 
     /** Called when the ring multicasts a frame. */
-    void leaves(final MemorySegment s, final long o, final int length) {
+    void onMulticast(final MemorySegment s, final long o, final int length) {
         if (length < Frames.PAYLOAD || !Frames.isOrdinaryMcast(s, o)) {
             return;
         }
-        final RingId itsRing = Frames.messageRing(s, o);
-        final int epoch = trace.ringNumber(itsRing.representative(), itsRing.sequence());
+        final RingId messageRing = Frames.messageRing(s, o);
+        final int epoch = trace.ringNumber(messageRing.representative(), messageRing.sequence());
         final int seq = Frames.seq(s, o);
         final int hash = Frames.hash(s, o, length);
-        final boolean fresh = Frames.origin(s, o) == nodeId && isUnsent(itsRing, seq);
+        final boolean fresh = Frames.origin(s, o) == nodeId && isUnsent(messageRing, seq);
         if (fresh) {
-            lastSentIn = itsRing;
+            lastSentIn = messageRing;
             lastSent = seq;
             trace.send(epoch, Integer.toUnsignedLong(Frames.counter(s, o)), seq, Frames.isSafe(s, o), hash);
         } else {
-            trace.repeat(Frames.origin(s, o), epoch, Integer.toUnsignedLong(Frames.counter(s, o)),
-                itsRing.representative(), itsRing.sequence(), seq, hash);
+            trace.retransmit(Frames.origin(s, o), epoch, Integer.toUnsignedLong(Frames.counter(s, o)),
+                messageRing.representative(), messageRing.sequence(), seq, hash);
         }
     }
 
@@ -97,17 +97,17 @@ final class RingRecorder implements RingListener {
     }
 
     /** Returns true if this node has seen a token of the ring whose aru is at least {@code seq}. */
-    boolean knowsReceived(final RingId ring, final int seq) {
+    boolean isCoveredByAru(final RingId ring, final int seq) {
         return ring.equals(tokenIn) && highestAru - seq >= 0;
     }
 
     /** Returns true if the last incoming frame was a token that the ring accepted. */
-    boolean tookToken() {
-        return tookToken;
+    boolean acceptedToken() {
+        return acceptedToken;
     }
 
     /** Called when the ring forwards the token. */
-    void passesToken(final MemorySegment s, final long o) {
+    void onTokenForwarded(final MemorySegment s, final long o) {
         if (!Frames.isToken(s, o)) {
             return;
         }
@@ -121,7 +121,7 @@ final class RingRecorder implements RingListener {
         if (ring.equals(visitIn) && current.equals(ConfigurationId.regular(ring.representative(), ring.sequence()))) {
             for (final int seq : Frames.requests(s, o)) {
                 if (Arrays.stream(requestsTaken).noneMatch(taken -> taken == seq)) {
-                    trace.ask(ring.representative(), ring.sequence(), seq, visitUpTo);
+                    trace.requestRetransmit(ring.representative(), ring.sequence(), seq, visitUpTo);
                 }
             }
         }
@@ -141,7 +141,7 @@ final class RingRecorder implements RingListener {
         if (originator == nodeId && members().length == 1 && deliveredIn.sequence() == current().seq()
             && isUnsent(deliveredIn, seq)) {
             // An isolated node does not put its messages on the network.
-            leaves(packet, frame, Frames.PAYLOAD + length);
+            onMulticast(packet, frame, Frames.PAYLOAD + length);
         }
         deliveredUpTo = seq;
         deliveredAny = true;
@@ -180,7 +180,7 @@ final class RingRecorder implements RingListener {
     public void onTokenReceived() {
         visitIn = deliveredAny ? deliveredIn : null;
         visitUpTo = deliveredUpTo;
-        tookToken = true;
+        acceptedToken = true;
         if (incoming != null) {
             requestsTaken = Frames.requests(incoming, 0);
             final RingId ring = Frames.tokenRing(incoming, 0);

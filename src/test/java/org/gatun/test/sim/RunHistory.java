@@ -42,7 +42,7 @@ final class RunHistory implements SimObserver {
     /** The size of a process trace over time, used to find the timestamp of a trace event. */
     private static final class Growth {
         private int[] sizes = new int[16];
-        private long[] moments = new long[16];
+        private long[] timesNs = new long[16];
         private int count;
 
         void note(final int size, final long ns) {
@@ -51,16 +51,16 @@ final class RunHistory implements SimObserver {
             }
             if (count == sizes.length) {
                 sizes = Arrays.copyOf(sizes, 2 * count);
-                moments = Arrays.copyOf(moments, 2 * count);
+                timesNs = Arrays.copyOf(timesNs, 2 * count);
             }
             sizes[count] = size;
-            moments[count++] = ns;
+            timesNs[count++] = ns;
         }
 
-        long momentOf(final int event) {
+        long timeOf(final int event) {
             final int at = Arrays.binarySearch(sizes, 0, count, event + 1);
             final int found = at < 0 ? -at - 1 : at;
-            return found < count ? moments[found] : moments[count - 1];
+            return found < count ? timesNs[found] : timesNs[count - 1];
         }
     }
 
@@ -74,8 +74,8 @@ final class RunHistory implements SimObserver {
     }
 
     /** Returns the time of a trace event. */
-    long momentOf(final EventRef event) {
-        return growths.get(event.process().id()).momentOf(event.event());
+    long timeOf(final EventRef event) {
+        return growths.get(event.process().id()).timeOf(event.event());
     }
 
     long lastNs() {
@@ -85,8 +85,8 @@ final class RunHistory implements SimObserver {
     @Override
     public void sent(final long nowNs, final int from, final int to, final byte[] frame, final long arrivesNs) {
         final MemorySegment s = MemorySegment.ofArray(frame);
-        final boolean whole = frame.length >= Frames.SHORTEST;
-        flights.add(new Flight(nowNs, arrivesNs, from, to, frame.length > 3 ? frame[3] : 0, whole
+        final boolean complete = frame.length >= Frames.MIN_LENGTH;
+        flights.add(new Flight(nowNs, arrivesNs, from, to, frame.length > 3 ? frame[3] : 0, complete
             ? Frames.label(s, firstSeq) : "?"));
     }
 

@@ -22,7 +22,7 @@ final class SafetyCheckerTest {
     private static final int SKEW_MS = HOLD_MS + RETRANSMIT_MS + SafetyChecker.SLACK_MS;
     private static final int STALL_MS = EXCLUSION_MS + HOLD_MS + SafetyChecker.SLACK_MS;
     private static final int LONG_MS = 60_000;
-    private static final List<Path> DEAF_3 = List.of(new Path(1, 3), new Path(2, 3));
+    private static final List<Path> INBOUND_TO_3 = List.of(new Path(1, 3), new Path(2, 3));
     private static final List<Path> ISOLATED_3 =
         List.of(new Path(1, 3), new Path(2, 3), new Path(3, 1), new Path(3, 2));
     private static final List<Path> LINK_2_3 = List.of(new Path(2, 3), new Path(3, 2));
@@ -150,8 +150,8 @@ final class SafetyCheckerTest {
     @EnumSource(names = {"CUT", "LOSS"})
     void shouldAllowLongerQuorumOverlapOnlyAfterPartialFault(final FaultKind kind) {
         final int skewMs = kind == FaultKind.CUT ? SKEW_MS : SKEW_MS + 2 * CONSENSUS_MS;
-        new Episode(kind, LONG_MS, DEAF_3, 3).evict3(EXCLUSION_MS, skewMs).holds();
-        new Episode(kind, LONG_MS, DEAF_3, 3).evict3(EXCLUSION_MS, skewMs + 1).violates(Invariant.FENCING_ORDER);
+        new Episode(kind, LONG_MS, INBOUND_TO_3, 3).evict3(EXCLUSION_MS, skewMs).holds();
+        new Episode(kind, LONG_MS, INBOUND_TO_3, 3).evict3(EXCLUSION_MS, skewMs + 1).violates(Invariant.FENCING_ORDER);
     }
 
     @Test
@@ -209,7 +209,7 @@ final class SafetyCheckerTest {
     }
 
     private Episode delayed(final int durationMs) {
-        return new Episode(FaultKind.DELAY, durationMs, DEAF_3, 3).level(10);
+        return new Episode(FaultKind.DELAY, durationMs, INBOUND_TO_3, 3).level(10);
     }
 
     @Test
@@ -220,8 +220,8 @@ final class SafetyCheckerTest {
 
     @Test
     void shouldExcuseStallOnlyBehindLongDelay() {
-        new Episode(FaultKind.DELAY, LONG_MS, DEAF_3, 3).level(TOKEN_MS / 2).stall(1, LONG_MS).holds();
-        new Episode(FaultKind.DELAY, LONG_MS, DEAF_3, 3).level(10).stall(1, LONG_MS).violates(Invariant.BOUNDED_STALL);
+        new Episode(FaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3).level(TOKEN_MS / 2).stall(1, LONG_MS).holds();
+        new Episode(FaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3).level(10).stall(1, LONG_MS).violates(Invariant.BOUNDED_STALL);
     }
 
     @Test

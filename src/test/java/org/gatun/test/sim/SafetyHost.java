@@ -269,19 +269,19 @@ final class SafetyHost implements SimWorld.Host {
         if (device != null) {
             device.doWork(nowNs);
         }
-        if (client == null && tracksQuorum && engine.takesRequests(CpgService.ID)) {
+        if (client == null && tracksQuorum && engine.acceptsRequests(CpgService.ID)) {
             final SimClient fresh = new SimClient(run.trace(), id, QUORUM_PID + incarnation, "a",
                 engine.services.gateway(), () -> engine.recorder.current(), false, false, LONG_MESSAGE);
             client = fresh.join() ? fresh : null;
         }
-        if (submitted && client.underWay() == 0) {
+        if (submitted && client.inFlight() == 0) {
             submitted = false;
             run.onStall(new SafetyHistory.Stall(submitNs / MS, nowNs / MS, id));
             final long tokenNs = engine.ring.parameters().token() * MS;
             submitNs = sending ? nowNs + 1 + random.nextLong(run.plan().busy() ? tokenNs / 2 : 3 * tokenNs) : NEVER;
         }
         if (!submitted && submitNs <= nowNs && client != null && client.isMember()
-            && engine.takesRequests(CpgService.ID)) {
+            && engine.acceptsRequests(CpgService.ID)) {
             submitted = true;
             client.send(random.nextInt(random.nextInt(3) == 0 ? LONG_MESSAGE : SHORT_MESSAGE),
                 !engine.isSynchronised());
@@ -329,7 +329,7 @@ final class SafetyHost implements SimWorld.Host {
         }
     }
 
-    private void onQuorum(final QuorumClient.Notice notice) {
+    private void onQuorum(final QuorumClient.Notification notice) {
         final List<Integer> members = sorted(notice.members());
         report(new SafetyHistory.Quorum(run.nowMs(), id, notice.ring().sequence(), members, notice.quorate()));
         // With two_node, a tie breaker or a device, quorate rings without a common member are possible by design.

@@ -14,7 +14,7 @@ import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.sim.SimWorld;
 import org.gatun.test.evs.Checker;
-import org.gatun.test.evs.Report;
+import org.gatun.test.evs.CheckReport;
 import org.gatun.test.evs.Trace;
 
 /**
@@ -40,7 +40,7 @@ final class SafetyRun {
      * @param failure the violations with their timelines, or {@code null} if there are none
      * @param affected the number of datagrams that faults affected, indexed by the ordinal of the fault kind
      */
-    record Result(SafetyPlan plan, List<InjectedFault> faults, List<SafetyChecker> episodes, Report report,
+    record Result(SafetyPlan plan, List<InjectedFault> faults, List<SafetyChecker> episodes, CheckReport report,
         String failure, long[] affected, long virtualNs) {
     }
 
@@ -73,7 +73,7 @@ final class SafetyRun {
     /** Runs the episodes generated from the plan's seed. Failures are reported in the result, not thrown. */
     static Result run(final SafetyPlan plan) {
         final SafetyRun run = new SafetyRun(plan);
-        return run.play(EPISODES, episode -> new FaultSchedule(plan, run.cluster, plan.random(7, episode))::draw);
+        return run.play(EPISODES, episode -> new FaultSchedule(plan, run.cluster, plan.random(7, episode))::generate);
     }
 
     /** Runs one episode with the faults that a function returns for the episode's start in milliseconds. */
@@ -100,7 +100,7 @@ final class SafetyRun {
     }
 
     private Result play(final int count, final Function<Integer, LongFunction<List<InjectedFault>>> schedules) {
-        final Report report = new Report();
+        final CheckReport report = new CheckReport();
         try {
             for (final SafetyHost host : hosts) {
                 host.start();

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import org.gatun.test.evs.Report;
+import org.gatun.test.evs.CheckReport;
 
 /**
  * Executes safety runs and aggregates their results. Prints each failure with the command that reproduces it.
@@ -14,7 +14,7 @@ import org.gatun.test.evs.Report;
 final class SafetySummary {
     private final SafetyPlan.Engine engine;
     private final PrintStream out;
-    private final Report report = new Report();
+    private final CheckReport report = new CheckReport();
     private final List<Long> failed = new ArrayList<>();
     private final long[] exercised = new long[Invariant.values().length];
     private final long[] violated = new long[Invariant.values().length];

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * for other seeds.
  */
 @Tag("slow")
-@ExtendWith(SilentEngines.class)
+@ExtendWith(DisableLoggingExtension.class)
 @Isolated("takes all processors")
 final class SafetyTest {
     private static final long FIXED_SEEDS = 30;
@@ -32,7 +32,7 @@ final class SafetyTest {
     @Test
     void shouldKeepAllInvariantsForFixedSeeds() {
         final SafetySummary summary = new SafetySummary(null, System.out);
-        SimRuns.forEachSeed(1, FIXED_SEEDS, System.nanoTime(), Runtime.getRuntime().availableProcessors(),
+        SimRunner.forEachSeed(1, FIXED_SEEDS, System.nanoTime(), Runtime.getRuntime().availableProcessors(),
             summary::run);
         System.out.print(summary);
         assertEquals(List.of(), summary.failed());

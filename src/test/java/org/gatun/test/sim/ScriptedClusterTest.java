@@ -20,16 +20,16 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the same messages, and their traces must pass the checker.
  */
 @Tag("slow")
-@ExtendWith(SilentEngines.class)
+@ExtendWith(DisableLoggingExtension.class)
 final class ScriptedClusterTest {
     private static void play(final long seed, final int nodes, final int firstSeq, final Load load,
-        final Consumer<Simulation> course) {
+        final Consumer<Simulation> scenario) {
         final SimPlan plan =
             new SimPlan(seed, nodes, 0, firstSeq, false, false, load, false, false, 2500, false, 0, false, true);
         assertNull(Simulation.run(plan, SimObserver.NONE, cluster -> {
             cluster.nodes().forEach(node -> node.start(false));
             cluster.awaitRings(List.of(cluster.nodes()));
-            course.accept(cluster);
+            scenario.accept(cluster);
             cluster.network().heal();
             cluster.awaitRings(List.of(cluster.nodes()));
         }).failure());
@@ -40,7 +40,7 @@ final class ScriptedClusterTest {
     }
 
     private static void send(final Simulation cluster, final int messages) {
-        cluster.nodes().forEach(node -> node.wantToSend(messages));
+        cluster.nodes().forEach(node -> node.scheduleSends(messages));
     }
 
     private static void disturbAll(final Simulation cluster) {
@@ -56,7 +56,7 @@ final class ScriptedClusterTest {
         play(1, 3, firstSeq, Load.FULL, cluster -> {
             send(cluster, 3000);
             cluster.await("full queues",
-                () -> cluster.nodes().stream().noneMatch(node -> node.engine.takesRequests(CpgService.ID)));
+                () -> cluster.nodes().stream().noneMatch(node -> node.engine.acceptsRequests(CpgService.ID)));
         });
     }
 
@@ -72,7 +72,7 @@ final class ScriptedClusterTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void shouldDeliverTheLongestMessagesWhole(final long seed) {
+    void shouldDeliverMaximumSizeMessagesIntact(final long seed) {
         play(seed, 3, 0, Load.HUGE, cluster -> {
             disturbAll(cluster);
             send(cluster, 10);
@@ -87,7 +87,7 @@ final class ScriptedClusterTest {
         play(seed, 3, 0, Load.FULL, cluster -> {
             cluster.network().partition(new int[] {0, 1, 1, 2});
             cluster.awaitRings(List.of(side(cluster, 1, 2), side(cluster, 3)));
-            side(cluster, 1, 2).forEach(node -> node.wantToSend(1000));
+            side(cluster, 1, 2).forEach(node -> node.scheduleSends(1000));
             cluster.run(2);
         });
     }
@@ -95,7 +95,7 @@ final class ScriptedClusterTest {
     /** The survivors must deliver the same messages from the crashed node, all before the configuration change. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void shouldAgreeOnTheMessagesOfANodeThatDiesInTheMiddle(final long seed) {
+    void shouldAgreeOnMessagesWhenSenderCrashesUnderLoad(final long seed) {
         play(seed, 5, 0, Load.FULL, cluster -> {
             if (seed % 3 > 0) {
                 disturbAll(cluster);
@@ -137,7 +137,7 @@ final class ScriptedClusterTest {
     }
 
     @Test
-    void shouldChangeAtOnceWhenANodeLeaves() {
+    void shouldFormNewRingImmediatelyWhenNodeLeaves() {
         play(1, 3, 0, Load.SMALL, cluster -> {
             cluster.node(2).leave();
             cluster.run(300);
@@ -148,7 +148,7 @@ final class ScriptedClusterTest {
 
     @ParameterizedTest
     @ValueSource(longs = {700, 1500, 3000, 9000})
-    void shouldTakeANodeBackThatStoodStill(final long ms) {
+    void shouldReadmitNodeAfterPause(final long ms) {
         play(ms, 3, 0, Load.SMALL, cluster -> {
             send(cluster, 2000);
             cluster.run(20);

@@ -14,7 +14,7 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.test.evs.ConfigurationId;
-import org.gatun.test.evs.Member;
+import org.gatun.test.evs.MemberIds;
 import org.gatun.test.evs.ProcessTrace;
 import org.gatun.test.evs.Trace;
 
@@ -23,7 +23,7 @@ import org.gatun.test.evs.Trace;
  * events in a trace.
  */
 final class SimClient implements ClientSession {
-    private static final int HEAD = 12;
+    private static final int HEADER_LENGTH = 12;
     private static final String SAFE_GROUP = "b";
 
     private final ProcessTrace trace;
@@ -33,13 +33,13 @@ final class SimClient implements ClientSession {
     private final LibraryGateway gateway;
     private final Supplier<ConfigurationId> configuration;
     private final byte[] group;
-    private final boolean changedFrames;
+    private final boolean corruptedFrames;
     private final boolean safe;
     private final MemorySegment request;
     private Object attachment;
-    private int answer;
+    private int lastError;
     private boolean member;
-    private boolean ended;
+    private boolean disconnected;
     private int sent;
     private int returned;
 
@@ -55,7 +55,7 @@ final class SimClient implements ClientSession {
      * @param length the maximum message length, in bytes
      */
     SimClient(final Trace cluster, final int nodeId, final int pid, final String group, final LibraryGateway gateway,
-        final Supplier<ConfigurationId> configuration, final boolean changedFrames, final boolean safe,
+        final Supplier<ConfigurationId> configuration, final boolean corruptedFrames, final boolean safe,
         final int length) {
         trace = cluster.client(nodeId, pid);
         groupNumber = cluster.group(group);
@@ -63,7 +63,7 @@ final class SimClient implements ClientSession {
         this.pid = pid;
         this.gateway = gateway;
         this.configuration = configuration;
-        this.changedFrames = changedFrames;
+        this.corruptedFrames = corruptedFrames;
         this.safe = safe;
         request = Arena.ofAuto().allocate(CpgMessages.JOIN_LENGTH + CpgMessages.MULTICAST_DATA + length, 8);
         this.group = group.getBytes(StandardCharsets.US_ASCII);
@@ -84,7 +84,7 @@ final class SimClient implements ClientSession {
         }
         gateway.connected(CpgService.ID, this);
         CpgMessages.putJoin(request, 0, group, pid, CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION);
-        if (ask(CpgMessages.JOIN_LENGTH) != CsError.OK.code()) {
+        if (sendRequest(CpgMessages.JOIN_LENGTH) != CsError.OK.code()) {
             return false;
         }
         trace.join(groupNumber);
@@ -96,12 +96,12 @@ final class SimClient implements ClientSession {
     }
 
     /** Returns the number of this client's messages that have not been delivered back to it yet. */
-    int underWay() {
+    int inFlight() {
         return sent - returned;
     }
 
     void send(final int length, final boolean synchronising) {
-        final int size = Math.max(HEAD, length);
+        final int size = Math.max(HEADER_LENGTH, length);
         CpgMessages.putMulticastHead(request, 0, size);
         CpgMessages.putGuarantee(request, 0, safe ? CpgMessages.GUARANTEE_SAFE : CpgMessages.GUARANTEE_AGREED);
         final long at = CpgMessages.MULTICAST_DATA;
@@ -119,22 +119,22 @@ final class SimClient implements ClientSession {
     }
 
     /** Disconnects, either after leaving the group or abruptly as in a crash. */
-    void end(final boolean byCall) {
-        ended = true;
-        if (byCall) {
+    void disconnect(final boolean gracefully) {
+        disconnected = true;
+        if (gracefully) {
             trace.leave(groupNumber);
             CpgMessages.putLeave(request, 0, group, pid);
-            ask(CpgMessages.LEAVE_LENGTH);
+            sendRequest(CpgMessages.LEAVE_LENGTH);
         } else {
             trace.end();
         }
         gateway.disconnected(CpgService.ID, this);
     }
 
-    private int ask(final int length) {
-        answer = 0;
+    private int sendRequest(final int length) {
+        lastError = 0;
         gateway.request(CpgService.ID, this, request, 0, length);
-        return answer;
+        return lastError;
     }
 
     @Override
@@ -164,18 +164,18 @@ final class SimClient implements ClientSession {
 
     @Override
     public void respond(final MemorySegment message, final long offset, final int length) {
-        answer = ResponseHeader.error(message, offset);
+        lastError = ResponseHeader.error(message, offset);
     }
 
     @Override
     public void event(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
         final long bodyOffset, final int bodyLength) {
-        if (ended) {
+        if (disconnected) {
             return;
         }
         switch (Marshal.getInt(head, headOffset)) {
             case CpgMessages.CONFIGURATION_EVENT -> view(head, headOffset);
-            case CpgMessages.DELIVER_EVENT -> got(head, headOffset, body, bodyOffset, bodyLength);
+            case CpgMessages.DELIVER_EVENT -> onDeliver(head, headOffset, body, bodyOffset, bodyLength);
             case CpgMessages.TOTEM_CONFIGURATION_EVENT -> ringChanged(head, headOffset);
             default -> throw new AssertionError("unexpected event: id=" + Marshal.getInt(head, headOffset));
         }
@@ -187,20 +187,20 @@ final class SimClient implements ClientSession {
         final int left = Marshal.getInt(s, o + CpgMessages.CONFIGURATION_LEFT);
         final long records = o + CpgMessages.CONFIGURATION_RECORDS;
         // In the event, the left list precedes the joined list.
-        final long[] gone = changes(s, records + (long)members * CpgMessages.RECORD_LENGTH, left);
-        final long[] come = changes(s, records + (long)(members + left) * CpgMessages.RECORD_LENGTH, joined);
-        member |= Arrays.stream(come).anyMatch(change -> Member.withoutReason(change) == trace.id());
-        final long[] all = Arrays.stream(changes(s, records, members)).map(Member::withoutReason).toArray();
+        final long[] leftMembers = changes(s, records + (long)members * CpgMessages.RECORD_LENGTH, left);
+        final long[] joinedMembers = changes(s, records + (long)(members + left) * CpgMessages.RECORD_LENGTH, joined);
+        member |= Arrays.stream(joinedMembers).anyMatch(change -> MemberIds.withoutReason(change) == trace.id());
+        final long[] all = Arrays.stream(changes(s, records, members)).map(MemberIds::withoutReason).toArray();
         final ConfigurationId in = configuration.get();
-        trace.view(groupNumber, in.rep(), in.seq(), all, gone, come);
+        trace.view(groupNumber, in.rep(), in.seq(), all, leftMembers, joinedMembers);
     }
 
     private static long[] changes(final MemorySegment s, final long offset, final int count) {
         final long[] changes = new long[count];
         for (int i = 0; i < count; i++) {
             final long at = offset + (long)i * CpgMessages.RECORD_LENGTH;
-            final long id = Member.id(CpgMessages.recordNodeId(s, at), CpgMessages.recordPid(s, at));
-            changes[i] = Member.because(id, CpgMessages.recordReason(s, at));
+            final long id = MemberIds.id(CpgMessages.recordNodeId(s, at), CpgMessages.recordPid(s, at));
+            changes[i] = MemberIds.withReason(id, CpgMessages.recordReason(s, at));
         }
         return changes;
     }
@@ -213,21 +213,21 @@ final class SimClient implements ClientSession {
         return hash;
     }
 
-    private void got(final MemorySegment head, final long headOffset, final MemorySegment body, final long bodyOffset,
+    private void onDeliver(final MemorySegment head, final long headOffset, final MemorySegment body, final long bodyOffset,
         final int length) {
         final int namedNode = body.get(ValueLayout.JAVA_INT_UNALIGNED, bodyOffset);
         final int namedPid = body.get(ValueLayout.JAVA_INT_UNALIGNED, bodyOffset + 4);
         final int fromNode = Marshal.getInt(head, headOffset + CpgMessages.DELIVER_NODE_ID);
         final int fromPid = Marshal.getInt(head, headOffset + CpgMessages.DELIVER_PID);
         // The sender is checked only if the plan does not corrupt frames.
-        if (!changedFrames && (fromNode != namedNode || fromPid != namedPid)) {
+        if (!corruptedFrames && (fromNode != namedNode || fromPid != namedPid)) {
             throw new AssertionError("message of " + namedNode + ":" + namedPid + " is said to come from "
                 + fromNode + ":" + fromPid);
         }
         if (fromNode == nodeId && fromPid == pid) {
             returned++;
         }
-        trace.got(groupNumber, fromNode, fromPid,
+        trace.deliverToClient(groupNumber, fromNode, fromPid,
             Integer.toUnsignedLong(body.get(ValueLayout.JAVA_INT_UNALIGNED, bodyOffset + 8)),
             hash(body, bodyOffset, length));
     }

@@ -96,19 +96,19 @@ public final class SimCommand implements Callable<Integer> {
         final long endNs = System.nanoTime() + (long)(minutes * 60e9);
         if (safety) {
             final SafetySummary summary = new SafetySummary(engine, System.out);
-            SimRuns.forEachSeed(seed, seeds, endNs, threads, summary::run);
+            SimRunner.forEachSeed(seed, seeds, endNs, threads, summary::run);
             System.out.print(summary);
             return summary.failed().isEmpty() ? 0 : 1;
         }
         if (!sizes.isEmpty()) {
-            System.out.println(ScaleRun.HEAD);
+            System.out.println(ScaleRun.HEADER);
             sizes.forEach(nodes -> System.out.println(ScaleRun.of(nodes)));
             return 0;
         }
         final SimSummary summary = new SimSummary();
-        new SimRuns(summary, load, System.out, traces, pictures).run(seed, seeds, endNs, threads);
+        new SimRunner(summary, load, System.out, traces, pictures).run(seed, seeds, endNs, threads);
         if (picture != null) {
-            Picture.write(load == null ? SimPlan.of(seed) : SimPlan.of(seed).sending(load), picture);
+            SpaceTimeDiagram.write(load == null ? SimPlan.of(seed) : SimPlan.of(seed).withLoad(load), picture);
         }
         System.out.print(summary);
         return summary.failed().isEmpty() ? 0 : 1;

@@ -9,7 +9,7 @@ import org.gatun.engine.totem.RingIdStore;
 final class SimDisk implements RingIdStore {
     private long stored;
     private long highest;
-    private boolean begunLower;
+    private boolean regressed;
     private boolean full;
 
     void full(final boolean isFull) {
@@ -24,13 +24,13 @@ final class SimDisk implements RingIdStore {
      * Returns true if an incarnation started below a sequence number that an earlier one had reserved but that was not
      * on disk.
      */
-    boolean hasBegunLower() {
-        return begunLower;
+    boolean hasRegressed() {
+        return regressed;
     }
 
     @Override
     public long load() {
-        begunLower |= stored < highest;
+        regressed |= stored < highest;
         return stored;
     }
 

@@ -13,7 +13,7 @@ import java.util.function.IntUnaryOperator;
 import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.config.Value;
-import org.gatun.engine.service.Background;
+import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.ClientSessions;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.NodeDirectory;
@@ -64,7 +64,7 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
         final ProcessTrace trace, final BiConsumer<ConfigurationId, int[]> installed) {
         this(parameters(nodeId, plan), configuration(plan, nodeId), transport, store, log,
             new RingOptions(arena, random, plan.firstSeq(), TotemNetwork.NONE,
-                plan.watching() ? EnumSet.allOf(Capability.class) : EnumSet.of(Capability.SAFE_DELIVERY),
+                plan.allCapabilities() ? EnumSet.allOf(Capability.class) : EnumSet.of(Capability.SAFE_DELIVERY),
                 new ExitNotice(ByteBuffer.allocate(ExitNotice.SECRET_LENGTH).putInt(nodeId).array()), () -> { }),
             trace, installed);
     }
@@ -87,7 +87,7 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
     private static TotemParameters parameters(final int nodeId, final SimPlan plan) {
         final TotemParameters.Builder parameters =
             new TotemParameters.Builder(plan.nodes()).with("fail_recv_const", plan.failRecv());
-        if (!plan.usualTimeouts()) {
+        if (!plan.defaultTimeouts()) {
             parameters.with("token", 1000).with("token_coefficient", 0);
         }
         return parameters.build(nodeId);
@@ -123,7 +123,7 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
     }
 
     /** Returns true if IPC flow control lets the clients of a service send requests. */
-    boolean takesRequests(final int serviceId) {
+    boolean acceptsRequests(final int serviceId) {
         return rates[serviceId] != Rate.OFF && rates[serviceId] != Rate.OFF_2;
     }
 
@@ -186,7 +186,7 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
     }
 
     @Override
-    public Background background(final String name) {
+    public BlockingTaskExecutor background(final String name) {
         return (work, whenFailed) -> work.get().run();
     }
 

@@ -2,10 +2,10 @@ package org.gatun.test.sim;
 
 import java.net.InetAddress;
 import java.util.List;
-import org.gatun.engine.config.HostNames;
+import org.gatun.engine.config.HostResolver;
 
 /** The name and address of a simulated host, by which its engine finds itself in the nodelist. Immutable. */
-record SimHostNames(int nodeId) implements HostNames {
+record SimHostNames(int nodeId) implements HostResolver {
     @Override
     public String nodeName() {
         return "node" + nodeId;

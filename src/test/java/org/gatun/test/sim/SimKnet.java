@@ -13,7 +13,7 @@ import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinks;
-import org.gatun.engine.transport.knet.CryptoLibrary;
+import org.gatun.engine.transport.knet.CryptoProvider;
 import org.gatun.engine.transport.knet.DatagramBatch;
 import org.gatun.engine.transport.knet.DatagramNetwork;
 import org.gatun.engine.transport.knet.DatagramPort;
@@ -114,7 +114,7 @@ final class SimKnet implements SimTransport, DatagramNetwork {
         }
     }
 
-    SimKnet(final TotemSettings settings, final CryptoLibrary crypto, final SimSockets sockets,
+    SimKnet(final TotemSettings settings, final CryptoProvider crypto, final SimSockets sockets,
         final SegmentAllocator memory, final Random random) {
         this.sockets = sockets;
         protocol = new KnetProtocol(settings, new KnetPorts(this, memory, crypto, random::nextBytes, () -> 0));
@@ -160,12 +160,12 @@ final class SimKnet implements SimTransport, DatagramNetwork {
     /** Fails unless the statistics show that all links carried pings, and encryption as configured. */
     void checkStatistics(final int nodeId, final boolean encrypted) {
         final KnetLinks links = protocol.knetLinks();
-        if (links.figure("tx_crypt_byte_overhead") > 0 != encrypted) {
+        if (links.statistic("tx_crypt_byte_overhead") > 0 != encrypted) {
             throw new AssertionError("node " + nodeId + " does not encrypt as configured: encrypted=" + encrypted);
         }
         for (final KnetLink link : links.all()) {
-            if (link.nodeId() != nodeId && (!links.isReachable(link.nodeId()) || links.figure(link, "up_count") == 0
-                || links.figure(link, "tx_ping_packets") == 0 || links.figure(link, "rx_pong_packets") == 0)) {
+            if (link.nodeId() != nodeId && (!links.isReachable(link.nodeId()) || links.statistic(link, "up_count") == 0
+                || links.statistic(link, "tx_ping_packets") == 0 || links.statistic(link, "rx_pong_packets") == 0)) {
                 throw new AssertionError("node " + nodeId + " has no statistics of a link that is up: " + link);
             }
         }

@@ -13,7 +13,7 @@ final class SimNetwork {
     private static final int JITTER_NS = 20_000;
     private static final int WIRE_NS = 50_000;
     /** Maximum extra delay of a reordered frame, in nanoseconds. */
-    private static final int HOLDING_NS = 8_000_000;
+    private static final int REORDER_DELAY_NS = 8_000_000;
 
     /** One direction of a link. */
     private static final class Link {
@@ -22,7 +22,7 @@ final class SimNetwork {
         private double loss;
         private double duplication;
         private double corruption;
-        private double holding;
+        private double reordering;
         private int jitterNs;
         private int delayNs;
         private long lastArrivalNs;
@@ -33,7 +33,7 @@ final class SimNetwork {
         void schedule(int from, int to, long atNs, byte[] frame);
 
         /** Returns true if another frame may be queued for a node. */
-        boolean hasRoom(int to);
+        boolean hasCapacity(int to);
 
         void lost(int from, int to, byte type);
     }
@@ -59,7 +59,7 @@ final class SimNetwork {
         final long nowNs) {
         final Link link = links[from][to];
         final boolean cut = link.cut || link.multicastCut && Frames.isMcast(segment, offset);
-        final boolean lost = !cut && (link.loss > 0 && random.nextDouble() < link.loss || !receiver.hasRoom(to));
+        final boolean lost = !cut && (link.loss > 0 && random.nextDouble() < link.loss || !receiver.hasCapacity(to));
         if (cut || lost) {
             faults.count(lost ? Fault.FRAME_LOST : Fault.FRAME_CUT);
             receiver.lost(from, to, Frames.type(segment, offset));
@@ -86,11 +86,11 @@ final class SimNetwork {
     }
 
     private long delay(final Link link) {
-        final boolean held = link.holding > 0 && random.nextDouble() < link.holding;
+        final boolean held = link.reordering > 0 && random.nextDouble() < link.reordering;
         if (link.jitterNs > 0 || link.delayNs > 0 || held) {
             faults.count(Fault.FRAME_DELAYED);
         }
-        return link.delayNs + random.nextInt(JITTER_NS + link.jitterNs) + (held ? random.nextInt(HOLDING_NS) : 0);
+        return link.delayNs + random.nextInt(JITTER_NS + link.jitterNs) + (held ? random.nextInt(REORDER_DELAY_NS) : 0);
     }
 
     private byte[] corrupt(final byte[] frame) {
@@ -140,7 +140,7 @@ final class SimNetwork {
         link.duplication = random.nextBoolean() ? 0 : random.nextDouble() * 0.2;
         link.jitterNs = random.nextBoolean() ? 0 : random.nextInt(2_000_000);
         link.delayNs = random.nextInt(3) == 0 ? random.nextInt(3_000_000) : 0;
-        link.holding = random.nextInt(3) == 0 ? random.nextDouble() * 0.1 : 0;
+        link.reordering = random.nextInt(3) == 0 ? random.nextDouble() * 0.1 : 0;
         link.corruption = corrupting ? random.nextDouble() * 0.02 : 0;
     }
 

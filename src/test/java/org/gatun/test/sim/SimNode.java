@@ -28,9 +28,9 @@ final class SimNode implements TotemTransport, SimWorld.Host {
     int slowNs;
     long busyUntilNs;
     /** Number of frames in flight to this node. */
-    int comingIn;
+    int inboundFrames;
     private int toSend;
-    int life;
+    int incarnation;
     /** The deadline that the node is waiting for, on its own clock. */
     private long awaitedNs;
     /** True if the node has had an event at the current time and must run a duty cycle. */
@@ -62,11 +62,11 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         return engine != null && !paused;
     }
 
-    void start(final boolean forgetful) {
-        if (forgetful) {
+    void start(final boolean losesRingIds) {
+        if (losesRingIds) {
             disk.forget();
         }
-        life++;
+        incarnation++;
         paused = false;
         slowNs = 0;
         busyUntilNs = 0;
@@ -76,7 +76,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         quorate = false;
         arena = Arena.ofConfined();
         final ProcessTrace trace = cluster.trace().process(id);
-        trace.begin(life);
+        trace.begin(incarnation);
         trace.limits(SimEngine.WINDOW_SIZE, SimEngine.MAX_MESSAGES);
         engine = new SimEngine(id, cluster.plan(), arena, this, disk, cluster.newLog(this), random::nextInt, trace,
             (configuration, members) -> cluster.installed(this, configuration, members));
@@ -145,7 +145,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
      * value.
      */
     private long lateness(final long deadlineNs) {
-        return Math.floorMod((deadlineNs + id) * 0x9E3779B97F4A7C15L >>> 20, cluster.plan().wakingNs() + 1);
+        return Math.floorMod((deadlineNs + id) * 0x9E3779B97F4A7C15L >>> 20, cluster.plan().timerSlackNs() + 1);
     }
 
     void receive(final byte[] frame) {
@@ -157,26 +157,26 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         }
         final MemorySegment segment = MemorySegment.ofArray(frame);
         touched = true;
-        engine.recorder.arrives(segment);
+        engine.recorder.onIncoming(segment);
         if (cluster.plan().corrupting()) {
-            handIn(segment, frame.length);
+            passToRing(segment, frame.length);
             return;
         }
         final RingState before = engine.ring.state();
         final RingEvent event = Frames.event(segment, id, engine.ring.ringId(), before == RingState.GATHER);
-        handIn(segment, frame.length);
-        cluster.coverage().event(engine.recorder.tookToken() ? RingEvent.TOKEN_ACCEPTED : event, before);
+        passToRing(segment, frame.length);
+        cluster.coverage().event(engine.recorder.acceptedToken() ? RingEvent.TOKEN_ACCEPTED : event, before);
     }
 
     /** Passes a frame to the ring. Like the daemon, sometimes lets the token linger while clients are served. */
-    private void handIn(final MemorySegment frame, final int length) {
-        final int keeping = (int)(localNs() * 0x9E3779B97F4A7C15L >>> 62);
-        engine.ring.keepToken(keeping > 0);
+    private void passToRing(final MemorySegment frame, final int length) {
+        final int lingerRounds = (int)(localNs() * 0x9E3779B97F4A7C15L >>> 62);
+        engine.ring.allowLinger(lingerRounds > 0);
         engine.ring.onFrame(frame, 0, length, localNs());
         for (int i = 1; engine.ring.hasToken(); i++) {
-            engine.recorder.arrives(MemorySegment.NULL);
+            engine.recorder.onIncoming(MemorySegment.NULL);
             serveClients();
-            engine.ring.passToken(i < keeping, localNs());
+            engine.ring.passToken(i < lingerRounds, localNs());
         }
     }
 
@@ -195,7 +195,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
             return;
         }
         touched = false;
-        engine.recorder.arrives(MemorySegment.NULL);
+        engine.recorder.onIncoming(MemorySegment.NULL);
         engine.ring.doWork(localNs());
         engine.services.doWork(localNs());
         serveClients();
@@ -218,8 +218,8 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         final Load load = cluster.plan().load();
         final boolean synchronising = !engine.isSynchronised();
         for (final SimClient client : clients) {
-            while (toSend > 0 && client.isMember() && client.underWay() < load.window()) {
-                if (!engine.takesRequests(CpgService.ID)) {
+            while (toSend > 0 && client.isMember() && client.inFlight() < load.window()) {
+                if (!engine.acceptsRequests(CpgService.ID)) {
                     client.refused(synchronising);
                     break;
                 }
@@ -235,7 +235,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         final SimClient client = new SimClient(cluster.trace(), id, ++pids, group, engine.services.gateway(),
             () -> engine.recorder.current(),
             cluster.plan());
-        if (!engine.takesRequests(CpgService.ID) || !client.join()) {
+        if (!engine.acceptsRequests(CpgService.ID) || !client.join()) {
             return false;
         }
         clients.add(client);
@@ -243,7 +243,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
     }
 
     /** Sets the number of messages that this node's clients will send. */
-    void wantToSend(final int messages) {
+    void scheduleSends(final int messages) {
         toSend = messages;
         touched = true;
     }
@@ -255,10 +255,10 @@ final class SimNode implements TotemTransport, SimWorld.Host {
     }
 
     /** Makes one client leave its group or crash. A new client replaces it. */
-    void endClient(final boolean byCall) {
-        if (!clients.isEmpty() && engine.takesRequests(CpgService.ID)) {
+    void endClient(final boolean gracefully) {
+        if (!clients.isEmpty() && engine.acceptsRequests(CpgService.ID)) {
             touched = true;
-            clients.removeLast().end(byCall);
+            clients.removeLast().disconnect(gracefully);
         }
     }
 
@@ -266,16 +266,16 @@ final class SimNode implements TotemTransport, SimWorld.Host {
     void replaceClients() {
         touched = true;
         while (!clients.isEmpty()) {
-            clients.removeLast().end(false);
+            clients.removeLast().disconnect(false);
         }
     }
 
     boolean clientsAreDone() {
         return clients.size() == GROUPS.length && toSend == 0
-            && clients.stream().allMatch(client -> client.isMember() && client.underWay() == 0);
+            && clients.stream().allMatch(client -> client.isMember() && client.inFlight() == 0);
     }
 
-    private void onQuorum(final QuorumClient.Notice notice) {
+    private void onQuorum(final QuorumClient.Notification notice) {
         quorate = notice.quorate();
         quorumMembers = notice.members();
         if (!notice.quorate() || !cluster.plan().autoTieBreaker()
@@ -294,13 +294,13 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         if (Frames.isMergeDetect(segment, offset)) {
             cluster.coverage().event(RingEvent.MERGE_TIMER, engine.ring.state());
         }
-        engine.recorder.leaves(segment, offset, length);
+        engine.recorder.onMulticast(segment, offset, length);
         cluster.multicast(this, segment, offset, length);
     }
 
     @Override
     public void sendToken(final int nodeId, final MemorySegment segment, final long offset, final int length) {
-        engine.recorder.passesToken(segment, offset);
+        engine.recorder.onTokenForwarded(segment, offset);
         final byte[] token = segment.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE);
         if (Arrays.equals(token, lastToken)) {
             cluster.coverage().event(RingEvent.TOKEN_SENT_AGAIN, engine.ring.state());
@@ -327,7 +327,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
             + ' ' + engine.recorder.current()
             + (paused ? " paused" : "") + (engine.isSynchronised() ? "" : " synchronising")
             + (quorate ? " quorate" : "") + " to send " + toSend
-            + " under way " + clients.stream().mapToInt(SimClient::underWay).sum() + " clients " + clients.stream()
+            + " under way " + clients.stream().mapToInt(SimClient::inFlight).sum() + " clients " + clients.stream()
             .filter(SimClient::isMember).count());
     }
 }

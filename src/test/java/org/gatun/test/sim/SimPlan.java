@@ -10,7 +10,7 @@ import java.util.Random;
  * @param firstSeq the sequence number before the first message of each ring
  * @param corrupting whether frames are corrupted. An unencrypted ring has no checksums, so only survival is checked:
  *     after the next membership change, a ring of all nodes must deliver the messages of new clients
- * @param forgetful whether nodes may lose their stored ring sequence number on restart. Ring ids are then reused, so
+ * @param losesRingIds whether nodes may lose their stored ring sequence number on restart. Ring ids are then reused, so
  *     only survival and the clients' traces are checked, and only survival if one node was in two rings with the same
  *     id
  * @param failRecv the number of token visits after which a node that receives no messages gives up: the default, or a
@@ -19,18 +19,18 @@ import java.util.Random;
  *     quorate ring, so both may win. Primary components that result from a tie are not checked
  * @param split whether the healed cluster is finally partitioned once more, and each side must form a ring with the
  *     right quorum state
- * @param wakingNs the maximum lateness of a timer
- * @param watching whether nodes have all capabilities; otherwise they form rings by C corosync's rules
+ * @param timerSlackNs the maximum lateness of a timer
+ * @param allCapabilities whether nodes have all capabilities; otherwise they form rings by C corosync's rules
  * @param safe whether the clients of one of the two groups request safe delivery
- * @param usualTimeouts whether to use the default timeouts, which grow with the cluster size; otherwise the token
+ * @param defaultTimeouts whether to use the default timeouts, which grow with the cluster size; otherwise the token
  *     timeout is one second
  * @param load the workload; generated plans use {@link Load#SMALL} or {@link Load#BIG}
  */
-public record SimPlan(long seed, int nodes, int steps, int firstSeq, boolean corrupting, boolean forgetful,
-    Load load, boolean waitForAll, boolean autoTieBreaker, int failRecv, boolean split, int wakingNs, boolean watching,
-    boolean safe, boolean usualTimeouts) {
+public record SimPlan(long seed, int nodes, int steps, int firstSeq, boolean corrupting, boolean losesRingIds,
+    Load load, boolean waitForAll, boolean autoTieBreaker, int failRecv, boolean split, int timerSlackNs, boolean allCapabilities,
+    boolean safe, boolean defaultTimeouts) {
     /** Maximum timer lateness in nanoseconds. Without it, rings can interrupt each other in lockstep forever. */
-    private static final int WAKING_NS = 1_000_000;
+    private static final int TIMER_SLACK_NS = 1_000_000;
     private static final int[] FIRST_SEQS = {0, 0, 0, 0x7ffff000, 0xfffff000, -40};
 
     public static SimPlan of(final long seed) {
@@ -40,45 +40,45 @@ public record SimPlan(long seed, int nodes, int steps, int firstSeq, boolean cor
         final boolean tieBreaker = nodes % 2 == 0 && random.nextInt(3) == 0;
         return new SimPlan(seed, nodes, nodes > 8 ? 8 : 20, FIRST_SEQS[random.nextInt(FIRST_SEQS.length)],
             corrupting, random.nextInt(12) == 0, random.nextBoolean() ? Load.BIG : Load.SMALL, random.nextInt(5) == 0,
-            tieBreaker, random.nextInt(8) == 0 ? 60 : 2500, nodes > 1 && random.nextInt(3) == 0, WAKING_NS,
+            tieBreaker, random.nextInt(8) == 0 ? 60 : 2500, nodes > 1 && random.nextInt(3) == 0, TIMER_SLACK_NS,
             random.nextInt(4) > 0, random.nextBoolean());
     }
 
     /** Creates a plan with short timeouts that do not depend on the cluster size. */
     public SimPlan(final long seed, final int nodes, final int steps, final int firstSeq, final boolean corrupting,
-        final boolean forgetful, final Load load, final boolean waitForAll, final boolean autoTieBreaker,
-        final int failRecv, final boolean split, final int wakingNs, final boolean watching, final boolean safe) {
-        this(seed, nodes, steps, firstSeq, corrupting, forgetful, load, waitForAll, autoTieBreaker, failRecv, split,
-            wakingNs, watching, safe, false);
+        final boolean losesRingIds, final Load load, final boolean waitForAll, final boolean autoTieBreaker,
+        final int failRecv, final boolean split, final int timerSlackNs, final boolean allCapabilities, final boolean safe) {
+        this(seed, nodes, steps, firstSeq, corrupting, losesRingIds, load, waitForAll, autoTieBreaker, failRecv, split,
+            timerSlackNs, allCapabilities, safe, false);
     }
 
     /** Returns the same plan with a different initial sequence number. */
     SimPlan startingAt(final int otherSeq) {
-        return new SimPlan(seed, nodes, steps, otherSeq, corrupting, forgetful, load, waitForAll, autoTieBreaker,
-            failRecv, split, wakingNs, watching, safe);
+        return new SimPlan(seed, nodes, steps, otherSeq, corrupting, losesRingIds, load, waitForAll, autoTieBreaker,
+            failRecv, split, timerSlackNs, allCapabilities, safe);
     }
 
     /** Returns the same plan with a different workload, which results in a different run. */
-    SimPlan sending(final Load other) {
-        return new SimPlan(seed, nodes, steps, firstSeq, corrupting, forgetful, other, waitForAll, autoTieBreaker,
-            failRecv, split, wakingNs, watching, safe);
+    SimPlan withLoad(final Load other) {
+        return new SimPlan(seed, nodes, steps, firstSeq, corrupting, losesRingIds, other, waitForAll, autoTieBreaker,
+            failRecv, split, timerSlackNs, allCapabilities, safe);
     }
 
     /** Returns the same plan with timers that are never late. */
-    SimPlan inTime() {
-        return new SimPlan(seed, nodes, steps, firstSeq, corrupting, forgetful, load, waitForAll, autoTieBreaker,
-            failRecv, split, 0, watching, safe);
+    SimPlan withoutTimerSlack() {
+        return new SimPlan(seed, nodes, steps, firstSeq, corrupting, losesRingIds, load, waitForAll, autoTieBreaker,
+            failRecv, split, 0, allCapabilities, safe);
     }
 
     /** Returns the same plan with nodes that form rings by C corosync's rules. */
-    SimPlan unwatched() {
-        return new SimPlan(seed, nodes, steps, firstSeq, corrupting, forgetful, load, waitForAll, autoTieBreaker,
-            failRecv, split, wakingNs, false, safe);
+    SimPlan withCorosyncRules() {
+        return new SimPlan(seed, nodes, steps, firstSeq, corrupting, losesRingIds, load, waitForAll, autoTieBreaker,
+            failRecv, split, timerSlackNs, false, safe);
     }
 
     /** Returns the same plan with agreed delivery for all clients, which results in a different run. */
-    SimPlan agreed() {
-        return new SimPlan(seed, nodes, steps, firstSeq, corrupting, forgetful, load, waitForAll, autoTieBreaker,
-            failRecv, split, wakingNs, watching, false);
+    SimPlan withAgreedDelivery() {
+        return new SimPlan(seed, nodes, steps, firstSeq, corrupting, losesRingIds, load, waitForAll, autoTieBreaker,
+            failRecv, split, timerSlackNs, allCapabilities, false);
     }
 }

@@ -1,27 +1,27 @@
 package org.gatun.test.sim;
 
-import org.gatun.test.evs.Report;
+import org.gatun.test.evs.CheckReport;
 import org.gatun.test.evs.Trace;
 
 /**
  * The outcome of a simulation run.
  *
  * @param failure a description of the failure, or {@code null} if the run passed
- * @param meetingNs the time from the end of all faults until the last node installed the final ring; 0 if that ring
+ * @param convergenceNs the time from the end of all faults until the last node installed the final ring; 0 if that ring
  *     already existed or never formed
  * @param virtualNs the duration of the run on the cluster's clock
  * @param digest a hash of the content, time and receiver of every frame that arrived
  */
-public record SimResult(SimPlan plan, String failure, Report report, FaultCounts faults, Coverage coverage, Trace trace,
-    long meetingNs, long virtualNs, long digest) {
+public record SimResult(SimPlan plan, String failure, CheckReport report, FaultCounts faults, StateCoverage coverage, Trace trace,
+    long convergenceNs, long virtualNs, long digest) {
 
     /** Returns a copy whose failure includes the violations in the report. */
-    SimResult judged() {
+    SimResult withViolations() {
         final StringBuilder text = new StringBuilder(failure == null ? "" : failure + '\n');
         if (!report.violated().isEmpty()) {
             text.append(report.violated()).append('\n').append(report.broken());
         }
         return new SimResult(plan, text.isEmpty() ? null : text.toString().stripTrailing(), report, faults, coverage,
-            trace, meetingNs, virtualNs, digest);
+            trace, convergenceNs, virtualNs, digest);
     }
 }

@@ -3,16 +3,16 @@ package org.gatun.test.sim;
 import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;
-import org.gatun.test.evs.Report;
+import org.gatun.test.evs.CheckReport;
 
 /** The aggregated results of many simulation runs. Not thread-safe. */
 public final class SimSummary {
-    private final Report report = new Report();
+    private final CheckReport report = new CheckReport();
     private final FaultCounts faults = new FaultCounts();
-    private final Coverage coverage = new Coverage();
+    private final StateCoverage coverage = new StateCoverage();
     private final List<Long> failed = new ArrayList<>();
     /** Times from the end of all faults until the final ring, in milliseconds. */
-    private final Histogram meetings = new Histogram(3);
+    private final Histogram convergenceTimes = new Histogram(3);
     private final long startNs = System.nanoTime();
     private long runs;
     private long virtualNs;
@@ -20,7 +20,7 @@ public final class SimSummary {
     void add(final SimResult result) {
         runs++;
         virtualNs += result.virtualNs();
-        meetings.recordValue(result.meetingNs() / 1_000_000);
+        convergenceTimes.recordValue(result.convergenceNs() / 1_000_000);
         report.add(result.report());
         faults.add(result.faults());
         coverage.add(result.coverage());
@@ -38,11 +38,11 @@ public final class SimSummary {
         return runs;
     }
 
-    public Report report() {
+    public CheckReport report() {
         return report;
     }
 
-    public Coverage coverage() {
+    public StateCoverage coverage() {
         return coverage;
     }
 
@@ -53,8 +53,8 @@ public final class SimSummary {
     /**
      * Returns a percentile of the time from the end of all faults until all nodes were in one ring, in milliseconds.
      */
-    public long meetingMs(final double percentile) {
-        return meetings.getValueAtPercentile(percentile);
+    public long convergenceMs(final double percentile) {
+        return convergenceTimes.getValueAtPercentile(percentile);
     }
 
     /** Returns a one-line progress report. */
@@ -72,7 +72,7 @@ public final class SimSummary {
         final double seconds = seconds();
         return String.format("%s%s%sone ring after all faults: 50 %% within %d ms, 99 %% within %d, all within %d%n"
             + "faults injected: %d, %.0f a minute%n%d runs, %d failed%s, %.0f simulated seconds in %.1f s: %.0f a second%n",
-            report, coverage, faults, meetingMs(50), meetingMs(99), meetingMs(100), faults.total(),
+            report, coverage, faults, convergenceMs(50), convergenceMs(99), convergenceMs(100), faults.total(),
             faults.total() * 60 / seconds, runs, failed.size(), failed.isEmpty() ? "" : " " + failed, virtualNs / 1e9,
             seconds, virtualNs / 1e9 / seconds);
     }

@@ -18,7 +18,7 @@ import org.gatun.sim.SimWorld;
 import org.gatun.test.evs.Checker;
 import org.gatun.test.evs.ConfigurationId;
 import org.gatun.test.evs.Property;
-import org.gatun.test.evs.Report;
+import org.gatun.test.evs.CheckReport;
 import org.gatun.test.evs.Trace;
 
 /**
@@ -33,11 +33,11 @@ public final class Simulation implements SimNetwork.Receiver {
      * them until a node reports "failed to receive".
      */
     private static final int GAPS_MAX = 2;
-    private static final long CALM_MS = 1_000;
+    private static final long STABLE_MS = 1_000;
     /** Time to run after the faults end: one token timeout, so that a token lost earlier is detected. */
     private static final long AFTERMATH_MS = 1_000;
     /** Maximum number of frames in flight to one node. Further frames are lost. */
-    private static final int COMING_IN_MAX = 4_000;
+    private static final int INBOUND_FRAMES_MAX = 4_000;
     /** Limit of frames per run, far above what the largest cluster needs. Exceeding it indicates a livelock. */
     private static final int FRAMES_MAX = 3_000_000;
 
@@ -47,7 +47,7 @@ public final class Simulation implements SimNetwork.Receiver {
     private final SimWorld world = new SimWorld(nodes, MS);
     private final Trace trace = new Trace();
     private final FaultCounts faults = new FaultCounts();
-    private final Coverage coverage = new Coverage();
+    private final StateCoverage coverage = new StateCoverage();
     private final Set<ConfigurationId> installed = new HashSet<>();
     /** The member count of each installed ring, keyed by node and ring. */
     private final Map<String, Integer> sizes = new HashMap<>();
@@ -58,7 +58,7 @@ public final class Simulation implements SimNetwork.Receiver {
     private int frames;
     /** The last time at which any node installed a configuration. */
     private long installedNs;
-    private long meetingNs;
+    private long convergenceNs;
     /**
      * True if a node was in two rings with the same id, and not alone in both. Their messages then cannot be told
      * apart.
@@ -86,30 +86,30 @@ public final class Simulation implements SimNetwork.Receiver {
     }
 
     /** Runs a scripted scenario instead of random faults. An exception from the scenario becomes the run's failure. */
-    static SimResult run(final SimPlan plan, final SimObserver observer, final Consumer<Simulation> course) {
+    static SimResult run(final SimPlan plan, final SimObserver observer, final Consumer<Simulation> scenario) {
         final Simulation simulation = new Simulation(plan, observer);
         String broken = null;
         try {
-            course.accept(simulation);
+            scenario.accept(simulation);
         } catch (final RuntimeException | AssertionError e) {
             broken = Failures.describe(e);
         }
-        return simulation.judge(broken);
+        return simulation.checkTraces(broken);
     }
 
     private void play() {
         for (final SimNode node : nodes) {
-            node.wantToSend(random.nextInt(plan.load().messages()));
+            node.scheduleSends(random.nextInt(plan.load().messages()));
             node.start(false);
             run(random.nextInt(3) == 0 ? random.nextInt(1000) : 0);
         }
         run(random.nextInt(3000));
         for (int step = 0; step < plan.steps(); step++) {
-            chaos.strike();
-            nodes.forEach(node -> node.wantToSend(random.nextInt(plan.load().messages())));
+            chaos.injectRandomFault();
+            nodes.forEach(node -> node.scheduleSends(random.nextInt(plan.load().messages())));
             run(1 + (random.nextBoolean() ? random.nextInt(60) : random.nextInt(2500)));
         }
-        chaos.end();
+        chaos.clearAllFaults();
         long healedNs = nowNs();
         run(AFTERMATH_MS);
         if (plan.corrupting()) {
@@ -119,13 +119,13 @@ public final class Simulation implements SimNetwork.Receiver {
             chaos.restartOne();
             await("one ring", () -> isOneRing(nodes));
             nodes.forEach(SimNode::replaceClients);
-            nodes.forEach(node -> node.wantToSend(random.nextInt(plan.load().messages())));
+            nodes.forEach(node -> node.scheduleSends(random.nextInt(plan.load().messages())));
         }
         awaitRings(List.of(nodes));
-        meetingNs = Math.max(0, installedNs - healedNs);
+        convergenceNs = Math.max(0, installedNs - healedNs);
         if (plan.split()) {
             final List<List<SimNode>> sides = chaos.split();
-            nodes.forEach(node -> node.wantToSend(random.nextInt(plan.load().messages())));
+            nodes.forEach(node -> node.scheduleSends(random.nextInt(plan.load().messages())));
             awaitRings(sides);
             chaos.heal();
             awaitRings(List.of(nodes));
@@ -139,10 +139,10 @@ public final class Simulation implements SimNetwork.Receiver {
     void awaitRings(final List<List<SimNode>> sides) {
         final BooleanSupplier rings = () -> sides.stream().allMatch(Simulation::isOneRing);
         await(sides.size() == 1 ? "one ring" : "a ring on each side", rings);
-        await("quorum as the votes say", () -> sides.stream().allMatch(this::isQuorumRight));
+        await("quorum as the votes say", () -> sides.stream().allMatch(this::isQuorumCorrect));
         await("all messages", () -> sides.stream().flatMap(List::stream).allMatch(SimNode::clientsAreDone));
-        run(CALM_MS);
-        if (!rings.getAsBoolean() || !sides.stream().allMatch(this::isQuorumRight)) {
+        run(STABLE_MS);
+        if (!rings.getAsBoolean() || !sides.stream().allMatch(this::isQuorumCorrect)) {
             throw new AssertionError("the ring does not last" + states());
         }
     }
@@ -151,7 +151,7 @@ public final class Simulation implements SimNetwork.Receiver {
      * Returns true if a partition's quorum state matches its votes. wait_for_all no longer applies, because all nodes
      * have been in one ring. A tie goes to the side with the lowest node id.
      */
-    private boolean isQuorumRight(final List<SimNode> side) {
+    private boolean isQuorumCorrect(final List<SimNode> side) {
         final int votes = 2 * side.size();
         final boolean quorate = votes > nodes.size() || votes == nodes.size()
             && plan.autoTieBreaker() && side.getFirst().id == 1;
@@ -159,15 +159,15 @@ public final class Simulation implements SimNetwork.Receiver {
             && node.quorumMembers.length == side.size());
     }
 
-    private SimResult judge(final String broken) {
-        final Report report = new Report();
+    private SimResult checkTraces(final String broken) {
+        final CheckReport report = new CheckReport();
         if (broken == null) {
             nodes.forEach(SimNode::settled);
         }
         if (!plan.corrupting()) {
-            if (!plan.forgetful()) {
+            if (!plan.losesRingIds()) {
                 report.add(Checker.checkRing(trace));
-                if (nodes.stream().anyMatch(node -> node.disk.hasBegunLower())) {
+                if (nodes.stream().anyMatch(node -> node.disk.hasRegressed())) {
                     report.waive(Property.RINGS_GROW);
                 }
             }
@@ -176,7 +176,7 @@ public final class Simulation implements SimNetwork.Receiver {
             }
         }
         nodes.stream().filter(SimNode::isUp).forEach(SimNode::end);
-        return new SimResult(plan, broken, report, faults, coverage, trace, meetingNs, nowNs(), digest).judged();
+        return new SimResult(plan, broken, report, faults, coverage, trace, convergenceNs, nowNs(), digest).withViolations();
     }
 
     static boolean isOneRing(final List<SimNode> side) {
@@ -186,11 +186,11 @@ public final class Simulation implements SimNetwork.Receiver {
                 || node.engine.recorder.members().length != side.size()) {
                 return false;
             }
-            final ConfigurationId its = node.engine.recorder.current();
-            if (ring != null && !ring.equals(its)) {
+            final ConfigurationId current = node.engine.recorder.current();
+            if (ring != null && !ring.equals(current)) {
                 return false;
             }
-            ring = its;
+            ring = current;
         }
         return true;
     }
@@ -222,14 +222,14 @@ public final class Simulation implements SimNetwork.Receiver {
         }
     }
 
-    private void arrive(final SimNode node, final int life, final byte[] frame) {
-        node.comingIn--;
-        if (!node.isUp() || node.life != life) {
+    private void arrive(final SimNode node, final int incarnation, final byte[] frame) {
+        node.inboundFrames--;
+        if (!node.isUp() || node.incarnation != incarnation) {
             return;
         }
         final long nowNs = world.nowNs();
         if (node.slowNs > 0 && !node.paused && node.busyUntilNs > nowNs) {
-            send(node, life, node.busyUntilNs, frame);
+            send(node, incarnation, node.busyUntilNs, frame);
             return;
         }
         if (++frames > FRAMES_MAX) {
@@ -242,20 +242,20 @@ public final class Simulation implements SimNetwork.Receiver {
         node.receive(frame);
     }
 
-    private void send(final SimNode to, final int life, final long atNs, final byte[] frame) {
-        to.comingIn++;
-        world.at(atNs, () -> arrive(to, life, frame));
+    private void send(final SimNode to, final int incarnation, final long atNs, final byte[] frame) {
+        to.inboundFrames++;
+        world.at(atNs, () -> arrive(to, incarnation, frame));
     }
 
     @Override
     public void schedule(final int from, final int to, final long atNs, final byte[] frame) {
         observer.sent(nowNs(), from, to, frame, atNs);
-        send(node(to), node(to).life, atNs, frame);
+        send(node(to), node(to).incarnation, atNs, frame);
     }
 
     @Override
-    public boolean hasRoom(final int to) {
-        return node(to).comingIn < COMING_IN_MAX;
+    public boolean hasCapacity(final int to) {
+        return node(to).inboundFrames < INBOUND_FRAMES_MAX;
     }
 
     @Override
@@ -293,7 +293,7 @@ public final class Simulation implements SimNetwork.Receiver {
         return observer;
     }
 
-    Coverage coverage() {
+    StateCoverage coverage() {
         return coverage;
     }
 
@@ -304,11 +304,11 @@ public final class Simulation implements SimNetwork.Receiver {
     void installed(final SimNode node, final ConfigurationId configuration, final int[] members) {
         observer.installed(nowNs(), node.id, configuration, members);
         installedNs = nowNs();
-        if (plan.forgetful() && !configuration.transitional()) {
+        if (plan.losesRingIds() && !configuration.transitional()) {
             final Integer before = sizes.put(node.id + " " + configuration, members.length);
             ringsMixed |= before != null && before + members.length > 2;
         }
-        if (configuration.transitional() || members.length == 1 || plan.corrupting() || plan.forgetful()
+        if (configuration.transitional() || members.length == 1 || plan.corrupting() || plan.losesRingIds()
             || !installed.add(configuration)) {
             return;
         }
@@ -317,7 +317,7 @@ public final class Simulation implements SimNetwork.Receiver {
         for (final int member : members) {
             final SimNode other = node(member);
             if (other != node && other.isUp() && other.engine.ring.ringId().equals(ring)
-                && !other.engine.recorder.knowsReceived(ring, recovered)) {
+                && !other.engine.recorder.isCoveredByAru(ring, recovered)) {
                 throw new AssertionError("node " + node.id + " installs " + configuration + " before node " + member
                     + " knows that all are ready");
             }

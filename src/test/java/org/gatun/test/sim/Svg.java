@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** A minimal SVG builder. Later shapes are drawn on top of earlier ones. Not thread-safe. */
 final class Svg {
-    private static final double LETTER = 5.6;
+    private static final double CHAR_WIDTH = 5.6;
     private static final String STYLE = """
         text { font: 10px 'DejaVu Sans', Verdana, sans-serif; fill: #212121 }
         .title { font-size: 15px; font-weight: bold }
@@ -49,7 +49,7 @@ final class Svg {
     /** Draws one line of text in a box. A {@code width} of 0 fits the box to the text. */
     void box(final double x, final double y, final String text, final String style, final double width) {
         add("<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"12.5\" rx=\"3\" class=\"%s\"/>", x, y, width > 0
-            ? width : text.length() * LETTER + 8, style);
+            ? width : text.length() * CHAR_WIDTH + 8, style);
         text(x + 4, y + 9.5, "boxed", text);
     }
 
@@ -83,7 +83,7 @@ final class Svg {
         add("<path d=\"M%.1f %.1f l6 6 m0 -6 l-6 6\" stroke=\"#d32f2f\" stroke-width=\"1.6\"/>", x2 - 3, y2 - 3);
     }
 
-    void ring(final double x, final double y, final double radius) {
+    void circle(final double x, final double y, final double radius) {
         add("<circle cx=\"%.1f\" cy=\"%.1f\" r=\"%.1f\" fill=\"none\" stroke=\"#d500f9\" stroke-width=\"3\"/>", x, y,
             radius);
     }

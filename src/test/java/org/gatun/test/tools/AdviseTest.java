@@ -27,7 +27,7 @@ class AdviseTest {
     }
 
     @Test
-    void shouldProposeWhatEnginesTake() {
+    void shouldProposeTimeoutsThatBothEnginesAccept() {
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 97).start()) {
             for (final Engine engine : cluster.engines()) {
                 final String output = advise(engine);

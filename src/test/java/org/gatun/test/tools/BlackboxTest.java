@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BlackboxTest {
     private static final String RECORD = "(emerg|alert|crit|error|warning|notice|info|debug|trace) +\\w{3} \\d\\d .*";
-    private static final Duration END = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static Path state(final Engine engine) {
         return engine.configuration().resolveSibling("state");
@@ -36,7 +36,7 @@ class BlackboxTest {
     }
 
     private static String gatunTool() {
-        return Twins.prefix(Twins.Kind.GATUN) + "blackbox";
+        return ToolRunner.prefix(ToolRunner.Kind.GATUN) + "blackbox";
     }
 
     @Test
@@ -61,7 +61,7 @@ class BlackboxTest {
 
     /** The corosync-blackbox script reads the distribution's state directory. */
     @Test
-    void shouldServeTheCScript() {
+    void shouldWorkWithCorosyncBlackboxScript() {
         Requirement.require(Requirement.QB_BLACKBOX);
         try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 92).start()) {
             final Engine engine = cluster.engine(1);
@@ -76,11 +76,11 @@ class BlackboxTest {
     }
 
     @Test
-    void shouldLeaveTheBlackBoxWhenItIsAborted() {
+    void shouldWriteBlackboxOnAbort() {
         try (Cluster cluster = new Cluster(new Mix("CG"), ClusterSettings.QUICK, 93).start()) {
             for (final Engine engine : cluster.engines()) {
                 engine.host().run("kill", "-ABRT", Long.toString(engine.pid())).orThrow();
-                Await.until("end of " + engine, END, () -> engine.isRunning() ? Optional.of("runs") : Optional.empty(),
+                Await.until("end of " + engine, TIMEOUT, () -> engine.isRunning() ? Optional.of("runs") : Optional.empty(),
                     cluster::diagnosis);
                 assertEquals(134, engine.exitStatus());
                 engine.kill();
@@ -92,20 +92,20 @@ class BlackboxTest {
     }
 
     @Test
-    void shouldLeaveWhatTheVmRecorded() {
+    void shouldDumpJfrRecordingWithBlackbox() {
         try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 95)) {
             final Engine engine = cluster.engine(1);
             engine.editConfiguration(text -> text + "gatun {\n    flight_recorder: on\n}\n");
             cluster.start();
             engine.run(gatunTool()).orThrow();
-            Await.until("a recording", END,
+            Await.until("a recording", TIMEOUT,
                 () -> engine.host().run("sh", "-c", "head -c 3 \"$0\"/fdata-*.jfr", state(engine).toString())
                 .output().equals("FLR") ? Optional.empty() : Optional.of("none"), cluster::diagnosis);
         }
     }
 
     @Test
-    void shouldHaveNoneWhereItIsOff() {
+    void shouldFailToDumpWhenBlackboxIsOff() {
         try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 94)) {
             final Engine engine = cluster.engine(1);
             engine.editConfiguration(text -> text.replace("logging {", "logging {\n    blackbox: off"));

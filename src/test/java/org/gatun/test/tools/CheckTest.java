@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CheckTest {
-    private static final Pattern IN_FORCE = Pattern.compile("effective values: (.*)");
+    private static final Pattern EFFECTIVE = Pattern.compile("effective values: (.*)");
 
     /** Runs {@code gatun check} on a node with the configuration files of both nodes, its own first. */
     private static Commands.Result check(final Cluster cluster, final Engine engine) {
@@ -40,7 +40,7 @@ class CheckTest {
     }
 
     @Test
-    void shouldSayWhatAReloadDoes() throws IOException {
+    void shouldPredictEffectOfReload() throws IOException {
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4),
             96)) {
             writeKey(cluster, "a");
@@ -60,7 +60,7 @@ class CheckTest {
             }
             final String expected = check(cluster, cluster.engine(1)).output();
             cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
-            assertInForce(cluster, expected);
+            assertEffective(cluster, expected);
             writeKey(cluster, "b");
             for (final Engine engine : cluster.engines()) {
                 final Commands.Result result = check(cluster, engine);
@@ -73,8 +73,8 @@ class CheckTest {
     }
 
     /** Asserts that each predicted timer change took effect on both nodes. A C node keeps its old link timers. */
-    private static void assertInForce(final Cluster cluster, final String expected) {
-        final Matcher matcher = IN_FORCE.matcher(expected);
+    private static void assertEffective(final Cluster cluster, final String expected) {
+        final Matcher matcher = EFFECTIVE.matcher(expected);
         assertTrue(matcher.find(), expected);
         for (final String change : matcher.group(1).split(", ")) {
             final String[] words = change.split(" ");

@@ -33,7 +33,7 @@ class ExplainTest {
      */
     private static final int PAGE = 4096;
     private static final int TORN = 100;
-    private static final String WHOLE_BEHIND_TORN =
+    private static final String COMPLETE_AFTER_TORN =
         "(?s).*\n\\{\"time\"[^\n]*[^}]\n(\\{\"time\"[^\n]*}\n)+";
     private static final String CHANGE = "A new membership (";
 
@@ -43,14 +43,14 @@ class ExplainTest {
             for (final Engine engine : cluster.engines()) {
                 final String line =
                     engine.log().stream().filter(text -> text.contains(CHANGE)).findFirst().orElseThrow();
-                final String told = engine.run(Layout.gatun().toString(), "explain", line).orThrow().output();
-                assertTrue(told.startsWith("membership-changed: "), told);
+                final String output = engine.run(Layout.gatun().toString(), "explain", line).orThrow().output();
+                assertTrue(output.startsWith("membership-changed: "), output);
             }
         }
     }
 
     @Test
-    void shouldBeginALogInJsonWithAReload() {
+    void shouldStartJsonLogOnReload() {
         try (Cluster cluster = new Cluster(new Mix("GG"), ClusterSettings.QUICK, 99).start()) {
             final Engine engine = cluster.engine(1);
             final Path json = engine.configuration().resolveSibling("log.json");
@@ -66,7 +66,7 @@ class ExplainTest {
     }
 
     @Test
-    void shouldLoseOnlyTheLineThatFoundTheDiskFull() throws IOException {
+    void shouldLoseOnlyOneLineWhenDiskIsFull() throws IOException {
         try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 105);
             SmallDisk disk = new SmallDisk(cluster.engine(1).configuration().resolveSibling("json"), 16)) {
             final Engine engine = cluster.engine(1);
@@ -74,14 +74,14 @@ class ExplainTest {
             engine.editConfiguration(text -> text + "gatun {\n    json_log: " + json + "\n}\n");
             cluster.start();
             disk.fill();
-            final long room = PAGE - Files.size(json) % PAGE;
-            Files.writeString(json, " ".repeat((int)Math.max(0, room - TORN - 1)) + '\n', StandardOpenOption.APPEND);
+            final long freeBytes = PAGE - Files.size(json) % PAGE;
+            Files.writeString(json, " ".repeat((int)Math.max(0, freeBytes - TORN - 1)) + '\n', StandardOpenOption.APPEND);
             engine.run("corosync-cfgtool", "-R").orThrow();
             disk.empty();
             engine.run("corosync-cfgtool", "-R").orThrow();
             Await.until("a whole line behind a torn one", Duration.ofSeconds(20), () -> {
                 final String text = engine.run("cat", json.toString()).output();
-                return text.matches(WHOLE_BEHIND_TORN) ? Optional.empty() : Optional.of(text);
+                return text.matches(COMPLETE_AFTER_TORN) ? Optional.empty() : Optional.of(text);
             }, cluster::diagnosis);
         }
     }

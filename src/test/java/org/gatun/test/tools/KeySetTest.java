@@ -42,7 +42,7 @@ class KeySetTest {
         Pattern.compile("\\| `([^`]+)` \\| after a reload \\| (absent|present) \\| (absent|present) \\| .*");
     private static final long PAUSE_NS = 1_500_000_000L;
     /** Matches counters and keys with node-specific values. */
-    private static final String OWN =
+    private static final String NODE_SPECIFIC =
         "(stats\\..*|runtime\\.services\\..*[rt]x|runtime\\.members\\..*\\.join_count|nodelist\\.local_node_pos"
         + "|runtime\\.votequorum\\.this_node_id|system\\.state_dir|totem\\.interface\\.\\d\\.bindnetaddr) \\(.*";
     /** Matches the keys that only Gatun has. */
@@ -60,7 +60,7 @@ class KeySetTest {
                     .replaceFirst("(ipcs\\.service\\d+)\\.\\d+\\.0x\\p{XDigit}+", "$1.PID.CLIENT")
                     .replace("knet.node" + engine.nodeId() + ".", "knet.nodeOWN.")
                     .replace("knet.node" + peer + ".", "knet.nodePEER.");
-                keys.put(key, key.matches(OWN) ? "" : line.replaceFirst(".*? = ", " = "));
+                keys.put(key, key.matches(NODE_SPECIFIC) ? "" : line.replaceFirst(".*? = ", " = "));
             });
         }
         final List<String> lines = new ArrayList<>();
@@ -76,19 +76,19 @@ class KeySetTest {
     private static Set<String> differences(final String c, final String gatun) {
         final Set<String> differences = new TreeSet<>();
         c.lines().filter(line -> gatun.lines().noneMatch(line::equals))
-            .forEach(line -> differences.add("corosync: " + plain(line)));
+            .forEach(line -> differences.add("corosync: " + normalize(line)));
         gatun.lines().filter(line -> c.lines().noneMatch(line::equals))
-            .forEach(line -> differences.add("gatun: " + plain(line)));
+            .forEach(line -> differences.add("gatun: " + normalize(line)));
         return differences;
     }
 
-    private static String plain(final String line) {
-        return line.matches(OWN) ? line.replaceFirst(" \\(.*", "").replaceAll("\\.\\d+\\.", ".N.") : line;
+    private static String normalize(final String line) {
+        return line.matches(NODE_SPECIFIC) ? line.replaceFirst(" \\(.*", "").replaceAll("\\.\\d+\\.", ".N.") : line;
     }
 
     /**
      * Asserts that the keys differ as expected. Ignores schedmiss keys, which exist only after a scheduling pause; see
-     * {@link #shouldTellPauses}.
+     * {@link #shouldReportSchedulingPausesLikeCorosync}.
      */
     private static void assertDifferences(final Set<String> expected, final String what, final Cluster cluster) {
         final Set<String> differences = differences(keys(cluster.engine(1), 2), keys(cluster.engine(2), 1));
@@ -136,7 +136,7 @@ class KeySetTest {
     }
 
     @Test
-    void shouldTellPauses() {
+    void shouldReportSchedulingPausesLikeCorosync() {
         try (Cluster c = new Cluster(new Mix("C"), ClusterSettings.QUICK, 82).start();
             Cluster gatun = new Cluster(new Mix("G"), ClusterSettings.QUICK, 83).start()) {
             final List<String> keys = new ArrayList<>();

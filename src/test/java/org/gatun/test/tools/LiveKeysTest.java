@@ -21,7 +21,7 @@ import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.Tools;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.gatun.test.hosts.LinkFaults;
 import org.junit.jupiter.api.Tag;
@@ -72,13 +72,13 @@ class LiveKeysTest {
         "stats\\.(srp\\.(?!token_hold_cancel_tx).*_(rx|tx|entered)|knet\\.(?!.*pmtu).*_(packets|bytes|count)|ipcs\\.global\\.closed)";
 
     private final Map<Integer, Map<String, String>> last = new HashMap<>();
-    private final Map<Integer, Set<String>> moved = new HashMap<>();
+    private final Map<Integer, Set<String>> changedKeys = new HashMap<>();
 
     /**
      * Reads all keys and records those that changed since the last sample. Node and client ids in the names are
      * replaced by their roles.
      */
-    private void look(final Engine engine) {
+    private void sample(final Engine engine) {
         final Map<String, String> now = new HashMap<>();
         for (final String[] command : new String[][] {{"corosync-cmapctl"}, {"corosync-cmapctl", "-m", "stats"}}) {
             engine.run(command).orThrow().output().lines().filter(line -> line.contains(" = "))
@@ -86,31 +86,31 @@ class LiveKeysTest {
         }
         final Map<String, String> before = last.put(engine.nodeId(), now);
         if (before != null) {
-            final Set<String> keys = moved.computeIfAbsent(engine.nodeId(), id -> new TreeSet<>());
+            final Set<String> keys = changedKeys.computeIfAbsent(engine.nodeId(), id -> new TreeSet<>());
             now.forEach((key, value) -> {
                 if (before.containsKey(key) && !before.get(key).equals(value)) {
-                    keys.add(plain(key, engine.nodeId()));
+                    keys.add(normalize(key, engine.nodeId()));
                 }
             });
         }
     }
 
-    private static String plain(final String key, final int ownId) {
+    private static String normalize(final String key, final int ownId) {
         return key.replaceFirst("(ipcs\\.service\\d+)\\.\\d+\\.0x\\p{XDigit}+", "$1.CLIENT")
             .replace("node" + ownId + ".", "nodeOWN.")
             .replace("node" + OTHER + ".", "nodeOTHER.").replaceFirst("node\\d+\\.", "nodePEER.")
             .replace("members." + OTHER + ".", "members.OTHER.");
     }
 
-    private void look(final Cluster cluster) {
-        look(cluster.engine(1));
-        look(cluster.engine(2));
+    private void sample(final Cluster cluster) {
+        sample(cluster.engine(1));
+        sample(cluster.engine(2));
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @ValueSource(strings = {"CGC", "GCG"})
-    void shouldMoveWhenThatHappens(final String mix) {
+    void shouldUpdateKeysWhenEventsOccur(final String mix) {
         final ClusterSettings settings = ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS)
             .with(ClusterSettings.crypto("openssl", "aes256", "sha256"))
             .with(List.of("knet_compression_model: zlib", "knet_compression_threshold: 200"));
@@ -123,21 +123,21 @@ class LiveKeysTest {
                 + "poll_period: 500\n}\nload_15min {\nmax: 1000\npoll_period: 500\n}\n}\n}\n"));
             cluster.start();
             try (RecorderGroup group = new RecorderGroup(cluster, "live").join(List.of(1, 2))) {
-                look(cluster);
+                sample(cluster);
                 load(group, 1);
-                look(cluster);
+                sample(cluster);
                 cluster.network().setFaults(faults -> faults.withLoss(0.05));
                 load(group, 2);
                 cluster.network().setFaults(faults -> LinkFaults.NONE);
-                look(cluster);
+                sample(cluster);
                 backlog(cluster, group);
-                look(cluster);
+                sample(cluster);
                 changes(cluster);
             }
             assertEquals(cleared(cluster, 1), cleared(cluster, 2));
             for (final int id : List.of(1, 2)) {
                 final Set<String> missing = live();
-                missing.removeAll(moved.get(id));
+                missing.removeAll(changedKeys.get(id));
                 assertEquals(Set.of(), missing, () -> "did not move on " + cluster.engine(id));
             }
         }
@@ -167,7 +167,7 @@ class LiveKeysTest {
                 () -> engine.run("corosync-cmapctl", "-m", "stats", "stats.ipcs.service2.").orThrow()
                 .output().lines().anyMatch(line -> line.contains(".queueing ") && line.endsWith("= 1"))
                 ? Optional.empty() : Optional.of("none"), cluster::diagnosis);
-            look(cluster);
+            sample(cluster);
             group.recorder(id).resume();
             group.awaitSent(List.of(3 - id), 3, STEP);
         }
@@ -175,43 +175,43 @@ class LiveKeysTest {
 
     private void changes(final Cluster cluster) {
         cluster.engine(OTHER).pause();
-        lookAt(cluster, List.of(1, 2));
+        sampleInRing(cluster, List.of(1, 2));
         cluster.engine(OTHER).resume();
-        lookAt(cluster, List.of(1, 2, OTHER));
+        sampleInRing(cluster, List.of(1, 2, OTHER));
         cluster.engine(OTHER).kill();
-        lookAt(cluster, List.of(1, 2));
+        sampleInRing(cluster, List.of(1, 2));
         cluster.engine(OTHER).start();
-        lookAt(cluster, List.of(1, 2, OTHER));
+        sampleInRing(cluster, List.of(1, 2, OTHER));
         cluster.network().partition(List.of(List.of(1), List.of(2), List.of(OTHER)));
         for (final int id : List.of(1, 2)) {
             // The token may be lost before the links are.
-            final Tools tools = new Tools(cluster.engine(id));
+            final CorosyncTools tools = new CorosyncTools(cluster.engine(id));
             Await.until("node " + id + " alone", STEP,
                 () -> cluster.status(id).filter(status -> status.members().size() == 1).isPresent()
                 && tools.counter("stats.knet.node" + (OTHER - id) + ".link0.connected") == 0
                 && tools.counter("stats.knet.node" + OTHER + ".link1.connected") == 0
                 ? Optional.empty() : Optional.of("not yet"), cluster::diagnosis);
         }
-        look(cluster);
+        sample(cluster);
         cluster.network().heal();
-        lookAt(cluster, List.of(1, 2, OTHER));
+        sampleInRing(cluster, List.of(1, 2, OTHER));
         cluster.engines().forEach(engine -> engine.editConfiguration(text -> text
             .replace("    token: 1000", "    config_version: 2\n    token: 1500")));
         cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
-        look(cluster);
+        sample(cluster);
         // A C engine computes the link timers from the token timeout before the reload, so reload twice.
         cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
         Await.until("the same timers of links", STEP, () -> {
-            look(cluster);
+            sample(cluster);
             return timers(1).equals(timers(2)) && timers(1).contains("knet_ping_timeout=750") ? Optional.empty()
                 : Optional.of(timers(1) + "\n" + timers(2));
         }, cluster::diagnosis);
     }
 
     /** Waits for a ring of the given nodes, then samples the keys. */
-    private void lookAt(final Cluster cluster, final List<Integer> nodeIds) {
+    private void sampleInRing(final Cluster cluster, final List<Integer> nodeIds) {
         cluster.awaitRing(nodeIds, STEP);
-        look(cluster);
+        sample(cluster);
     }
 
     /** Clears each statistics group and returns the counters that decreased. Gauges are excluded. */
@@ -222,18 +222,18 @@ class LiveKeysTest {
         // Clearing knet statistics in C corosync also clears those of the ring, so compare by prefix.
         final Map<String, String> prefixes = Map.of("totem", "stats.srp.", "knet", "stats.knet.", "ipc", "stats.ipcs.");
         for (final String what : List.of("totem", "knet", "ipc")) {
-            look(engine);
+            sample(engine);
             final Map<String, String> before = last.get(id);
             engine.run("corosync-cmapctl", "-C", what).orThrow();
-            look(engine);
-            final Set<String> less = new TreeSet<>();
+            sample(engine);
+            final Set<String> decreased = new TreeSet<>();
             last.get(id).forEach((key, value) -> {
-                if (key.startsWith(prefixes.get(what)) && key.matches(COUNTER) && live.contains(plain(key, id))
+                if (key.startsWith(prefixes.get(what)) && key.matches(COUNTER) && live.contains(normalize(key, id))
                     && new BigInteger(value).compareTo(new BigInteger(before.getOrDefault(key, "0"))) < 0) {
-                    less.add(plain(key, id));
+                    decreased.add(normalize(key, id));
                 }
             });
-            all.put(what, less);
+            all.put(what, decreased);
         }
         assertTrue(all.get("totem").contains("stats.srp.mcast_tx")
             && all.get("knet").contains("stats.knet.handle.tx_crypt_packets"), all::toString);

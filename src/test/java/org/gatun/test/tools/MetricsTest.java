@@ -29,18 +29,18 @@ import org.junit.jupiter.api.Timeout;
 class MetricsTest {
     private static final Duration STEP = Duration.ofSeconds(20);
     /** Matches the history keys, which are for {@code gatun why} and are not metrics. */
-    private static final String OTHERS = "stats\\.engine\\.history\\..*";
+    private static final String NON_METRIC_KEYS = "stats\\.engine\\.history\\..*";
     private static final Pattern ROW = Pattern.compile("\\| (?:`([^`]+)`)? \\| [^|]* \\| (?:`([^`]+)`)? \\| .*");
 
     private static Set<String> keys(final Engine engine) {
         final Set<String> keys = new TreeSet<>();
         engine.run("corosync-cmapctl", "-m", "stats").orThrow().output().lines()
             .map(line -> line.replaceFirst(" .*", ""))
-            .filter(key -> !key.matches(OTHERS)).forEach(keys::add);
+            .filter(key -> !key.matches(NON_METRIC_KEYS)).forEach(keys::add);
         return keys;
     }
 
-    private static void awaitUp(final MetricsPage page, final Engine engine, final int up, final Cluster cluster) {
+    private static void awaitUp(final MetricsServerFixture page, final Engine engine, final int up, final Cluster cluster) {
         Await.until("corosync_up " + up + " beside " + engine, STEP, () -> {
             final String text = page.text("/metrics");
             return text.contains("\ncorosync_up " + up + ".0\n") ? Optional.empty() : Optional.of(text);
@@ -48,7 +48,7 @@ class MetricsTest {
     }
 
     /** Asserts that two responses are identical, which shows caching: each query to the engine changes its counters. */
-    private static void shouldNotAskTheEngineForEachRequest(final MetricsPage page, final Cluster cluster) {
+    private static void assertResponsesAreCached(final MetricsServerFixture page, final Cluster cluster) {
         Await.until("two answers from one reading", STEP, () -> {
             final String text = page.text("/metrics");
             return text.equals(page.text("/metrics")) ? Optional.empty() : Optional.of(text);
@@ -56,7 +56,7 @@ class MetricsTest {
     }
 
     @Test
-    void shouldTellAllFiguresOfBothEngines() {
+    void shouldExportAllStatisticsOfBothEngines() {
         Requirement.require(Requirement.PROMETHEUS);
         final Set<String> described = new TreeSet<>();
         final Set<String> metrics = new TreeSet<>();
@@ -69,9 +69,9 @@ class MetricsTest {
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS),
             101).start()) {
             for (final Engine engine : cluster.engines()) {
-                try (MetricsPage page = new MetricsPage(engine)) {
+                try (MetricsServerFixture page = new MetricsServerFixture(engine)) {
                     awaitUp(page, engine, 1, cluster);
-                    shouldNotAskTheEngineForEachRequest(page, cluster);
+                    assertResponsesAreCached(page, cluster);
                     engine.pause();
                     awaitUp(page, engine, 0, cluster);
                     engine.resume();

@@ -17,7 +17,7 @@ import org.gatun.test.hosts.Layout;
  * system bus and syslog. Not thread-safe.
  */
 final class NotifyRecipient implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String SIGNAL = "signal ";
     private static final String COMMUNITY = "ring watch";
     private static final String BUS = """
@@ -39,7 +39,7 @@ final class NotifyRecipient implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
     private final Path seen;
 
-    NotifyRecipient(final Engine engine, final Twins.Kind kind) {
+    NotifyRecipient(final Engine engine, final ToolRunner.Kind kind) {
         receiver = new TrapReceiver(engine.host());
         final Path directory = Layout.work("bus-" + ProcessHandle.current().pid() + "-" + engine.nodeId() + "-"
             + engine.kind() + "-" + kind);
@@ -58,9 +58,9 @@ final class NotifyRecipient implements AutoCloseable {
             await("the monitor", () -> lines().stream().anyMatch(line -> line.contains("member=Name")));
             final List<String> notifier =
                 new ArrayList<>(List.of("env", "DBUS_SYSTEM_BUS_ADDRESS=unix:path=" + socket));
-            notifier.addAll(Twins.Running.command(kind, "notifyd", "-f", "-n", "-l", "-s", "-d", "-m",
+            notifier.addAll(ToolRunner.ToolProcess.command(kind, "notifyd", "-f", "-n", "-l", "-s", "-d", "-m",
                 receiver.manager(), "-c", COMMUNITY));
-            start(engine, directory, log.with(notifier));
+            start(engine, directory, log.wrap(notifier));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -76,7 +76,7 @@ final class NotifyRecipient implements AutoCloseable {
     }
 
     private void await(final String what, final Condition condition) {
-        Await.until(what, PATIENCE, () -> {
+        Await.until(what, TIMEOUT, () -> {
             try {
                 return condition.holds() ? Optional.empty() : Optional.of("not there");
             } catch (final IOException e) {

@@ -13,7 +13,7 @@ import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Tools;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.gatun.test.hosts.Requirement;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +34,7 @@ class NotifyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"GC", "CG"})
-    void shouldTellTheSameAsTheCProgram(final String mix) {
+    void shouldPrintSameEventsAsCProgram(final String mix) {
         Requirement.require(Requirement.C_NOTIFYD);
         try (Cluster cluster = new Cluster(new Mix(mix), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS),
             61).start()) {
@@ -42,29 +42,29 @@ class NotifyTest {
             // The ring forms with one link. A link that came up later might be reported by one notifier before the
             // other has started.
             Await.until("both links", Cluster.FORMATION, () -> linkDown(engine), cluster::diagnosis);
-            try (Twins.Running c = new Twins.Running(engine, Twins.Kind.C, "notifyd", "-f", "-o", "-n");
-                Twins.Running gatun = new Twins.Running(engine, Twins.Kind.GATUN, "notifyd", "-f", "-o", "-n")) {
-                for (final Twins.Running notifier : List.of(c, gatun)) {
+            try (ToolRunner.ToolProcess c = new ToolRunner.ToolProcess(engine, ToolRunner.Kind.C, "notifyd", "-f", "-o", "-n");
+                ToolRunner.ToolProcess gatun = new ToolRunner.ToolProcess(engine, ToolRunner.Kind.GATUN, "notifyd", "-f", "-o", "-n")) {
+                for (final ToolRunner.ToolProcess notifier : List.of(c, gatun)) {
                     notifier.awaitMatch("\\[notice\\] .*\\[1\\] is now quorate");
                 }
                 assertEquals(0, engine.run("corosync-cpgtool").status());
-                for (final Twins.Running notifier : List.of(c, gatun)) {
+                for (final ToolRunner.ToolProcess notifier : List.of(c, gatun)) {
                     notifier.awaitMatch("\\[notice\\] .*\\.corosync-cpgtoo is now disconnected from corosync");
                 }
                 cluster.engine(2).kill();
-                for (final Twins.Running notifier : List.of(c, gatun)) {
+                for (final ToolRunner.ToolProcess notifier : List.of(c, gatun)) {
                     notifier.awaitMatch("\\[notice\\] .*\\[1\\] has lost quorum",
                         "\\[notice\\] .*\\[1\\] link 0 to node 2 is now disconnected",
                         "\\[notice\\] .*\\[1\\] link 1 to node 2 is now disconnected");
                 }
                 cluster.engine(2).start();
                 cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
-                for (final Twins.Running notifier : List.of(c, gatun)) {
+                for (final ToolRunner.ToolProcess notifier : List.of(c, gatun)) {
                     notifier.awaitMatch("\\[notice\\] .*\\[1\\] link 0 to node 2 is now operational",
                         "\\[notice\\] .*\\[1\\] link 1 to node 2 is now operational");
                 }
                 engine.kill();
-                assertSame(c.end(), gatun.end());
+                assertSame(c.awaitExit(), gatun.awaitExit());
             }
         }
     }
@@ -77,8 +77,8 @@ class NotifyTest {
             62).start()) {
             final Engine engine = cluster.engine(1);
             Await.until("both links", Cluster.FORMATION, () -> linkDown(engine), cluster::diagnosis);
-            try (NotifyRecipient c = new NotifyRecipient(engine, Twins.Kind.C);
-                NotifyRecipient gatun = new NotifyRecipient(engine, Twins.Kind.GATUN)) {
+            try (NotifyRecipient c = new NotifyRecipient(engine, ToolRunner.Kind.C);
+                NotifyRecipient gatun = new NotifyRecipient(engine, ToolRunner.Kind.GATUN)) {
                 awaitSame(c, gatun, cluster, 1, "=quorate");
                 assertEquals(0, engine.run("corosync-cpgtool").status());
                 // Connections cause only D-Bus signals, not traps.
@@ -99,13 +99,13 @@ class NotifyTest {
      * their output is identical.
      */
     private static void awaitSame(final NotifyRecipient c, final NotifyRecipient gatun,
-        final Cluster cluster, final int signals, final String... ends) {
-        Await.until("traps and signals " + List.of(ends), Cluster.FORMATION, () -> {
+        final Cluster cluster, final int signals, final String... suffixes) {
+        Await.until("traps and signals " + List.of(suffixes), Cluster.FORMATION, () -> {
             final List<String> traps = c.traps();
-            final boolean areThere =
-                Stream.of(ends).allMatch(end -> traps.stream().anyMatch(trap -> trap.matches(".*" + end)))
+            final boolean complete =
+                Stream.of(suffixes).allMatch(end -> traps.stream().anyMatch(trap -> trap.matches(".*" + end)))
                 && c.signals(CLIENT).size() == signals && c.logged().size() == traps.size();
-            return areThere && sorted(traps).equals(sorted(gatun.traps()))
+            return complete && sorted(traps).equals(sorted(gatun.traps()))
                 && sorted(c.signals(CLIENT)).equals(sorted(gatun.signals(CLIENT)))
                 && sorted(c.logged()).equals(sorted(gatun.logged())) ? Optional.empty()
                 : Optional.of("C: " + traps + "\n" + c.signals(CLIENT) + "\n"
@@ -118,7 +118,7 @@ class NotifyTest {
     }
 
     private static Optional<String> linkDown(final Engine engine) {
-        final Tools tools = new Tools(engine);
+        final CorosyncTools tools = new CorosyncTools(engine);
         return IntStream.of(0, 1).filter(link -> tools.counter("stats.knet.node2.link" + link + ".connected") != 1)
             .mapToObj(link -> "no link " + link)
             .findFirst();

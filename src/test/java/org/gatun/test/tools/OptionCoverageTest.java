@@ -92,29 +92,29 @@ class OptionCoverageTest {
         }
     }
 
-    private static Set<String> driven(final String tool, final String getopt, final Set<String> longNames)
+    private static Set<String> covered(final String tool, final String getopt, final Set<String> longNames)
         throws IOException {
-        final Set<String> driven = new HashSet<>();
+        final Set<String> covered = new HashSet<>();
         for (final String line : Files.readAllLines(LINES)) {
             final Matcher elsewhere = ELSEWHERE.matcher(line);
             if (elsewhere.matches()) {
                 if (tool.equals(elsewhere.group(1))) {
-                    driven.addAll(drivenBy(tool, elsewhere.group(3), elsewhere.group(2).split(" ")));
+                    covered.addAll(coveredBy(tool, elsewhere.group(3), elsewhere.group(2).split(" ")));
                 }
             } else if (!line.startsWith("#") && !line.startsWith("+")) {
                 for (final String command : line.split("[;|?~]")) {
                     final String[] words = command.strip().split(" +");
                     if (words[0].equals(tool)) {
-                        collect(words, getopt, longNames, driven);
+                        collect(words, getopt, longNames, covered);
                     }
                 }
             }
         }
-        return driven;
+        return covered;
     }
 
     /** Asserts that the source of a test mentions the given options, and returns them. */
-    private static List<String> drivenBy(final String tool, final String test, final String... options)
+    private static List<String> coveredBy(final String tool, final String test, final String... options)
         throws IOException {
         final StringBuilder text = new StringBuilder();
         try (Stream<Path> files = Files.walk(TESTS)) {
@@ -131,13 +131,13 @@ class OptionCoverageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cfgtool", "cmapctl", "cpgtool", "quorumtool", "keygen", "notifyd", "corosync"})
-    void shouldDriveEachOption(final String tool) throws IOException {
+    void shouldCoverEveryOption(final String tool) throws IOException {
         Requirement.require(Requirement.ROOT, Requirement.C_COROSYNC, Requirement.C_NOTIFYD);
         final String getopt = getoptString(tool);
         final Set<String> longNames = longNames(tool);
         final Set<String> missing = new TreeSet<>(longNames);
         getopt.chars().filter(c -> c != ':').forEach(c -> missing.add("-" + (char)c));
-        missing.removeAll(driven(tool, getopt, longNames));
+        missing.removeAll(covered(tool, getopt, longNames));
         assertEquals(Set.of(), missing, () -> "not in " + LINES + ", options \"" + getopt + "\" " + longNames);
     }
 }

@@ -36,7 +36,7 @@ class PrometheusTest {
     private static final Duration STEP = Duration.ofSeconds(30);
     private static final String SERVER = "http://127.0.0.1:9090/api/v1/";
     private static final Path SHARE = Layout.root().resolve("target/image/share");
-    private static final Pattern QUESTION = Pattern.compile("\"expr\": \"((?:[^\"\\\\]|\\\\.)*)\"");
+    private static final Pattern QUERY = Pattern.compile("\"expr\": \"((?:[^\"\\\\]|\\\\.)*)\"");
     private static final String CONFIGURATION = """
         global: {scrape_interval: 1s, evaluation_interval: 1s}
         rule_files: [rules.yml]
@@ -55,41 +55,41 @@ class PrometheusTest {
     }
 
     /** Returns the dashboard's queries with the Grafana variables substituted. */
-    private static List<String> questions() throws IOException {
-        return QUESTION.matcher(Files.readString(SHARE.resolve("grafana/corosync.json"))).results()
+    private static List<String> queries() throws IOException {
+        return QUERY.matcher(Files.readString(SHARE.resolve("grafana/corosync.json"))).results()
             .map(found -> found.group(1).replace("\\\"", "\"").replace("$instance", ".*")
             .replace("$__rate_interval", "5m")).toList();
     }
 
-    private static void awaitAnswer(final MetricsPage page, final String question, final Cluster cluster) {
-        Await.until("an answer to " + question, STEP, () -> {
-            final String answer =
-                page.textAt(SERVER + "query?query=" + URLEncoder.encode(question, StandardCharsets.UTF_8));
-            return answer.contains("\"value\":[") ? Optional.empty() : Optional.of(answer);
+    private static void awaitResult(final MetricsServerFixture page, final String query, final Cluster cluster) {
+        Await.until("an answer to " + query, STEP, () -> {
+            final String response =
+                page.textAt(SERVER + "query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
+            return response.contains("\"value\":[") ? Optional.empty() : Optional.of(response);
         }, cluster::diagnosis);
     }
 
     @Test
-    void shouldAnswerAndAlert() throws IOException {
+    void shouldServeDashboardQueriesAndFireAlerts() throws IOException {
         Requirement.require(Requirement.PROMETHEUS);
         try (Cluster cluster = new Cluster(new Mix("GGC"),
             ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 103).start()) {
             final Engine engine = cluster.engine(1);
-            try (MetricsPage page = new MetricsPage(engine);
-                Twins.Running prometheus =
-                    new Twins.Running(engine, configure(engine.configuration().resolveSibling("prometheus")))) {
+            try (MetricsServerFixture page = new MetricsServerFixture(engine);
+                ToolRunner.ToolProcess prometheus =
+                    new ToolRunner.ToolProcess(engine, configure(engine.configuration().resolveSibling("prometheus")))) {
                 prometheus.awaitMatch(".*Server is ready to receive web requests.*");
-                final List<String> questions = questions();
-                assertTrue(questions.size() > 10, questions::toString);
-                questions.forEach(question -> awaitAnswer(page, question, cluster));
+                final List<String> queries = queries();
+                assertTrue(queries.size() > 10, queries::toString);
+                queries.forEach(query -> awaitResult(page, query, cluster));
                 assertFalse(page.textAt(SERVER + "alerts").contains("CorosyncNodeMissing"), "too early");
                 cluster.engine(3).kill();
-                awaitAnswer(page, "ALERTS{alertname=\"CorosyncNodeMissing\",alertstate=\"firing\",node_id=\"3\"}",
+                awaitResult(page, "ALERTS{alertname=\"CorosyncNodeMissing\",alertstate=\"firing\",node_id=\"3\"}",
                     cluster);
                 engine.kill();
-                awaitAnswer(page, "ALERTS{alertname=\"CorosyncDown\",alertstate=\"firing\"}", cluster);
-                page.end();
-                awaitAnswer(page, "ALERTS{alertname=\"CorosyncExporterDown\",alertstate=\"firing\"}", cluster);
+                awaitResult(page, "ALERTS{alertname=\"CorosyncDown\",alertstate=\"firing\"}", cluster);
+                page.stopServer();
+                awaitResult(page, "ALERTS{alertname=\"CorosyncExporterDown\",alertstate=\"firing\"}", cluster);
             }
         }
     }

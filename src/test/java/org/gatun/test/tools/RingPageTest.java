@@ -24,14 +24,14 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RingPageTest {
     private static final Duration STEP = Duration.ofSeconds(20);
-    private static final String EVIL = "<img/src=x/onerror=alert(1)>";
+    private static final String XSS_NAME = "<img/src=x/onerror=alert(1)>";
 
     /** Opens the page in headless Chromium on an engine's host, and returns the browser's output. */
     private static String browse(final Engine engine, final String... options) {
         final Path profile = engine.configuration().resolveSibling("browser");
         final List<String> command = Stream.concat(Stream.of("chromium", "--headless", "--no-sandbox", "--disable-gpu",
             "--user-data-dir=" + profile, "--window-size=1000,1000", "--virtual-time-budget=5000"),
-            Stream.concat(Stream.of(options), Stream.of(MetricsPage.ADDRESS + "/"))).toList();
+            Stream.concat(Stream.of(options), Stream.of(MetricsServerFixture.ADDRESS + "/"))).toList();
         return Commands.run(engine.host().onHost(command), "").orThrow().output();
     }
 
@@ -41,20 +41,20 @@ class RingPageTest {
         try (Cluster cluster = new Cluster(new Mix("GCC"),
             ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 104)) {
             cluster.engines()
-                .forEach(engine -> engine.editConfiguration(text -> text.replace("name: node2", "name: " + EVIL)));
+                .forEach(engine -> engine.editConfiguration(text -> text.replace("name: node2", "name: " + XSS_NAME)));
             cluster.start();
             cluster.engine(3).kill();
             cluster.awaitRing(List.of(1, 2), STEP);
             for (final int id : List.of(1, 2)) {
                 final Engine engine = cluster.engine(id);
-                try (MetricsPage page = new MetricsPage(engine)) {
+                try (MetricsServerFixture page = new MetricsServerFixture(engine)) {
                     assertTrue(page.text("/ring.json").contains("\"members\":[1,2]"), () -> page.text("/ring.json"));
-                    final String seen = browse(engine, "--dump-dom");
-                    assertTrue(seen.contains(", 2 of 3 nodes, quorate. Links as seen from node " + id + "."), seen);
-                    assertTrue(seen.contains("&lt;img/src=x/onerror=alert(1)&gt;"), seen);
-                    assertFalse(seen.contains("<img"), seen);
-                    assertTrue(seen.contains("class=\"node gone\"") && seen.contains("class=\"link\"")
-                        && seen.contains("class=\"link down\""), seen);
+                    final String dom = browse(engine, "--dump-dom");
+                    assertTrue(dom.contains(", 2 of 3 nodes, quorate. Links as seen from node " + id + "."), dom);
+                    assertTrue(dom.contains("&lt;img/src=x/onerror=alert(1)&gt;"), dom);
+                    assertFalse(dom.contains("<img"), dom);
+                    assertTrue(dom.contains("class=\"node gone\"") && dom.contains("class=\"link\"")
+                        && dom.contains("class=\"link down\""), dom);
                     browse(engine, "--screenshot=" + engine.configuration().resolveSibling("page.png"));
                 }
             }

@@ -44,7 +44,7 @@ final class SyslogReceiver implements AutoCloseable {
     }
 
     /** Wraps a command so that it logs to this receiver. */
-    List<String> with(final List<String> command) {
+    List<String> wrap(final List<String> command) {
         final List<String> all = new ArrayList<>(List.of("unshare", "-m", "sh", "-c", SET_UP, directory.toString()));
         all.addAll(command);
         return all;

@@ -31,7 +31,7 @@ final class ToolServer {
 
     /** Serves requests until the process exits. */
     public static void main(final String... args) throws IOException {
-        Thread.ofPlatform().daemon().start(ToolServer::endWithInput);
+        Thread.ofPlatform().daemon().start(ToolServer::exitOnEndOfInput);
         final Path directory = Path.of(args[0]);
         while (true) {
             final String[] words = Files.readString(directory.resolve("call"), StandardCharsets.UTF_8).split("\0", -1);
@@ -41,7 +41,7 @@ final class ToolServer {
         }
     }
 
-    private static void endWithInput() {
+    private static void exitOnEndOfInput() {
         try {
             System.in.readAllBytes();
         } catch (final IOException e) {

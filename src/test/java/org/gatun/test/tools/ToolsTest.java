@@ -46,9 +46,9 @@ class ToolsTest {
     private static final String ONLY_STATUS = "? ";
     private static final String WITH_INPUT = "~ ";
     private static final String PREPARATION = "+ ";
-    private static final String DRIVEN_ELSEWHERE = "@ ";
+    private static final String COVERED_ELSEWHERE = "@ ";
 
-    private final Twins twins = new Twins();
+    private final ToolRunner twins = new ToolRunner();
     private Cluster cluster;
 
     /**
@@ -87,7 +87,7 @@ class ToolsTest {
             for (final String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
                 if (line.startsWith(PREPARATION)) {
                     preparation = line.substring(PREPARATION.length());
-                } else if (!line.isBlank() && !line.startsWith("#") && !line.startsWith(DRIVEN_ELSEWHERE)) {
+                } else if (!line.isBlank() && !line.startsWith("#") && !line.startsWith(COVERED_ELSEWHERE)) {
                     final boolean isStatusOnly = line.startsWith(ONLY_STATUS);
                     final boolean hasInput = line.startsWith(WITH_INPUT);
                     lines.add(new Line(isStatusOnly || hasInput ? line.substring(2) : line,
@@ -103,7 +103,7 @@ class ToolsTest {
 
     @ParameterizedTest
     @MethodSource("lines")
-    void shouldPrintTheSameAndEndTheSameAsTheCTool(final Line line) {
+    void shouldMatchOutputAndExitStatusOfCTool(final Line line) {
         for (final Engine engine : cluster.engines()) {
             compare(engine, line);
         }
@@ -111,10 +111,10 @@ class ToolsTest {
 
     private void compare(final Engine engine, final Line line) {
         prepare(engine, line);
-        final String c = twins.run(engine, Twins.Kind.C, line.text());
+        final String c = twins.run(engine, ToolRunner.Kind.C, line.text());
         prepare(engine, line);
-        final String gatun = line.hasInput() ? twins.run(engine, Twins.Kind.GATUN, line.text())
-            : twins.runServed(engine, line.text());
+        final String gatun = line.hasInput() ? twins.run(engine, ToolRunner.Kind.GATUN, line.text())
+            : twins.runInServer(engine, line.text());
         if (line.isStatusOnly()) {
             assertEquals(lastLine(c), lastLine(gatun));
             assertEquals(c.lines().count() > 1, gatun.lines().count() > 1);
@@ -125,7 +125,7 @@ class ToolsTest {
 
     private void prepare(final Engine engine, final Line line) {
         if (!line.preparation().isEmpty()) {
-            twins.run(engine, Twins.Kind.C, line.preparation());
+            twins.run(engine, ToolRunner.Kind.C, line.preparation());
         }
     }
 
@@ -134,14 +134,14 @@ class ToolsTest {
     }
 
     @Test
-    void shouldSayThatThereIsNoEngine() {
+    void shouldReportErrorWhenNoEngineRuns() {
         final String line =
             "for tool in 'cfgtool -s' 'cfgtool -n' 'cfgtool -R' 'cfgtool -L' 'cfgtool -k 1' 'cfgtool -a 1' 'cfgtool -H'"
             + " cmapctl 'cmapctl -g a.b' cpgtool quorumtool 'quorumtool -l';"
             + " do unshare -n $PREFIX$tool; echo $?; done";
-        final String c = twins.run(cluster.engine(1), Twins.Kind.C, line);
+        final String c = twins.run(cluster.engine(1), ToolRunner.Kind.C, line);
         // Gatun adds one human-readable line after the output that scripts may parse.
-        final Map<Boolean, List<String>> gatun = twins.run(cluster.engine(1), Twins.Kind.GATUN, line).lines()
+        final Map<Boolean, List<String>> gatun = twins.run(cluster.engine(1), ToolRunner.Kind.GATUN, line).lines()
             .collect(Collectors.partitioningBy(text -> text.startsWith("error: cannot connect to the engine on this host")));
         assertEquals(c.lines().toList(), gatun.get(false));
         assertEquals(12, gatun.get(true).size());
@@ -153,7 +153,7 @@ class ToolsTest {
     @ValueSource(strings = {"-h", "--help", "-x", "-c", "-f -c", "-t -c /nonexistent", "-f -t -c /nonexistent",
         "-tc/nonexistent", "-t -c ''", "-v", "-v -c", "-fvz", "words -v", "-z -v",
             "-- -t -v -c /nonexistent/corosync.conf -f"})
-    void shouldTakeTheSameOptionsAsTheDaemon(final String options) {
+    void shouldParseSameOptionsAsCDaemon(final String options) {
         // Options after "--" are ignored, so the daemon would start. Adding -t prevents that.
         final String line = options.startsWith("-- ") ? "-t -c /nonexistent " + options : options;
         final String script = "unshare -n \"$0\" " + line
@@ -165,7 +165,7 @@ class ToolsTest {
     }
 
     @Test
-    void shouldShowTheModelsOfLibknetAsTheDaemon() {
+    void shouldListSameKnetModelsAsCDaemon() {
         final String c = models("corosync");
         assertEquals(c, models(Layout.gatund().toString()));
         assertEquals(2, c.lines().count(), c);
@@ -176,14 +176,14 @@ class ToolsTest {
     }
 
     @Test
-    void shouldSayThatTheUserMayNot() {
+    void shouldReportErrorWhenUserIsNotAuthorized() {
         final String line =
             "for tool in 'cfgtool -s' 'cfgtool -n' 'cfgtool -R' 'cfgtool -L' 'cfgtool -k 1' 'cfgtool -a 1' 'cfgtool -H'"
             + " cmapctl 'cmapctl -g a.b' 'cmapctl -C all' cpgtool quorumtool 'quorumtool -l' 'quorumtool -e 2';"
             + " do setpriv --reuid 2 --regid 2 --clear-groups $PREFIX$tool; echo $?; done";
         for (final Engine engine : cluster.engines()) {
-            final String c = twins.run(engine, Twins.Kind.C, line);
-            assertEquals(c, twins.run(engine, Twins.Kind.GATUN, line), () -> "on " + engine);
+            final String c = twins.run(engine, ToolRunner.Kind.C, line);
+            assertEquals(c, twins.run(engine, ToolRunner.Kind.GATUN, line), () -> "on " + engine);
             assertEquals(14, c.lines().filter("1"::equals).count(), c);
         }
     }
@@ -194,12 +194,12 @@ class ToolsTest {
     void shouldRunWhereMemoryIsLimited(final String limit) {
         final String line = "ulimit " + limit + "; quorumtool -s; cfgtool -n; cmapctl -g totem.version; cpgtool -n";
         final Engine engine = cluster.engine(2);
-        assertEquals(twins.run(engine, Twins.Kind.C, line), twins.run(engine, Twins.Kind.GATUN, line));
+        assertEquals(twins.run(engine, ToolRunner.Kind.C, line), twins.run(engine, ToolRunner.Kind.GATUN, line));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"adopt", "advise", "why"})
-    void shouldSayThatTheEngineHangs(final String tool) {
+    void shouldReportHungEngine(final String tool) {
         final Engine engine = cluster.engine(2);
         engine.pause();
         final Commands.Result result = engine.run(Layout.gatun().toString(), tool);
@@ -213,30 +213,30 @@ class ToolsTest {
     @Test
     void shouldShowChangesAsTheCToolDoes() {
         for (final Engine engine : cluster.engines()) {
-            try (Twins.Running c = new Twins.Running(engine, Twins.Kind.C, "cmapctl", "-b",
+            try (ToolRunner.ToolProcess c = new ToolRunner.ToolProcess(engine, ToolRunner.Kind.C, "cmapctl", "-b",
                 "-T", "watch.", "watch.one");
-                Twins.Running gatun = new Twins.Running(engine, Twins.Kind.GATUN, "cmapctl", "-b", "-T", "watch.",
+                ToolRunner.ToolProcess gatun = new ToolRunner.ToolProcess(engine, ToolRunner.Kind.GATUN, "cmapctl", "-b", "-T", "watch.",
                     "watch.one")) {
                 c.await("Type");
                 gatun.await("Type");
-                twins.run(engine, Twins.Kind.C,
+                twins.run(engine, ToolRunner.Kind.C,
                     "cmapctl -s watch.one u8 1; cmapctl -s watch.one u16 2; cmapctl -s watch.two str x;"
                     + " cmapctl -s watch.two bin /dev/stdin; cmapctl -D watch.; cmapctl -s watch.end u8 1; cmapctl -d watch.end");
-                for (final Twins.Running tool : List.of(c, gatun)) {
+                for (final ToolRunner.ToolProcess tool : List.of(c, gatun)) {
                     tool.await("delete> watch.end");
                     // Sends only one line, because the C tool misses a second line that arrives with the first.
                     tool.type("quit");
                 }
-                assertEquals(c.end(), gatun.end());
+                assertEquals(c.awaitExit(), gatun.awaitExit());
             }
         }
     }
 
     @Test
-    void shouldMonitorQuorumAsTheCToolDoesUntilTheEngineGoes() {
+    void shouldMonitorQuorumLikeCToolUntilEngineExits() {
         final Engine engine = cluster.engine(2);
-        try (Twins.Running c = new Twins.Running(engine, Twins.Kind.C, "quorumtool", "-m");
-            Twins.Running gatun = new Twins.Running(engine, Twins.Kind.GATUN, "quorumtool", "-m")) {
+        try (ToolRunner.ToolProcess c = new ToolRunner.ToolProcess(engine, ToolRunner.Kind.C, "quorumtool", "-m");
+            ToolRunner.ToolProcess gatun = new ToolRunner.ToolProcess(engine, ToolRunner.Kind.GATUN, "quorumtool", "-m")) {
             c.await("         2 ");
             gatun.await("         2 ");
             cluster.engine(1).kill();
@@ -247,7 +247,7 @@ class ToolsTest {
             c.await("Quorum:           2  ");
             gatun.await("Quorum:           2  ");
             engine.kill();
-            assertEquals(c.end(), gatun.end());
+            assertEquals(c.awaitExit(), gatun.awaitExit());
         }
         restart(engine);
     }
@@ -261,7 +261,7 @@ class ToolsTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldEndEngines(final Twins.Kind kind) {
+    void shouldKillAndShutDownEngines(final ToolRunner.Kind kind) {
         assertEquals("Killing node 2\nstatus: 0\n", twins.run(cluster.engine(1), kind, "cfgtool -k 2"));
         restart(cluster.engine(2));
         assertEquals("Shutting down corosync\nstatus: 0\n", twins.run(cluster.engine(1), kind, "cfgtool -H"));
@@ -272,10 +272,10 @@ class ToolsTest {
     }
 
     @Test
-    void shouldPrintJsonWherePeopleRead() {
+    void shouldPrintJsonWhenRequested() {
         final Engine engine = cluster.engine(1);
         final String json =
-            twins.run(engine, Twins.Kind.GATUN, "cfgtool -s --json; cfgtool -n --json; cfgtool -a 2 --json;"
+            twins.run(engine, ToolRunner.Kind.GATUN, "cfgtool -s --json; cfgtool -n --json; cfgtool -a 2 --json;"
             + " cmapctl --json -g totem.version; cpgtool -n --json; quorumtool --json");
         final List<String> lines = json.lines().toList();
         assertTrue(lines.get(0).startsWith("{\"localNodeId\":1,\"transport\":\"udpu\",\"nodes\":[{\"nodeId\":1,"),
@@ -290,18 +290,18 @@ class ToolsTest {
     }
 
     @Test
-    void shouldMakeNoConfigurationOfAnotherRoot() {
+    void shouldGenerateNothingWhenXmlRootIsNotCorosync() {
         final String line = """
             for root in '<other a="1"><corosync b="2"><t/></corosync></other>' '<corosync xmlns="urn:z" a="1"><t a="1"/></corosync>'; do
               printf '%s' "$root" >$W/x.xml; xmlproc $W/x.xml 2>$W/errors; echo $?; grep -c 'root element' $W/errors
             done""";
-        assertEquals("0\n0\n0\n0\nstatus: 1\n", twins.run(cluster.engine(1), Twins.Kind.C, line));
-        assertEquals("0\n1\n0\n1\nstatus: 0\n", twins.run(cluster.engine(1), Twins.Kind.GATUN, line));
+        assertEquals("0\n0\n0\n0\nstatus: 1\n", twins.run(cluster.engine(1), ToolRunner.Kind.C, line));
+        assertEquals("0\n1\n0\n1\nstatus: 0\n", twins.run(cluster.engine(1), ToolRunner.Kind.GATUN, line));
     }
 
     @Test
-    void shouldReadNothingOutsideAnXmlConfiguration() {
-        final String lines = twins.run(cluster.engine(1), Twins.Kind.GATUN, """
+    void shouldRejectExternalEntitiesAndEntityBombsInXml() {
+        final String lines = twins.run(cluster.engine(1), ToolRunner.Kind.GATUN, """
             printf '<!DOCTYPE corosync [<!ENTITY e SYSTEM "file:///etc/hostname">]><corosync><t>&e;</t></corosync>' >$W/entity.xml
             printf '<!DOCTYPE corosync [<!ENTITY %% e SYSTEM "/etc/hostname">%%e;]><corosync/>' >$W/parameter.xml
             printf '<!DOCTYPE corosync SYSTEM "corosync.dtd"><corosync/>' >$W/dtd.xml
@@ -317,7 +317,7 @@ class ToolsTest {
     }
 
     @Test
-    void shouldCompleteInTheShell() {
+    void shouldProvideBashCompletion() {
         final Path scripts = Layout.root().resolve("target/image/share/bash-completion/completions");
         final String completions = Commands.run("bash", "-c", """
             cd "$1" && for name in gatun corosync-*; do

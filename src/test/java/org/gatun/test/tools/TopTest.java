@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 class TopTest {
     private static final int HEIGHT = 24;
     private static final int WIDTH = 80;
-    private static final String OTHER_SCREEN = "\u001b[?1049h";
-    private static final String FIRST_SCREEN = "\u001b[?1049l";
+    private static final String ENTER_ALTERNATE_SCREEN = "\u001b[?1049h";
+    private static final String LEAVE_ALTERNATE_SCREEN = "\u001b[?1049l";
 
     /**
      * Runs {@code gatun top} in a terminal until it has drawn the screen, types a key, and returns all terminal output.
@@ -36,24 +36,24 @@ class TopTest {
             + "; echo before $(stty -g); " + Layout.gatun()
             + " top --seconds=1; echo status $?; echo after $(stty -g)";
         // Restores SIGINT, so that Ctrl-C works even if the tests were started in the background.
-        try (Twins.Running terminal = new Twins.Running(engine,
+        try (ToolRunner.ToolProcess terminal = new ToolRunner.ToolProcess(engine,
             List.of("env", "--default-signal=INT", "script", "-qec", script, "/dev/null"))) {
             terminal.awaitMatch(".*NODE:PROCESS.*");
             terminal.type(key);
-            terminal.endInput();
-            return String.join("\n", terminal.end());
+            terminal.closeInput();
+            return String.join("\n", terminal.awaitExit());
         }
     }
 
     /** The terminal's output is never read, and one screen exceeds its buffer. */
     @Test
-    void shouldEndWhenTheTerminalTakesNothingMore() {
+    void shouldExitOnSigtermWhenTerminalIsBlocked() {
         try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 106).start()) {
             final Engine engine = cluster.engine(1);
             final Path end = engine.configuration().resolveSibling("end");
             final String script = "stty rows " + HEIGHT + " cols 65000; timeout --foreground --kill-after=20 10 "
                 + Layout.gatun() + " top; echo $? >" + end;
-            try (Twins.Running _ = new Twins.Running(engine, List.of("script", "-qec", script, "/dev/null"))) {
+            try (ToolRunner.ToolProcess _ = new ToolRunner.ToolProcess(engine, List.of("script", "-qec", script, "/dev/null"))) {
                 Await.until("the end by SIGTERM", Duration.ofSeconds(60), () -> {
                     final String status = engine.run("cat", end.toString()).output();
                     return "124\n".equals(status) ? Optional.empty() : Optional.of(status);
@@ -68,7 +68,7 @@ class TopTest {
     }
 
     @Test
-    void shouldGiveTheTerminalBack() {
+    void shouldRestoreTerminalOnExit() {
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS),
             102).start()) {
             for (final Engine engine : cluster.engines()) {
@@ -76,17 +76,17 @@ class TopTest {
                     final String text = show(engine, key);
                     assertEquals(after("before ", text), after("after ", text), text);
                     assertEquals("0", after("status ", text), text);
-                    assertTrue(text.indexOf(OTHER_SCREEN) >= 0
-                        && text.lastIndexOf(FIRST_SCREEN) > text.lastIndexOf(OTHER_SCREEN), text);
+                    assertTrue(text.indexOf(ENTER_ALTERNATE_SCREEN) >= 0
+                        && text.lastIndexOf(LEAVE_ALTERNATE_SCREEN) > text.lastIndexOf(ENTER_ALTERNATE_SCREEN), text);
                 }
-                final List<String> picture = engine.run(Layout.gatun().toString(), "top", "--once")
+                final List<String> screen = engine.run(Layout.gatun().toString(), "top", "--once")
                     .orThrow().output().lines().toList();
-                assertTrue(picture.size() <= HEIGHT && picture.stream().allMatch(line -> line.length() <= WIDTH),
-                    () -> String.join("\n", picture));
-                assertTrue(picture.get(1).startsWith("2 of 2 nodes, quorate with 2 votes of 2, 2 needed"),
-                    picture.get(1));
-                assertEquals(2, picture.stream().filter(line -> line.matches(".* [01] up .*")).count(),
-                    () -> String.join("\n", picture));
+                assertTrue(screen.size() <= HEIGHT && screen.stream().allMatch(line -> line.length() <= WIDTH),
+                    () -> String.join("\n", screen));
+                assertTrue(screen.get(1).startsWith("2 of 2 nodes, quorate with 2 votes of 2, 2 needed"),
+                    screen.get(1));
+                assertEquals(2, screen.stream().filter(line -> line.matches(".* [01] up .*")).count(),
+                    () -> String.join("\n", screen));
             }
         }
     }

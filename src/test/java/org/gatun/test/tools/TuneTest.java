@@ -34,7 +34,7 @@ class TuneTest {
     }
 
     @Test
-    void shouldMeasureWhatASettingBringsAndUndoIt() throws IOException {
+    void shouldMeasureEffectOfSettingAndUndoIt() throws IOException {
         final Path setting = Files.createDirectories(root.resolve("proc/sys/kernel")).resolve("timer_migration");
         Files.writeString(setting, "1\n");
         // Accepts writes but keeps nothing, like a setting that the kernel does not allow to change.
@@ -42,9 +42,9 @@ class TuneTest {
         Files.createSymbolicLink(refused, Path.of("/dev/null"));
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 100).start()) {
             for (final Engine engine : cluster.engines()) {
-                final String told = tune(engine, "--apply");
-                assertTrue(told.matches("Before: " + LATENCY + "\npolling: rejected by the kernel\\.\ntimers: "
-                    + LATENCY + " .+\n"), told);
+                final String output = tune(engine, "--apply");
+                assertTrue(output.matches("Before: " + LATENCY + "\npolling: rejected by the kernel\\.\ntimers: "
+                    + LATENCY + " .+\n"), output);
                 assertEquals("0", Files.readString(setting));
                 assertEquals("Settings restored: 1\n", tune(engine, "--undo"));
                 assertEquals("1", Files.readString(setting));

@@ -37,7 +37,7 @@ class WhyTest {
     }
 
     /** Waits until the output on node 1 contains the given texts in order. */
-    private void assertTold(final String... texts) {
+    private void assertReported(final String... texts) {
         Await.until("lines with " + List.of(texts), STEP, () -> {
             final String output = why(cluster.engine(1)).orThrow().output();
             int at = 0;
@@ -52,34 +52,34 @@ class WhyTest {
     }
 
     @Test
-    void shouldTellWhatWasDoneToNodes() {
+    void shouldExplainEachMembershipChange() {
         try (cluster) {
             cluster.start();
             cluster.engine(2).kill();
             cluster.awaitRing(List.of(1, 3), STEP);
-            assertTold("node 2 was lost. Node 1 received no ", "Members now 1 3, after ");
+            assertReported("node 2 was lost. Node 1 received no ", "Members now 1 3, after ");
             cluster.engine(2).start();
             cluster.awaitRing(ALL, Cluster.FORMATION);
-            assertTold(": node 2 started. Members now 1 2 3");
+            assertReported(": node 2 started. Members now 1 2 3");
             cluster.network().partition(List.of(List.of(1, 3), List.of(2)));
             cluster.awaitRing(List.of(1, 3), STEP);
             cluster.awaitRing(List.of(2), STEP);
             cluster.network().heal();
             cluster.awaitRing(ALL, Cluster.FORMATION);
-            assertTold(": node 2 started.", ": nodes 1 3 formed a ring without node 2. Node 1 received no ", "Members now 1 3",
+            assertReported(": node 2 started.", ": nodes 1 3 formed a ring without node 2. Node 1 received no ", "Members now 1 3",
                 ": node 2 rejoined. Members now 1 2 3");
-            assertTold(": node 2 started.", ": node 2 formed a ring without nodes 1 3. Node 2 received no ", "Members now 2,",
+            assertReported(": node 2 started.", ": node 2 formed a ring without nodes 1 3. Node 2 received no ", "Members now 2,",
                 ": node 2 rejoined. Members now 1 2 3");
             cluster.engine(2).pause();
             cluster.awaitRing(List.of(1, 3), STEP);
             cluster.engine(2).resume();
             cluster.awaitRing(ALL, Cluster.FORMATION);
-            assertTold(": node 2 rejoined.", " Node 2 paused for ", ": node 2 rejoined. Members now 1 2 3");
-            assertTold("No history from node 3: the request timed out. C corosync nodes never respond to it.");
+            assertReported(": node 2 rejoined.", " Node 2 paused for ", ": node 2 rejoined. Members now 1 2 3");
+            assertReported("No history from node 3: the request timed out. C corosync nodes never respond to it.");
             assertTrue(why(cluster.engine(3)).output().contains("the local engine records no membership history"));
             cluster.engine(3).stop();
             cluster.awaitRing(List.of(1, 2), STEP);
-            assertTold(": node 3 left cleanly. Members now 1 2");
+            assertReported(": node 3 left cleanly. Members now 1 2");
             final String ofNode = why(cluster.engine(2), "3").orThrow().output();
             assertTrue(ofNode.contains(": node 3 left cleanly."), ofNode);
             assertFalse(ofNode.contains(": node 2 rejoined."), ofNode);

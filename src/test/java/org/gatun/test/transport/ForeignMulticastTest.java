@@ -25,7 +25,7 @@ class ForeignMulticastTest {
     private static final ClusterSettings SETTINGS =
         ClusterSettings.DEFAULT.withTransport(Transport.UDP_MULTICAST_IPV4).withTokenMs(3000);
     private static final List<Integer> BOTH = List.of(1, 2);
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Test
     void shouldKeepRingWhileForeignNodeJoinsAndLeaves() {
@@ -47,7 +47,7 @@ class ForeignMulticastTest {
             foreign.stop();
 
             cluster.record(1, "after");
-            assertEquals(ring, cluster.awaitRing(BOTH, SOON));
+            assertEquals(ring, cluster.awaitRing(BOTH, TIMEOUT));
         }
     }
 
@@ -55,7 +55,7 @@ class ForeignMulticastTest {
     @Test
     void shouldKeepRingWhenSourceNatBegins() {
         try (Cluster cluster = Cluster.bridged(new Mix("GC"), SETTINGS).start()) {
-            final String ring = cluster.awaitRing(BOTH, SOON);
+            final String ring = cluster.awaitRing(BOTH, TIMEOUT);
 
             cluster.engine(2).host().run("nft", "add table ip gatun; "
                 + "add chain ip gatun out { type filter hook postrouting priority 0; }; "
@@ -64,7 +64,7 @@ class ForeignMulticastTest {
 
             awaitLine(cluster, 1, "Accepting multicasts from 10.77.0.99 that claim to be from node 2");
             cluster.record(1, "after");
-            assertEquals(ring, cluster.awaitRing(BOTH, SOON));
+            assertEquals(ring, cluster.awaitRing(BOTH, TIMEOUT));
         }
     }
 
@@ -73,7 +73,7 @@ class ForeignMulticastTest {
     }
 
     private static void awaitLine(final Cluster cluster, final int nodeId, final String text) {
-        Await.until("node " + nodeId + " logs: " + text, SOON,
+        Await.until("node " + nodeId + " logs: " + text, TIMEOUT,
             () -> cluster.engine(nodeId).log().stream().anyMatch(line -> line.contains(text)) ? Optional.empty()
                 : Optional.of("not logged"), cluster::diagnosis);
     }

@@ -98,7 +98,7 @@ final class HostTransport implements AutoCloseable, TotemInput {
     }
 
     /** Reports a token loss to the transport, which makes it check the network interface. */
-    void check() {
+    void reportTokenLoss() {
         onHost(() -> {
             transport.ringLost(System.nanoTime());
             return null;

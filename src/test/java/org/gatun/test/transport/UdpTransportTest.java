@@ -63,7 +63,7 @@ class UdpTransportTest {
 
     @ParameterizedTest
     @EnumSource(names = {"UDPU_IPV4", "UDP_MULTICAST_IPV4", "UDP_BROADCAST"})
-    void shouldComeBackWhenTheInterfaceDoes(final Transport kind) {
+    void shouldRecoverWhenInterfaceComesBackUp(final Transport kind) {
         Requirement.require(Requirement.ROOT, Requirement.NAMESPACES);
         final List<HostTransport> nodes = new ArrayList<>();
         try (Network network = new BridgedNetwork(2)) {
@@ -71,7 +71,7 @@ class UdpTransportTest {
                 .forEach(host -> nodes.add(new HostTransport(host, parameters(kind, host, network.hosts()))));
             nodes.forEach(node -> node.await("up", () -> node.reports().equals(List.of(true))));
             network.host(2).setInterfaceUp(false);
-            nodes.get(1).check();
+            nodes.get(1).reportTokenLoss();
             assertEquals(List.of(true, false), nodes.get(1).reports());
             network.host(2).setInterfaceUp(true);
             if (kind != Transport.UDPU_IPV4) {

@@ -62,7 +62,7 @@ class DeviceProgramTest {
     }
 
     /** Runs a script in the device program, asserts that it completes, and returns its output. */
-    private static String tell(final Engine engine, final String... commands) {
+    private static String runDevice(final Engine engine, final String... commands) {
         final Commands.Result result = Commands.run(engine.host().onHost(List.of(CPrograms.voteDevice().toString())),
             String.join("\n", commands) + "\n");
         assertEquals(0, result.status(), () -> engine + ":\n" + result.output());
@@ -70,25 +70,25 @@ class DeviceProgramTest {
     }
 
     private static void assertSame(final VoteCluster ring, final String... commands) {
-        assertEquals(tell(ring.engine(2), commands), tell(ring.engine(1), commands),
+        assertEquals(runDevice(ring.engine(2), commands), runDevice(ring.engine(1), commands),
             "the C engine's report, and Gatun's");
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @Test
-    void shouldAnswerADeviceAsTheCEngineDoes() {
+    void shouldRespondToDeviceLikeCEngine() {
         try (VoteCluster ring = new VoteCluster(new Mix("GC"), "", DEVICE)) {
             ring.start("1 2").expect("1 2", "yes 3 3 2 2");
             assertSame(ring, BEFORE);
             final String[] seen = new String[2];
             for (int id = 1; id <= 2; id++) {
                 final int other = 3 - id;
-                seen[id - 1] = tell(ring.engine(id), REGISTERED)
-                    + tell(ring.engine(other), "info " + id + " 450 disk", "info 0 2 disk", "register other")
+                seen[id - 1] = runDevice(ring.engine(id), REGISTERED)
+                    + runDevice(ring.engine(other), "info " + id + " 450 disk", "info 0 2 disk", "register other")
                         .replace("info " + id, "info N").replace("node=" + id, "node=N")
-                    + tell(ring.engine(id), RENAMED) + tell(ring.engine(other), "info 0 2 third")
-                    + tell(ring.engine(id), AFTER)
-                    + tell(ring.engine(other), "info 0 2 -");
+                    + runDevice(ring.engine(id), RENAMED) + runDevice(ring.engine(other), "info 0 2 third")
+                    + runDevice(ring.engine(id), AFTER)
+                    + runDevice(ring.engine(other), "info 0 2 -");
             }
             assertEquals(seen[1], seen[0], "the C engine's report, and Gatun's");
             assertTrue(seen[0].contains("\nregister other: 14\n"), seen[0]);
@@ -99,7 +99,7 @@ class DeviceProgramTest {
 
     @Execution(ExecutionMode.CONCURRENT)
     @Test
-    void shouldAnswerADeviceThatIsNotConfiguredAsTheCEngineDoes() {
+    void shouldRespondToUnconfiguredDeviceLikeCEngine() {
         try (VoteCluster ring = new VoteCluster(new Mix("GC"), "")) {
             ring.start("1 2").expect("1 2", "yes 2 2 2 2");
             assertSame(ring, BEFORE);
@@ -110,12 +110,12 @@ class DeviceProgramTest {
 
     @Execution(ExecutionMode.CONCURRENT)
     @Test
-    void shouldTakeVotesFromAClientAsTheCEngineDoes() {
+    void shouldApplyVoteChangesFromClientLikeCEngine() {
         final List<String> seen = new ArrayList<>();
         for (final String mix : List.of("GC", "CG")) {
             try (VoteCluster ring = new VoteCluster(new Mix(mix), "")) {
                 ring.start("1 2").expect("1 2", "yes 2 2 2 2");
-                seen.add(tell(ring.engine(1), VOTES));
+                seen.add(runDevice(ring.engine(1), VOTES));
             }
         }
         assertEquals(seen.get(1), seen.get(0), "the C engine's report, and Gatun's");
@@ -127,14 +127,14 @@ class DeviceProgramTest {
     void shouldKeepQuorumByTheVoteOfADevice(final Mix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "", DEVICE)) {
             ring.start("1 2 3").expect("1 2 3", "yes 4 4 3 3");
-            tell(ring.engine(1), "register disk", "poll disk 1");
+            runDevice(ring.engine(1), "register disk", "poll disk 1");
             ring.kill("3");
             awaitViews(ring, new VoteView("yes 4 4 3 3", WITH_DEVICE, Set.of(1, 2)),
                 new VoteView("no 4 4 2 3", Set.of(), Set.of(1, 2)));
-            tell(ring.engine(1), "master disk 1");
+            runDevice(ring.engine(1), "master disk 1");
             ring.kill("2");
             awaitViews(ring, new VoteView("yes 4 4 2 3", WITH_DEVICE, Set.of(1)));
-            assertTrue(tell(ring.engine(1), "info 0 576 disk").contains("total=1 quorum=3 flags=576 "),
+            assertTrue(runDevice(ring.engine(1), "info 0 576 disk").contains("total=1 quorum=3 flags=576 "),
                 "the device was lost");
         }
     }
@@ -142,7 +142,7 @@ class DeviceProgramTest {
     /** Polls as node 1's device until nodes 1, 2, ... report the given views. */
     private static void awaitViews(final VoteCluster ring, final VoteView... views) {
         Await.until(List.of(views).toString(), Cluster.FORMATION, () -> {
-            tell(ring.engine(1), "poll disk 1");
+            runDevice(ring.engine(1), "poll disk 1");
             for (int id = 1; id <= views.length; id++) {
                 final Optional<VoteView> seen = VoteView.of(ring.engine(id));
                 if (!seen.equals(Optional.of(views[id - 1]))) {

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
-import org.gatun.test.engines.Daemon;
+import org.gatun.test.engines.CompanionDaemon;
 import org.gatun.test.engines.Mix;
 import org.gatun.test.hosts.Commands;
 import org.gatun.test.hosts.Requirement;
@@ -31,7 +31,7 @@ class NetDeviceTest {
         + "        net {\n            host: 10.77.0.3\n            algorithm: %s\n"
         + "            tls: off\n        }\n    }";
 
-    private final List<Daemon> daemons = new ArrayList<>();
+    private final List<CompanionDaemon> daemons = new ArrayList<>();
 
     /** Returns each mix with a qnetd algorithm. Both algorithms behave the same for an even split. */
     static Stream<Arguments> mixes() {
@@ -40,12 +40,12 @@ class NetDeviceTest {
     }
 
     @AfterEach
-    void end() {
-        daemons.forEach(Daemon::close);
+    void stopDaemons() {
+        daemons.forEach(CompanionDaemon::close);
     }
 
-    private Daemon arbiter(final VoteCluster ring) {
-        daemons.add(new Daemon(ring.engine(ARBITER), "mkdir /run/corosync-qnetd", "corosync-qnetd", "-f", "-s", "off"));
+    private CompanionDaemon arbiter(final VoteCluster ring) {
+        daemons.add(new CompanionDaemon(ring.engine(ARBITER), "mkdir /run/corosync-qnetd", "corosync-qnetd", "-f", "-s", "off"));
         return daemons.getLast();
     }
 
@@ -55,26 +55,26 @@ class NetDeviceTest {
             final Commands.Result result = ring.engine(node).run("corosync-cmapctl", "-g", "totem.version");
             return result.isSuccess() ? Optional.empty() : Optional.of(result.output());
         }, ring::diagnosis);
-        daemons.add(new Daemon(ring.engine(node), "mkdir /run/corosync-qdevice", "corosync-qdevice", "-f"));
+        daemons.add(new CompanionDaemon(ring.engine(node), "mkdir /run/corosync-qdevice", "corosync-qdevice", "-f"));
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("mixes")
-    void shouldGiveOneHalfTheVoteOfTheArbiter(final Mix mix, final String algorithm) {
+    void shouldGiveArbiterVoteToOnePartition(final Mix mix, final String algorithm) {
         Requirement.require(Requirement.C_QDEVICE);
         try (VoteCluster ring = new VoteCluster(mix, "Qdevice", DEVICE.formatted(algorithm))) {
             for (int id = 1; id < ARBITER; id++) {
                 ring.engine(id).editConfiguration(text -> text.replaceFirst("(?s)    node \\{\\s*nodeid: 3.*?}\n", ""));
             }
-            final Daemon arbiter = arbiter(ring);
+            final CompanionDaemon arbiter = arbiter(ring);
             ring.start("1 2");
             device(ring, 1);
             device(ring, 2);
             ring.expect("1 2", "yes 3 3 3 2");
-            ring.part("1 3", "2").expect(Map.of("1", "yes 3 3 2 2", "2", "no 3 3 1 2"));
+            ring.partition("1 3", "2").expect(Map.of("1", "yes 3 3 2 2", "2", "no 3 3 1 2"));
             ring.heal().expect("1 2", "yes 3 3 3 2");
-            ring.part("1", "2 3").expect(Map.of("1", "no 3 3 1 2", "2", "yes 3 3 2 2"));
+            ring.partition("1", "2 3").expect(Map.of("1", "no 3 3 1 2", "2", "yes 3 3 2 2"));
             ring.heal().expect("1 2", "yes 3 3 3 2");
             ring.kill("2").expect("1", "yes 3 3 2 2");
             ring.start("2");

@@ -30,7 +30,7 @@ class StartRefusalTest {
         "auto_tie_breaker: 1\n    last_man_standing: 1",
         "expected_votes: 4\n    " + DEVICE + "    }",
         "expected_votes: 4\n    " + DEVICE + "        votes: 3\n    }"})
-    void shouldEndAtTheStart(final String lines) {
+    void shouldExitAtStartupWhenQuorumOptionsConflict(final String lines) {
         try (VoteCluster ring = new VoteCluster(new Mix("CGC"), "", lines)) {
             ring.start("1 2");
             for (int id = 1; id <= 2; id++) {

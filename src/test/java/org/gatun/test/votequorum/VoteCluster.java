@@ -79,7 +79,7 @@ final class VoteCluster implements AutoCloseable {
     }
 
     /** Cuts the links between the groups. */
-    VoteCluster part(final String... groups) {
+    VoteCluster partition(final String... groups) {
         cluster.network().partition(Arrays.stream(groups).map(this::nodes).toList());
         return this;
     }
@@ -96,22 +96,22 @@ final class VoteCluster implements AutoCloseable {
     }
 
     /** Waits until all live nodes are in one ring with the given vote counts. */
-    VoteCluster expect(final String ids, final String figures) {
-        return expect(Map.of(ids, figures));
+    VoteCluster expect(final String ids, final String voteCounts) {
+        return expect(Map.of(ids, voteCounts));
     }
 
     /**
      * Waits until the live nodes are in exactly the given rings, with vote counts in the format of
-     * {@link VoteView#figures}.
+     * {@link VoteView#voteCounts}.
      */
     VoteCluster expect(final Map<String, String> rings) {
         final Map<Integer, VoteView> expected = new TreeMap<>();
-        rings.forEach((ids, figures) -> nodes(ids).forEach(id -> {
+        rings.forEach((ids, voteCounts) -> nodes(ids).forEach(id -> {
             final Set<String> all = new TreeSet<>(flags);
-            if (figures.startsWith("yes")) {
+            if (voteCounts.startsWith("yes")) {
                 all.add("Quorate");
             }
-            expected.put(id, new VoteView(figures, all, new TreeSet<>(nodes(ids))));
+            expected.put(id, new VoteView(voteCounts, all, new TreeSet<>(nodes(ids))));
         }));
         final Set<Integer> live = new TreeSet<>();
         cluster.engines().stream().filter(Engine::isRunning).forEach(engine -> live.add(engine.nodeId()));

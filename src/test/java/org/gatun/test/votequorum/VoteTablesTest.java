@@ -48,8 +48,8 @@ class VoteTablesTest {
         try (VoteCluster ring = new VoteCluster(mix, "")) {
             ring.start("1 2").expect("1 2", "no 5 5 2 3").start("3").expect("1 2 3", "yes 5 5 3 3");
             ring.start("4 5").expect("1 2 3 4 5", "yes 5 5 5 3");
-            ring.part("1 2", "3 4 5").expect(Map.of("1 2", "no 5 5 2 3", "3 4 5", "yes 5 5 3 3"));
-            ring.part("1 2 3", "4 5").expect(Map.of("1 2 3", "yes 5 5 3 3", "4 5", "no 5 5 2 3"));
+            ring.partition("1 2", "3 4 5").expect(Map.of("1 2", "no 5 5 2 3", "3 4 5", "yes 5 5 3 3"));
+            ring.partition("1 2 3", "4 5").expect(Map.of("1 2 3", "yes 5 5 3 3", "4 5", "no 5 5 2 3"));
             ring.heal().expect("1 2 3 4 5", "yes 5 5 5 3");
             ring.kill("1 4").expect("2 3 5", "yes 5 5 3 3").kill("3").expect("2 5", "no 5 5 2 3");
             ring.start("3").expect("2 3 5", "yes 5 5 3 3");
@@ -59,7 +59,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("two")
-    void shouldWaitForBothThenGoOnAloneWithTwoNode(final Mix mix) {
+    void shouldWaitForBothThenStayQuorateAloneWithTwoNode(final Mix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "2Node WaitForAll", "two_node: 1")) {
             ring.start("1").expect("1", "no 2 2 1 1").start("2").expect("1 2", "yes 2 2 2 1");
             ring.kill("1").expect("2", "yes 2 2 1 1").start("1").expect("1 2", "yes 2 2 2 1");
@@ -74,7 +74,7 @@ class VoteTablesTest {
     void shouldWaitForAllAtFirst(final Mix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "WaitForAll", "wait_for_all: 1")) {
             ring.start("1 2").expect("1 2", "no 3 3 2 2").start("3").expect("1 2 3", "yes 3 3 3 2");
-            ring.part("1 3", "2").expect(Map.of("1 3", "yes 3 3 2 2", "2", "no 3 3 1 2"));
+            ring.partition("1 3", "2").expect(Map.of("1 3", "yes 3 3 2 2", "2", "no 3 3 1 2"));
             ring.heal().expect("1 2 3", "yes 3 3 3 2");
             ring.kill("1").expect("2 3", "yes 3 3 2 2").kill("2").expect("3", "no 3 3 1 2");
             ring.start("2").expect("2 3", "no 3 3 2 2");
@@ -86,12 +86,12 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("five")
-    void shouldShrinkToTheLastMenStanding(final Mix mix) {
+    void shouldLowerExpectedVotesWithLastManStanding(final Mix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "LastManStanding WaitForAll",
             "last_man_standing: 1", WINDOW, "wait_for_all: 1")) {
             ring.start("1 2 3 4 5").expect("1 2 3 4 5", "yes 5 5 5 3");
             ring.kill("1 5").expect("2 3 4", "yes 5 5 3 3").expect("2 3 4", "yes 3 3 3 2");
-            ring.part("2", "3 4").expect(Map.of("2", "no 3 3 1 2", "3 4", "yes 3 3 2 2"));
+            ring.partition("2", "3 4").expect(Map.of("2", "no 3 3 1 2", "3 4", "yes 3 3 2 2"));
             ring.expect(Map.of("2", "no 3 3 1 2", "3 4", "yes 2 2 2 2"));
             ring.heal().expect("2 3 4", "yes 3 3 3 2");
         }
@@ -100,11 +100,11 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("four")
-    void shouldEndWithOneManWhenTiesAreBroken(final Mix mix) {
+    void shouldShrinkToOneNodeWithLastManStandingAndTieBreaker(final Mix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "LastManStanding AutoTieBreaker WaitForAll",
             "last_man_standing: 1", WINDOW, "wait_for_all: 1", "auto_tie_breaker: 1")) {
             ring.start("1 2 3 4").expect("1 2 3 4", "yes 4 4 4 3");
-            ring.part("1 2", "3 4").expect(Map.of("1 2", "yes 4 4 2 3", "3 4", "no 4 4 2 3"));
+            ring.partition("1 2", "3 4").expect(Map.of("1 2", "yes 4 4 2 3", "3 4", "no 4 4 2 3"));
             ring.expect(Map.of("1 2", "yes 2 2 2 2", "3 4", "no 4 4 2 3"));
             ring.kill("2 3 4").expect("1", "yes 2 2 1 2").expect("1", "yes 1 1 1 1");
         }
@@ -113,14 +113,14 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("four")
-    void shouldGiveTiesToTheHalfWithTheNodeThatIsNamed(final Mix mix) {
+    void shouldBreakTiesByConfiguredNodeList(final Mix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1",
             "auto_tie_breaker_node: 9 3 1")) {
             ring.start("1 2 3 4").expect("1 2 3 4", "yes 4 4 4 3");
-            ring.part("1 2", "3 4").expect(Map.of("1 2", "no 4 4 2 3", "3 4", "yes 4 4 2 3"));
+            ring.partition("1 2", "3 4").expect(Map.of("1 2", "no 4 4 2 3", "3 4", "yes 4 4 2 3"));
             ring.heal().expect("1 2 3 4", "yes 4 4 4 3");
             ring.kill("3").expect("1 2 4", "yes 4 4 3 3");
-            ring.part("1 2", "4").expect(Map.of("1 2", "yes 4 4 2 3", "4", "no 4 4 1 3"));
+            ring.partition("1 2", "4").expect(Map.of("1 2", "yes 4 4 2 3", "4", "no 4 4 1 3"));
         }
     }
 
@@ -131,7 +131,7 @@ class VoteTablesTest {
         try (VoteCluster ring = new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1",
             "auto_tie_breaker_node: highest")) {
             ring.start("1 2").expect("1 2", "no 4 4 2 3").start("3 4").expect("1 2 3 4", "yes 4 4 4 3");
-            ring.part("1 4", "2 3").expect(Map.of("1 4", "yes 4 4 2 3", "2 3", "no 4 4 2 3"));
+            ring.partition("1 4", "2 3").expect(Map.of("1 4", "yes 4 4 2 3", "2 3", "no 4 4 2 3"));
             ring.kill("4").expect(Map.of("1", "no 4 4 1 3", "2 3", "no 4 4 2 3"));
             ring.heal().expect("1 2 3", "yes 4 4 3 3");
         }
@@ -145,10 +145,10 @@ class VoteTablesTest {
             "wait_for_all: 1")) {
             ring.start("1 2 3 4").expect("1 2 3 4", "no 5 5 4 3").start("5").expect("1 2 3 4 5", "yes 5 5 5 3");
             // Two of five nodes would count as half, but three left at once.
-            ring.part("1 2", "3 4 5").expect(Map.of("1 2", "no 5 5 2 3", "3 4 5", "yes 5 5 3 3"));
+            ring.partition("1 2", "3 4 5").expect(Map.of("1 2", "no 5 5 2 3", "3 4 5", "yes 5 5 3 3"));
             ring.heal().expect("1 2 3 4 5", "yes 5 5 5 3");
             ring.kill("5").expect("1 2 3 4", "yes 5 5 4 3");
-            ring.part("1 2", "3 4").expect(Map.of("1 2", "yes 5 5 2 3", "3 4", "no 5 5 2 3"));
+            ring.partition("1 2", "3 4").expect(Map.of("1 2", "yes 5 5 2 3", "3 4", "no 5 5 2 3"));
             ring.kill("1").expect(Map.of("2", "no 5 5 1 3", "3 4", "no 5 5 2 3"));
         }
     }
@@ -156,7 +156,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("two")
-    void shouldGoOnAloneAsTheOptionsOfTwoNodesSay(final Mix mix) {
+    void shouldDecideQuorumOfLoneNodeByTwoNodeOptions(final Mix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1")) {
             ring.start("1 2").expect("1 2", "yes 2 2 2 2").kill("2").expect("1", "yes 2 2 1 2");
             ring.start("2").expect("1 2", "yes 2 2 2 2").kill("1").expect("2", "no 2 2 1 2").leave("2");
@@ -173,21 +173,21 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("three")
-    void shouldBreakTiesOfWeighedVotes(final Mix mix) {
+    void shouldBreakTiesOfWeightedVotes(final Mix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1",
             "auto_tie_breaker_node: 3 2").votes(1, 2)) {
             ring.start("1 2 3").expect("1 2 3", "yes 4 4 4 3");
-            ring.part("1", "2 3").expect(Map.of("1", "no 4 4 2 3", "2 3", "yes 4 4 2 3"));
+            ring.partition("1", "2 3").expect(Map.of("1", "no 4 4 2 3", "2 3", "yes 4 4 2 3"));
             ring.heal().expect("1 2 3", "yes 4 4 4 3").leave("3").expect("1 2", "yes 4 4 3 3");
             // The first node of the tie breaker list is in neither partition.
-            ring.part("1", "2").expect(Map.of("1", "no 4 4 2 3", "2", "no 4 4 1 3"));
+            ring.partition("1", "2").expect(Map.of("1", "no 4 4 2 3", "2", "no 4 4 1 3"));
         }
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("five")
-    void shouldShrinkWithThoseThatLeaveInOrderWhenDownscaleIsAllowed(final Mix mix) {
+    void shouldLowerExpectedVotesOnCleanLeaveWithAllowDownscale(final Mix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "AllowDownscale", "allow_downscale: 1", "expected_votes: 3")) {
             ring.start("1 2 3 4 5").expect("1 2 3 4 5", "yes 5 5 5 3");
             ring.leave("5").expect("1 2 3 4", "yes 4 4 4 3").leave("2").expect("1 3 4", "yes 3 3 3 3");
@@ -199,7 +199,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @ValueSource(strings = "CGC")
-    void shouldKnowTheMostVotesEverSeenWhenTheyAreTracked(final String mix) {
+    void shouldRememberHighestExpectedVotesWithTracking(final String mix) {
         try (VoteCluster ring = new VoteCluster(new Mix(mix), "", "expected_votes_tracking: 1")) {
             ring.start("1 2 3").expect("1 2 3", "yes 3 3 3 2").run(2, "corosync-quorumtool", "-e", "5");
             ring.expect("1 2 3", "yes 5 5 3 3").run(1, "corosync-quorumtool", "-e", "3").kill("2")
@@ -211,10 +211,10 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("three")
-    void shouldWeighVotesAndTakeNewOnesFromTheTool(final Mix mix) {
+    void shouldApplyWeightedVotesAndQuorumtoolChanges(final Mix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "").votes(1, 3)) {
             ring.start("1 2 3").expect("1 2 3", "yes 5 5 5 3");
-            ring.part("1", "2 3").expect(Map.of("1", "yes 5 5 3 3", "2 3", "no 5 5 2 3"));
+            ring.partition("1", "2 3").expect(Map.of("1", "yes 5 5 3 3", "2 3", "no 5 5 2 3"));
             ring.heal().expect("1 2 3", "yes 5 5 5 3");
             ring.run(1, "corosync-quorumtool", "-n", "2", "-v", "4").expect("1 2 3", "yes 8 8 8 5");
             ring.run(2, "corosync-quorumtool", "-e", "9").expect("1 2 3", "yes 9 9 8 5");
@@ -225,7 +225,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("two")
-    void shouldTakeNewOptionsFromAReload(final Mix mix) {
+    void shouldApplyQuorumOptionsOnReload(final Mix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "")) {
             ring.start("1 2").expect("1 2", "yes 2 2 2 2");
             ring.configure("2Node WaitForAll", "two_node: 1").run(1, "corosync-cfgtool", "-R")

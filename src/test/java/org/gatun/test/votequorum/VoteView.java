@@ -11,11 +11,11 @@ import org.gatun.test.engines.Engine;
 /**
  * A node's quorum state, parsed from {@code corosync-quorumtool -s}.
  *
- * @param figures "yes" or "no" for quorate, then expected votes, highest expected votes, total votes and quorum
+ * @param voteCounts "yes" or "no" for quorate, then expected votes, highest expected votes, total votes and quorum
  * @param flags the names of the votequorum flags
  * @param members the node ids, without the quorum device
  */
-record VoteView(String figures, Set<String> flags, Set<Integer> members) {
+record VoteView(String voteCounts, Set<String> flags, Set<Integer> members) {
     private static final Pattern STATUS =
         Pattern.compile("(?s).*\\nQuorate:\\s+(Yes|No)\\n.*\\nExpected votes:\\s+(\\d+)"
         + "\\nHighest expected: (\\d+)\\nTotal votes:\\s+(\\d+)\\nQuorum:\\s+(\\d+) (Activity blocked)?\\s*\\nFlags:[ \\t]*(.*?)\\n(.*)");
@@ -44,7 +44,7 @@ record VoteView(String figures, Set<String> flags, Set<Integer> members) {
     }
 
     boolean isQuorate() {
-        return figures.startsWith("yes");
+        return voteCounts.startsWith("yes");
     }
 
     /** Returns true on a split brain: both views are quorate and have no member in common. */

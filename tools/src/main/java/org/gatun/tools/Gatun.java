@@ -40,11 +40,11 @@ import picocli.CommandLine;
 public final class Gatun implements Runnable {
     private static final String C_PREFIX = "corosync-";
     /** The tools that have a C corosync counterpart, by name. */
-    private static final Map<String, Supplier<Tool>> TOOLS = new TreeMap<>(Map.of("blackbox", BlackboxTool::new,
+    private static final Map<String, Supplier<Tool>> COROSYNC_TOOLS = new TreeMap<>(Map.of("blackbox", BlackboxTool::new,
         "cfgtool", CfgTool::new, "cmapctl", CmapTool::new, "cpgtool", CpgTool::new, "keygen",
         KeygenTool::new, "notifyd", NotifyTool::new, "quorumtool", QuorumTool::new, "xmlproc", XmlTool::new));
 
-    private static final Map<String, Supplier<Tool>> OWN_TOOLS =
+    private static final Map<String, Supplier<Tool>> GATUN_TOOLS =
         new TreeMap<>(Map.of("adopt", AdoptTool::new, "advise", AdviseTool::new, "check", CheckTool::new, "explain",
         ExplainTool::new, "metrics", MetricsTool::new, "top", TopTool::new, "tune", TuneTool::new, "why",
         WhyTool::new));
@@ -63,35 +63,35 @@ public final class Gatun implements Runnable {
      */
     static int execute(final String... args) {
         final String first = args.length == 0 ? "" : args[0];
-        final boolean isC = first.startsWith(C_PREFIX);
-        final Supplier<Tool> tool = isC ? TOOLS.get(first.substring(C_PREFIX.length()))
-            : TOOLS.getOrDefault(first, OWN_TOOLS.get(first));
+        final boolean isCorosyncName = first.startsWith(C_PREFIX);
+        final Supplier<Tool> tool = isCorosyncName ? COROSYNC_TOOLS.get(first.substring(C_PREFIX.length()))
+            : COROSYNC_TOOLS.getOrDefault(first, GATUN_TOOLS.get(first));
         if (tool == null) {
-            return whole().execute(args);
+            return fullCommandLine().execute(args);
         }
         // Builds only this tool's command model, which saves much of the startup time.
         final String[] rest = Arrays.copyOfRange(args, 1, args.length);
-        return tool.get().execute(isC ? first : "gatun " + first, rest);
+        return tool.get().execute(isCorosyncName ? first : "gatun " + first, rest);
     }
 
     /** Returns true if C corosync has a tool of this name. */
     static boolean isInCorosync(final String tool) {
-        return TOOLS.containsKey(tool);
+        return COROSYNC_TOOLS.containsKey(tool);
     }
 
     /** Returns the command line with all subcommands. */
-    static CommandLine whole() {
+    static CommandLine fullCommandLine() {
         // Everything after the first positional argument, or after --, belongs to the command that sam runs.
         final CommandLine line = new CommandLine(new Gatun()).setExpandAtFiles(false);
         line.getSubcommands().get("sam").setStopAtPositional(true);
-        TOOLS.forEach((name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
-        OWN_TOOLS.forEach((name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
+        COROSYNC_TOOLS.forEach((name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
+        GATUN_TOOLS.forEach((name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
         return line;
     }
 
     @Override
     public void run() {
-        CommandLine.usage(whole(), System.out);
+        CommandLine.usage(fullCommandLine(), System.out);
     }
 
     /** Reads the version that the build stamped into the resources. */
@@ -124,8 +124,8 @@ public final class Gatun implements Runnable {
     static final class CompletionCommand implements Runnable {
         @Override
         public void run() {
-            System.out.println(AutoComplete.bash("gatun", whole()));
-            TOOLS.forEach((name, tool) ->
+            System.out.println(AutoComplete.bash("gatun", fullCommandLine()));
+            COROSYNC_TOOLS.forEach((name, tool) ->
                 System.out.println(AutoComplete.bash(C_PREFIX + name, tool.get().commandLine(C_PREFIX + name))));
         }
     }

@@ -39,7 +39,7 @@ final class ManPages {
     }
 
     private void writeCommands() throws IOException {
-        final CommandSpec gatun = Gatun.whole().getCommandSpec();
+        final CommandSpec gatun = Gatun.fullCommandLine().getCommandSpec();
         final StringBuilder commands = new StringBuilder(".SH COMMANDS\n");
         // The set removes the duplicates caused by aliases.
         for (final CommandLine command : new LinkedHashSet<>(gatun.subcommands().values())) {
@@ -125,12 +125,12 @@ final class ManPages {
             """);
         for (final KeySection section : KeySection.all()) {
             page.append(".SH \"SECTION ").append(text(section.name())).append("\"\n")
-                .append(words(section.description()));
+                .append(formatDescription(section.description()));
             for (final KeySection.Key key : section.keys()) {
                 page.append(".TP\n\\fB").append(text(key.name())).append("\\fP: \\fI")
                     .append(text(key.values())).append("\\fP")
-                    .append(key.standard().isEmpty() ? "" : " (default: " + text(key.standard()) + ")").append('\n')
-                    .append(words(key.description()));
+                    .append(key.defaultValue().isEmpty() ? "" : " (default: " + text(key.defaultValue()) + ")").append('\n')
+                    .append(formatDescription(key.description()));
             }
         }
         page.append("""
@@ -167,7 +167,7 @@ final class ManPages {
             If a section can be repeated, an index follows its name.
             """);
         for (final KeySection section : KeySection.all()) {
-            page.append(".TP\n.B ").append(text(section.name())).append(".*\n").append(words(section.description()));
+            page.append(".TP\n.B ").append(text(section.name())).append(".*\n").append(formatDescription(section.description()));
         }
         page.append("""
             .SH STATE
@@ -229,7 +229,7 @@ final class ManPages {
     }
 
     /** Converts a key description to roff, with backquoted text in bold. */
-    private static String words(final String description) {
+    private static String formatDescription(final String description) {
         return text(description).replaceAll("`([^`]*)`", "\\\\fB$1\\\\fP") + "\n";
     }
 

@@ -27,13 +27,13 @@ final class Training {
      * Number of requests that {@link #TALK} sends. The next constant is the pause between them, long enough for the
      * ring to hold the token.
      */
-    private static final int QUESTIONS = 300;
-    private static final int REST_MS = 8;
+    private static final int REQUESTS = 300;
+    private static final int IDLE_MS = 8;
     /** Pairs of message size in bytes and message count. */
     private static final int[][] LOADS = {{64, 20_000}, {1400, 4000}, {65_536, 100}};
     /** Maximum number of in-flight messages. */
     private static final int WINDOW = 16;
-    private static final int PATIENCE_MS = 10_000;
+    private static final int TIMEOUT_MS = 10_000;
 
     private Training() {
     }
@@ -72,39 +72,39 @@ final class Training {
     /** Joins the group, retrying until the ring has synchronized. */
     private static CsError join(final Cpg cpg) throws CsException {
         CsError error = cpg.join(GROUP);
-        for (int waited = 0; error == CsError.TRY_AGAIN && waited < PATIENCE_MS; waited += REST_MS) {
-            LockSupport.parkNanos(REST_MS * 1_000_000L);
+        for (int waited = 0; error == CsError.TRY_AGAIN && waited < TIMEOUT_MS; waited += IDLE_MS) {
+            LockSupport.parkNanos(IDLE_MS * 1_000_000L);
             error = cpg.join(GROUP);
         }
         return error;
     }
 
     private static int talk(final String suffix) throws CsException {
-        final int[] heard = new int[2];
-        try (Cpg here = Cpg.open(Tool.endpoint(), (nodeId, pid, message, offset, length) -> heard[0]++, false);
-            Cpg there = Cpg.open(IpcEndpoint.standard().withNames("", suffix),
-                (nodeId, pid, message, offset, length) -> heard[1]++, false);
+        final int[] received = new int[2];
+        try (Cpg local = Cpg.open(Tool.endpoint(), (nodeId, pid, message, offset, length) -> received[0]++, false);
+            Cpg remote = Cpg.open(IpcEndpoint.standard().withNames("", suffix),
+                (nodeId, pid, message, offset, length) -> received[1]++, false);
             Arena arena = Arena.ofConfined()) {
             final MemorySegment message = arena.allocate(Long.BYTES, Long.BYTES);
-            CsError error = join(here);
-            error = error == CsError.OK ? join(there) : error;
+            CsError error = join(local);
+            error = error == CsError.OK ? join(remote) : error;
             // A client that has not joined yet would miss the first request.
-            for (int waited = 0; here.membership(GROUP).size() < 2 && waited < PATIENCE_MS; waited += REST_MS) {
-                LockSupport.parkNanos(REST_MS * 1_000_000L);
+            for (int waited = 0; local.membership(GROUP).size() < 2 && waited < TIMEOUT_MS; waited += IDLE_MS) {
+                LockSupport.parkNanos(IDLE_MS * 1_000_000L);
             }
-            for (int said = 0; said < 2 * QUESTIONS && error == CsError.OK;) {
-                error = (said % 2 == 0 ? here : there).multicast(message, 0, Long.BYTES);
+            for (int sentCount = 0; sentCount < 2 * REQUESTS && error == CsError.OK;) {
+                error = (sentCount % 2 == 0 ? local : remote).multicast(message, 0, Long.BYTES);
                 if (error == CsError.TRY_AGAIN) {
                     error = CsError.OK;
                     continue;
                 }
-                said++;
-                while (error == CsError.OK && (heard[0] < said || heard[1] < said)) {
-                    error = (heard[0] < said ? here : there).dispatch(1, PATIENCE_MS) > 0
+                sentCount++;
+                while (error == CsError.OK && (received[0] < sentCount || received[1] < sentCount)) {
+                    error = (received[0] < sentCount ? local : remote).dispatch(1, TIMEOUT_MS) > 0
                         ? CsError.OK : CsError.TIMEOUT;
                 }
-                if (said % 2 == 0) {
-                    LockSupport.parkNanos(REST_MS * 1_000_000L);
+                if (sentCount % 2 == 0) {
+                    LockSupport.parkNanos(IDLE_MS * 1_000_000L);
                 }
             }
             return error == CsError.OK ? 0 : 1;
@@ -127,7 +127,7 @@ final class Training {
                         error = CsError.OK;
                     }
                     while (error == CsError.OK && sent - delivered[0] >= (sent < end ? WINDOW : 1)) {
-                        error = cpg.dispatch(WINDOW, PATIENCE_MS) > 0 ? CsError.OK : CsError.TIMEOUT;
+                        error = cpg.dispatch(WINDOW, TIMEOUT_MS) > 0 ? CsError.OK : CsError.TIMEOUT;
                     }
                 }
             }

@@ -101,7 +101,7 @@ public final class Compare implements Callable<Integer> {
         }
         final Results results = new Results(loads);
         final RingOptions options = new RingOptions(nodes, !ordinary, pinned);
-        final Wakefulness wakefulness = new Wakefulness(awake);
+        final IdleSpinners spinners = new IdleSpinners(awake);
         try {
             for (int round = 1; round <= rounds; round++) {
                 // Alternate the order in each round.
@@ -112,7 +112,7 @@ public final class Compare implements Callable<Integer> {
                 }
             }
         } finally {
-            wakefulness.end();
+            spinners.stop();
         }
         final String conditions = conditions();
         System.out.println();
@@ -135,7 +135,7 @@ public final class Compare implements Callable<Integer> {
             final long beginNs = System.nanoTime();
             measured.start();
             final Map<String, Double> costs = new HashMap<>(Map.of("start", (System.nanoTime() - beginNs) / 1e9,
-                "memory", memory(measured), Load.Metric.PROCESSOR, measured.processorMs() / nodes));
+                "memory", memory(measured), Load.Metric.CPU, measured.cpuTimeMs() / nodes));
             measured.join();
             Load.State state = Load.State.COLD;
             for (final Load load : loads) {
@@ -156,13 +156,13 @@ public final class Compare implements Callable<Integer> {
 
     private Map<String, Double> measure(final MeasuredRing measured, final Load load) {
         final double settle = load.state() == Load.State.COLD ? 0 : SETTLE_S;
-        final double before = measured.processorMs();
+        final double before = measured.cpuTimeMs();
         final Map<String, Double> numbers = new HashMap<>(measured.measure(load, settle, load.seconds(seconds)));
-        final double usedMs = measured.processorMs() - before;
+        final double usedMs = measured.cpuTimeMs() - before;
         // The CPU time includes the messages sent during the settling period.
         final Double rate = numbers.get("rate");
         if (rate != null) {
-            numbers.put(Load.Metric.PROCESSOR, usedMs * 1000 / (rate * (settle + seconds)));
+            numbers.put(Load.Metric.CPU, usedMs * 1000 / (rate * (settle + seconds)));
         }
         return numbers;
     }

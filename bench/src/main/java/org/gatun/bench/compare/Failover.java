@@ -142,7 +142,7 @@ public final class Failover implements Callable<Integer> {
      * Returns how many seconds to observe the ring. This exceeds token loss plus consensus, which is 2.2 times the
      * token timeout.
      */
-    private int lookS(final Event event) {
+    private int observationS(final Event event) {
         return (int)(tokenS() * (event.leaves ? 10 : 3.3));
     }
 
@@ -163,7 +163,7 @@ public final class Failover implements Callable<Integer> {
     private OptionalDouble changeMs(final Path program, final Cluster cluster, final int nodeId, final Event event,
         final long delayNs) {
         final List<LoadProgram> others = cluster.engines().stream().filter(engine -> engine.nodeId() != nodeId)
-            .map(engine -> LoadProgram.companion(program, engine, "rings", GROUP, Integer.toString(lookS(event))))
+            .map(engine -> LoadProgram.passive(program, engine, "rings", GROUP, Integer.toString(observationS(event))))
             .toList();
         try {
             LockSupport.parkNanos(delayNs);

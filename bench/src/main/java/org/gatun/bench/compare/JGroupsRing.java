@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.gatun.bench.jgroups.JGroupsMember;
-import org.gatun.test.engines.ProcessFigures;
+import org.gatun.test.engines.ProcessUsage;
 import org.gatun.test.hosts.BridgedNetwork;
 import org.gatun.test.hosts.Host;
 
@@ -22,13 +22,13 @@ final class JGroupsRing implements MeasuredRing {
 
     /** A member process with its standard input and output. */
     private record Member(Process process, BufferedWriter input, BufferedReader output) {
-        void say(final String line) throws IOException {
+        void writeLine(final String line) throws IOException {
             input.write(line);
             input.newLine();
             input.flush();
         }
 
-        String hear() throws IOException {
+        String readLine() throws IOException {
             final String line = output.readLine();
             if (line == null || line.startsWith("error=")) {
                 throw new IllegalStateException("unexpected output from a JGroups node: " + line);
@@ -52,7 +52,7 @@ final class JGroupsRing implements MeasuredRing {
                 members.add(new Member(process, process.outputWriter(), process.inputReader()));
             }
             for (final Member member : members) {
-                member.hear();
+                member.readLine();
             }
         } catch (final IOException e) {
             throw new UncheckedIOException("JGroups failed to start", e);
@@ -83,8 +83,8 @@ final class JGroupsRing implements MeasuredRing {
     @Override
     public Map<String, Double> measure(final Load load, final double warmS, final double seconds) {
         try {
-            sender().say(load.mode() + " " + load.bytes() + " " + warmS + " " + seconds + " " + load.pause());
-            return LoadProgram.numbers(sender().hear());
+            sender().writeLine(load.mode() + " " + load.bytes() + " " + warmS + " " + seconds + " " + load.pause());
+            return LoadProgram.numbers(sender().readLine());
         } catch (final IOException e) {
             throw new UncheckedIOException("JGroups has exited", e);
         }
@@ -95,7 +95,7 @@ final class JGroupsRing implements MeasuredRing {
         try {
             for (final Member member : members) {
                 if (member != sender()) {
-                    member.say("rate 65536 0 3600 0");
+                    member.writeLine("rate 65536 0 3600 0");
                 }
             }
         } catch (final IOException e) {
@@ -104,13 +104,13 @@ final class JGroupsRing implements MeasuredRing {
     }
 
     @Override
-    public double processorMs() {
-        return members.stream().mapToDouble(member -> ProcessFigures.processorMs(member.process().pid())).sum();
+    public double cpuTimeMs() {
+        return members.stream().mapToDouble(member -> ProcessUsage.cpuMs(member.process().pid())).sum();
     }
 
     @Override
     public long residentKib() {
-        return members.stream().mapToLong(member -> ProcessFigures.residentKib(member.process().pid())).max()
+        return members.stream().mapToLong(member -> ProcessUsage.residentKib(member.process().pid())).max()
             .orElseThrow();
     }
 

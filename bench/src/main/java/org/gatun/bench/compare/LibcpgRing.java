@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.ProcessFigures;
+import org.gatun.test.engines.ProcessUsage;
 
 /** A ring of engines driven by load generators linked to libcpg. */
 final class LibcpgRing implements MeasuredRing {
@@ -17,7 +17,7 @@ final class LibcpgRing implements MeasuredRing {
     private final Engine sender;
     /** The engine whose client echoes the sender's messages. */
     private final Engine echo;
-    private final List<LoadProgram> companions = new ArrayList<>();
+    private final List<LoadProgram> peerPrograms = new ArrayList<>();
 
     LibcpgRing(final Cluster cluster, final int sender) {
         this.cluster = cluster;
@@ -33,7 +33,7 @@ final class LibcpgRing implements MeasuredRing {
     @Override
     public void join() {
         for (final Engine engine : others()) {
-            companions.add(LoadProgram.companion(program, engine, engine == echo ? "echo" : "sink", GROUP));
+            peerPrograms.add(LoadProgram.passive(program, engine, engine == echo ? "echo" : "sink", GROUP));
         }
     }
 
@@ -48,12 +48,12 @@ final class LibcpgRing implements MeasuredRing {
 
     @Override
     public void saturate() {
-        others().forEach(engine -> companions.add(LoadProgram.saturate(program, engine, GROUP + "-others")));
+        others().forEach(engine -> peerPrograms.add(LoadProgram.saturate(program, engine, GROUP + "-others")));
     }
 
     @Override
-    public double processorMs() {
-        return cluster.engines().stream().mapToDouble(engine -> ProcessFigures.processorMs(engine.pid())).sum();
+    public double cpuTimeMs() {
+        return cluster.engines().stream().mapToDouble(engine -> ProcessUsage.cpuMs(engine.pid())).sum();
     }
 
     @Override
@@ -63,7 +63,7 @@ final class LibcpgRing implements MeasuredRing {
 
     @Override
     public void close() {
-        companions.forEach(LoadProgram::close);
+        peerPrograms.forEach(LoadProgram::close);
         cluster.close();
     }
 }

@@ -63,13 +63,13 @@ record Load(State state, Mode mode, int bytes) {
         List.of(latency("p50", true), latency("p90", false), latency("p99", true),
         latency("p99.9", false), latency("max", false));
     /** The latency metrics for runs of only a few hundred or thousand messages. */
-    private static final List<Metric> LATENCY_OF_FEW =
+    private static final List<Metric> SMALL_SAMPLE_LATENCY =
         List.of(latency("p50", true), latency("p90", false), latency("p99", true), latency("max", false));
     private static final List<Metric> RATE = List.of(new Metric("rate", "msg/s", 1, true, true),
-        new Metric(Metric.PROCESSOR, "us/msg", 1, false, false));
+        new Metric(Metric.CPU, "us/msg", 1, false, false));
     private static final List<Metric> COST =
         List.of(new Metric("start", "s", 1, false, true), new Metric("memory", "MiB", 1, false, false),
-        new Metric(Metric.PROCESSOR, "ms", 1, false, false), new Metric(Metric.LOADED, "MiB", 1, false, false));
+        new Metric(Metric.CPU, "ms", 1, false, false), new Metric(Metric.LOADED, "MiB", 1, false, false));
 
     /**
      * A measured quantity.
@@ -80,7 +80,7 @@ record Load(State state, Mode mode, int bytes) {
      */
     record Metric(String name, String unit, double divisor, boolean moreIsBetter, boolean required) {
         /** The CPU time per engine, or of all engines per message. */
-        static final String PROCESSOR = "processor";
+        static final String CPU = "processor";
         static final String LOADED = "memory after all loads";
 
         double printed(final double value) {
@@ -96,8 +96,8 @@ record Load(State state, Mode mode, int bytes) {
         return switch (mode) {
             case RING -> COST;
             case RATE -> RATE;
-            case OWN, TRIP -> state == State.COLD ? LATENCY_OF_FEW : LATENCY;
-            case OPEN -> LATENCY_OF_FEW;
+            case OWN, TRIP -> state == State.COLD ? SMALL_SAMPLE_LATENCY : LATENCY;
+            case OPEN -> SMALL_SAMPLE_LATENCY;
         };
     }
 

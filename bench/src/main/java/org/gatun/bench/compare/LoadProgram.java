@@ -41,14 +41,14 @@ final class LoadProgram implements AutoCloseable {
     }
 
     /** Starts the program in a passive mode and waits until it has joined its group. */
-    static LoadProgram companion(final Path program, final Engine engine, final String... arguments) {
-        final LoadProgram companion = new LoadProgram(program, engine, List.of(arguments));
-        final String line = companion.line();
+    static LoadProgram passive(final Path program, final Engine engine, final String... arguments) {
+        final LoadProgram passive = new LoadProgram(program, engine, List.of(arguments));
+        final String line = passive.line();
         if (!"ready".equals(line)) {
-            companion.close();
-            throw new IllegalStateException(companion.name + " printed unexpected output: " + line);
+            passive.close();
+            throw new IllegalStateException(passive.name + " printed unexpected output: " + line);
         }
-        return companion;
+        return passive;
     }
 
     /** Starts a program that sends 64 KiB messages at the maximum rate. */

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.gatun.bench.local.LocalProgram;
-import org.gatun.bench.local.Way;
+import org.gatun.bench.local.LocalTransport;
 import org.gatun.test.engines.Cluster;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,7 +31,7 @@ public final class Local implements Callable<Integer> {
 
     @Option(names = "--ways", split = ",", defaultValue = "DAEMON,PROCESS,AERON", paramLabel = "WAY",
         description = "What to measure: ${COMPLETION-CANDIDATES}. Default: all.")
-    private List<Way> ways;
+    private List<LocalTransport> ways;
 
     @Option(names = "--rounds", defaultValue = "5",
         description = "Number of rounds; each starts and measures every variant. Default: ${DEFAULT-VALUE}.")
@@ -51,10 +51,10 @@ public final class Local implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        final Map<Way, Map<String, Samples>> results = new EnumMap<>(Way.class);
+        final Map<LocalTransport, Map<String, Samples>> results = new EnumMap<>(LocalTransport.class);
         for (int round = 0; round < rounds; round++) {
             // Alternate the order in each round.
-            for (final Way way : round % 2 == 0 ? ways : ways.reversed()) {
+            for (final LocalTransport way : round % 2 == 0 ? ways : ways.reversed()) {
                 final Map<String, Samples> samples = results.computeIfAbsent(way, key -> new HashMap<>());
                 measure(way).forEach((name, value) ->
                     samples.computeIfAbsent(name, key -> new Samples()).add(value));
@@ -63,7 +63,7 @@ public final class Local implements Callable<Integer> {
         System.out.println("round trip to the engine in us, " + BYTES + " bytes, " + Machine.hardware() + ", "
             + Machine.software());
         final Map<String, Samples> first = results.get(ways.getFirst());
-        for (final Way way : ways) {
+        for (final LocalTransport way : ways) {
             System.out.printf("%-32s", way.text());
             for (final String name : PERCENTILES) {
                 final double median = results.get(way).get(name).median();
@@ -75,10 +75,10 @@ public final class Local implements Callable<Integer> {
         return 0;
     }
 
-    private Map<String, Double> measure(final Way way) {
+    private Map<String, Double> measure(final LocalTransport way) {
         try (Cluster cluster =
             Contender.GATUN.cluster(Ring.KNET.settings(), new RingOptions(1, !ordinary, false))) {
-            if (way == Way.DAEMON) {
+            if (way == LocalTransport.DAEMON) {
                 cluster.start();
             }
             final Process program = new ProcessBuilder(cluster.engine(1).host().onHost(command(way)))
@@ -97,7 +97,7 @@ public final class Local implements Callable<Integer> {
         }
     }
 
-    private List<String> command(final Way way) {
+    private List<String> command(final LocalTransport way) {
         return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
             // Required by Aeron's buffers.

@@ -24,7 +24,7 @@ final class Machine {
     }
 
     /** Returns the CPUs in this process's affinity mask, in ascending order. */
-    static List<Integer> processors() {
+    static List<Integer> cpus() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment mask = arena.allocate(MASK_BYTES, Long.BYTES);
             Errno.check("sched_getaffinity", Processes.schedGetaffinity(0, mask));
@@ -34,7 +34,7 @@ final class Machine {
 
     /** Returns a description of the usable and total number of CPUs. */
     static String hardware() {
-        final int used = processors().size();
+        final int used = cpus().size();
         try (Stream<String> lines = Files.lines(Path.of("/proc/cpuinfo"))) {
             final long all = lines.filter(line -> line.startsWith("processor")).count();
             return (used == all ? "" : used + " of ") + all + (all == 1 ? " CPU" : " CPUs");

@@ -26,7 +26,7 @@ interface MeasuredRing extends AutoCloseable {
     void saturate();
 
     /** Returns the total CPU time used by all nodes so far. */
-    double processorMs();
+    double cpuTimeMs();
 
     /** Returns the largest resident set size of any node. */
     long residentKib();

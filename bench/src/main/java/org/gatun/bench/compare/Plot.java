@@ -17,7 +17,7 @@ final class Plot {
     /** The x coordinate of ratio 1, followed by the bar length for a factor of two. */
     private static final int AXIS = 560;
     private static final int DOUBLE = 30;
-    private static final int FIGURES = 790;
+    private static final int VALUES_X = 790;
     /** Longer bars are clipped. */
     private static final double DOUBLINGS_MAX = 5;
     private static final double WORSE_MAX = 2;
@@ -57,7 +57,7 @@ final class Plot {
         final List<String> others = results.others().stream().map(Contender::text).toList();
         text(svg, LABEL, 24, "bold",
             "Gatun versus " + String.join(" and ", others) + ": how many times better (right) or worse (left)");
-        text(svg, FIGURES, TOP + ROW, "bold", "Gatun : " + String.join(" : ", others));
+        text(svg, VALUES_X, TOP + ROW, "bold", "Gatun : " + String.join(" : ", others));
         final int half = conditions.indexOf(", ", conditions.length() / 2) + 1;
         text(svg, LABEL, 44, "normal", conditions.substring(0, half));
         text(svg, LABEL, 60, "normal", conditions.substring(half).strip());
@@ -75,7 +75,7 @@ final class Plot {
         text(body, 2 * LABEL, y + ROW - 7, "normal", load.mode() == Load.Mode.RATE
             ? load.task() : load.task() + ", " + metric.name());
         final List<Contender> others = results.others();
-        final StringBuilder figures = new StringBuilder(figure(metric, results.median(Contender.GATUN, load, metric)));
+        final StringBuilder values = new StringBuilder(formatValue(metric, results.median(Contender.GATUN, load, metric)));
         final StringJoiner factors = new StringJoiner(" : ");
         int right = AXIS;
         for (int i = 0; i < others.size(); i++) {
@@ -87,15 +87,15 @@ final class Plot {
             body.append(String.format(Locale.ROOT, "<rect x='%d' y='%d' width='%d' height='%d' fill='%s'/>%n",
                 doublings < 0 ? AXIS - length : AXIS, y + 3 + i * height, length, height,
                 (doublings < 0 ? WORSE : BETTER).get(i)));
-            figures.append(" : ").append(figure(metric, results.median(others.get(i), load, metric)));
+            values.append(" : ").append(formatValue(metric, results.median(others.get(i), load, metric)));
             factors.add(String.format(Locale.ROOT, better < 10 ? "%.1f" : "%.0f", better));
             right = Math.max(right, doublings < 0 ? AXIS : AXIS + length);
         }
         text(body, right + 4, y + ROW - 7, "normal", factors.toString());
-        text(body, FIGURES, y + ROW - 7, "normal", figures + " " + metric.unit());
+        text(body, VALUES_X, y + ROW - 7, "normal", values + " " + metric.unit());
     }
 
-    private static String figure(final Load.Metric metric, final double value) {
+    private static String formatValue(final Load.Metric metric, final double value) {
         final double printed = metric.printed(value);
         return String.format(Locale.ROOT, printed < 10 ? "%.1f" : "%,.0f", printed);
     }

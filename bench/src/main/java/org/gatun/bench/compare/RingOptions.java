@@ -11,8 +11,8 @@ import java.util.List;
 record RingOptions(int nodes, boolean realTime, boolean pinned) {
     /** Returns the command prefix that pins the node to its CPU, or an empty array without pinning. */
     String[] wrapper(final int nodeId) {
-        final List<Integer> processors = Machine.processors();
-        return pinned ? new String[] {"taskset", "-c", processors.get((nodeId - 1) % processors.size()).toString()}
+        final List<Integer> cpus = Machine.cpus();
+        return pinned ? new String[] {"taskset", "-c", cpus.get((nodeId - 1) % cpus.size()).toString()}
             : new String[0];
     }
 }

@@ -44,7 +44,7 @@ public final class JGroupsMember implements Receiver {
     private final int nodes;
     private final boolean echoes;
     private final Thread sender = Thread.currentThread();
-    private final ExecutorService answering = Executors.newSingleThreadExecutor();
+    private final ExecutorService replyExecutor = Executors.newSingleThreadExecutor();
     /** The latencies of the current workload. */
     private final Histogram samples = new Histogram(3);
     /** The number of own messages delivered, followed by the indexes of the last own message and the last reply. */
@@ -62,13 +62,13 @@ public final class JGroupsMember implements Receiver {
 
     /** Runs the node; the class comment describes the arguments. */
     public static void main(final String[] args) throws Exception {
-        final PrintStream answers = System.out;
+        final PrintStream out = System.out;
         // JGroups also writes to standard output.
         System.setOut(System.err);
         final JGroupsMember member = new JGroupsMember(Integer.parseInt(args[0]), args.length > 1);
         member.complete.await();
-        answers.println("ready");
-        member.serve(answers, new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII)));
+        out.println("ready");
+        member.serve(out, new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII)));
         System.exit(0);
     }
 
@@ -96,11 +96,11 @@ public final class JGroupsMember implements Receiver {
             LockSupport.unpark(sender);
         } else if (kind == REQUEST && echoes) {
             // Reply on another thread: a send may block until the delivery thread makes progress.
-            answering.execute(() -> send(REPLY, index, message.getLength()));
+            replyExecutor.execute(() -> send(REPLY, index, message.getLength()));
         }
     }
 
-    private void serve(final PrintStream answers, final BufferedReader loads) throws IOException {
+    private void serve(final PrintStream out, final BufferedReader loads) throws IOException {
         for (String line = loads.readLine(); line != null; line = loads.readLine()) {
             final String[] words = line.split(" ");
             final int size = Integer.parseInt(words[1]);
@@ -108,7 +108,7 @@ public final class JGroupsMember implements Receiver {
             final long endNs = startNs + (long)(Double.parseDouble(words[3]) * NS_PER_S);
             final long pauseNs = TimeUnit.MICROSECONDS.toNanos(Long.parseLong(words[4]));
             samples.reset();
-            answers.println(switch (words[0]) {
+            out.println(switch (words[0]) {
                 case "own" -> latency(OWN, size, startNs, endNs, pauseNs);
                 case "trip" -> latency(REQUEST, size, startNs, endNs, pauseNs);
                 case "open" -> openLoop(size, startNs, endNs, pauseNs);
@@ -135,8 +135,8 @@ public final class JGroupsMember implements Receiver {
             index++;
             fromNs = System.nanoTime();
             send(kind, index, size);
-            final boolean heard = awaitDelivery(kind, index, fromNs);
-            if (fromNs - startNs >= 0 || !heard) {
+            final boolean arrived = awaitDelivery(kind, index, fromNs);
+            if (fromNs - startNs >= 0 || !arrived) {
                 samples.recordValue(System.nanoTime() - fromNs);
             }
         } while (System.nanoTime() - endNs < 0);

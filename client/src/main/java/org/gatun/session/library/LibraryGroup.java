@@ -1,7 +1,7 @@
 package org.gatun.session.library;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.Delivery;
+import org.gatun.DeliveryGuarantee;
 import org.gatun.client.Cpg;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CsException;
@@ -36,16 +36,16 @@ final class LibraryGroup implements GroupPort {
 
     @Override
     public CsError leave() {
-        cpg.hurry(port.lastWaitMs());
+        cpg.shortenTimeout(port.leaveTimeoutMs());
         final CsError error = cpg.leave();
-        port.heard(cpg.isConnected());
+        port.setResponsive(cpg.isConnected());
         return error;
     }
 
     @Override
-    public CsError multicast(final Delivery delivery, final MemorySegment message, final long offset,
+    public CsError multicast(final DeliveryGuarantee delivery, final MemorySegment message, final long offset,
         final int length) {
-        return delivery == Delivery.SAFE
+        return delivery == DeliveryGuarantee.SAFE
             ? cpg.multicastSafe(message, offset, length) : cpg.multicast(message, offset, length);
     }
 
@@ -53,7 +53,7 @@ final class LibraryGroup implements GroupPort {
     public int dispatch(final int maxEvents, final int timeoutMs) {
         final int events = cpg.dispatch(maxEvents, timeoutMs);
         if (events > 0) {
-            port.heard(true);
+            port.setResponsive(true);
         }
         return events;
     }

@@ -16,7 +16,7 @@ import org.gatun.ipc.ClientEndpoint;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.message.CsError;
 import org.gatun.natives.linux.Epoll;
-import org.gatun.natives.linux.Events;
+import org.gatun.natives.linux.EventFds;
 import org.gatun.natives.linux.Files;
 import org.gatun.session.ControlPort;
 import org.gatun.session.EnginePort;
@@ -33,7 +33,7 @@ public final class LibraryPort implements EnginePort {
     /**
      * Response timeout in milliseconds, after which a caller connecting to a hung engine can decide whether to retry.
      */
-    private static final int ANSWER_MS = 2000;
+    private static final int RESPONSE_TIMEOUT_MS = 2000;
 
     private final ClientEndpoint endpoint;
     private final MemorySegment ready = Epoll.allocateEvents(Arena.ofAuto(), EVENTS_MAX);
@@ -41,11 +41,11 @@ public final class LibraryPort implements EnginePort {
     private final int epollFd;
     private final int wakeFd;
     /** Whether the last leave request timed out and the engine has not responded since. */
-    private volatile boolean isSilent;
+    private volatile boolean isUnresponsive;
     private boolean isClosed;
 
     private LibraryPort(final ClientEndpoint endpoint, final int epollFd, final int wakeFd) {
-        this.endpoint = endpoint.answeringWithin(ANSWER_MS);
+        this.endpoint = endpoint.withConnectTimeout(RESPONSE_TIMEOUT_MS);
         this.epollFd = epollFd;
         this.wakeFd = wakeFd;
     }
@@ -53,7 +53,7 @@ public final class LibraryPort implements EnginePort {
     /** Creates the epoll set and the wake-up eventfd. Does not connect yet. */
     public static LibraryPort open(final ClientEndpoint endpoint) throws CsException {
         final int epollFd = check("epoll_create1", Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC));
-        final int wakeFd = Events.eventfd(0, Events.EFD_CLOEXEC | Events.EFD_NONBLOCK);
+        final int wakeFd = EventFds.eventfd(0, EventFds.EFD_CLOEXEC | EventFds.EFD_NONBLOCK);
         if (wakeFd < 0) {
             Files.close(epollFd);
         }
@@ -79,14 +79,14 @@ public final class LibraryPort implements EnginePort {
     }
 
     /** Opens a connection to a service. */
-    interface Opening<T> {
+    interface Connector<T> {
         T open() throws CsException;
     }
 
     /** Opens a connection, and treats a missing socket file like a socket without a listener. */
-    private static <T> T open(final Opening<T> opening) throws CsException {
+    private static <T> T open(final Connector<T> connector) throws CsException {
         try {
-            return opening.open();
+            return connector.open();
         } catch (final CsException e) {
             throw e.error() == CsError.NOT_EXIST ? new CsException(e.getMessage(), CsError.LIBRARY) : e;
         }
@@ -105,7 +105,7 @@ public final class LibraryPort implements EnginePort {
     @Override
     public GroupPort openGroup(final CpgListener listener) throws CsException {
         final LibraryGroup group = open(() -> new LibraryGroup(this, endpoint, listener));
-        heard(true);
+        setResponsive(true);
         return watched(group, group.fd());
     }
 
@@ -113,13 +113,13 @@ public final class LibraryPort implements EnginePort {
      * Returns the timeout in milliseconds for a leave request. It is 0 while the engine is unresponsive, so that
      * closing many groups does not wait once for each.
      */
-    int lastWaitMs() {
-        return isSilent ? 0 : ANSWER_MS;
+    int leaveTimeoutMs() {
+        return isUnresponsive ? 0 : RESPONSE_TIMEOUT_MS;
     }
 
     /** Records whether the engine has responded. */
-    void heard(final boolean hasAnswered) {
-        isSilent = !hasAnswered;
+    void setResponsive(final boolean hasResponded) {
+        isUnresponsive = !hasResponded;
     }
 
     @Override
@@ -152,7 +152,7 @@ public final class LibraryPort implements EnginePort {
     }
 
     @Override
-    public boolean isOver() {
+    public boolean isTerminated() {
         return endpoint.isClosed();
     }
 
@@ -161,7 +161,7 @@ public final class LibraryPort implements EnginePort {
         final int count = Epoll.epollWait(epollFd, ready, timeoutMs);
         for (int i = 0; i < count; i++) {
             if (Epoll.data(ready, i) == wakeFd) {
-                Events.eventfdRead(wakeFd, wakeups);
+                EventFds.eventfdRead(wakeFd, wakeups);
             }
         }
     }
@@ -169,7 +169,7 @@ public final class LibraryPort implements EnginePort {
     @Override
     public synchronized void wakeup() {
         if (!isClosed) {
-            Events.eventfdWrite(wakeFd, 1);
+            EventFds.eventfdWrite(wakeFd, 1);
         }
     }
 

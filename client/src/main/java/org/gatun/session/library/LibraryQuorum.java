@@ -14,13 +14,13 @@ import org.gatun.session.EventPort;
 final class LibraryQuorum implements EventPort {
     private final Quorum quorum;
     private final QuorumListener listener;
-    private boolean isTold;
+    private boolean isInitialStateHandled;
 
     LibraryQuorum(final ClientEndpoint endpoint, final QuorumListener listener) throws CsException {
         this.listener = listener;
         quorum = Quorum.open(endpoint, QuorumModel.V1, listener);
-        isTold = quorum.hasProvider();
-        if (isTold) {
+        isInitialStateHandled = quorum.hasProvider();
+        if (isInitialStateHandled) {
             final CsError error = quorum.trackStart(Tracking.CHANGES);
             if (error != CsError.OK) {
                 quorum.close();
@@ -35,8 +35,8 @@ final class LibraryQuorum implements EventPort {
 
     @Override
     public int dispatch(final int maxEvents, final int timeoutMs) {
-        if (!isTold) {
-            isTold = true;
+        if (!isInitialStateHandled) {
+            isInitialStateHandled = true;
             listener.quorum(true, RingId.NONE, new int[0]);
             return 1;
         }

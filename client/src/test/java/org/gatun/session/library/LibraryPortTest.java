@@ -12,7 +12,7 @@ import org.gatun.ipc.IpcConnection;
 import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.IpcHandler;
-import org.gatun.ipc.IpcReports;
+import org.gatun.ipc.IpcServerListener;
 import org.gatun.ipc.IpcServer;
 import org.gatun.ipc.Transport;
 import org.gatun.ipc.message.CpgMessages;
@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LibraryPortTest {
     /** A fake CPG service that sends a message event to each client that requests the local node id. */
-    private static final class Services implements IpcHandler, IpcReports, AutoCloseable {
-        private static final int TURN_MS = 5;
+    private static final class FakeCpgService implements IpcHandler, IpcServerListener, AutoCloseable {
+        private static final int POLL_TIMEOUT_MS = 5;
 
         private final int epollFd = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
         private final IpcServer server = new IpcServer(epollFd, 1, IpcEndpoint.abstractNames(), Transport.IN_PROCESS,
@@ -39,7 +39,7 @@ class LibraryPortTest {
         private final Thread thread = new Thread(this::run);
         private volatile boolean isClosed;
 
-        private Services() throws IpcException {
+        private FakeCpgService() throws IpcException {
             server.open("cpg", this);
             thread.start();
         }
@@ -47,7 +47,7 @@ class LibraryPortTest {
         private void run() {
             final MemorySegment events = Epoll.allocateEvents(Arena.ofAuto(), 4);
             while (!isClosed) {
-                final int count = Epoll.epollWait(epollFd, events, TURN_MS);
+                final int count = Epoll.epollWait(epollFd, events, POLL_TIMEOUT_MS);
                 for (int i = 0; i < count; i++) {
                     server.onReady(Epoll.data(events, i), Epoll.events(events, i), System.nanoTime());
                 }
@@ -105,15 +105,15 @@ class LibraryPortTest {
     }
 
     @Test
-    void shouldWaitForAnEngineThatWasSilentOnce() throws IpcException, CsException {
-        try (Services services = new Services()) {
+    void shouldRestoreLeaveTimeoutWhenEngineRespondsAgain() throws IpcException, CsException {
+        try (FakeCpgService services = new FakeCpgService()) {
             final LibraryPort port = LibraryPort.open(services.endpoint);
             final GroupPort group = port.openGroup((nodeId, pid, message, offset, length) -> { });
             group.localNodeId();
-            port.heard(false);
-            assertEquals(0, port.lastWaitMs());
+            port.setResponsive(false);
+            assertEquals(0, port.leaveTimeoutMs());
             assertEquals(1, group.dispatch(10, 0));
-            assertTrue(port.lastWaitMs() > 0);
+            assertTrue(port.leaveTimeoutMs() > 0);
             group.close();
             port.close();
         }

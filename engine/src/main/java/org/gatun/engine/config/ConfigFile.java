@@ -36,23 +36,23 @@ public final class ConfigFile {
      */
     public static ConfigFile read(final Path path) throws ConfigurationException {
         final ConfigFile file = new ConfigFile(path.toString(), new ConfigMap());
-        final FileSections sections = new FileSections(file, Accounts.ofSystem());
+        final ConfigSectionHandler sections = new ConfigSectionHandler(file, AccountResolver.ofSystem());
         // The C library reads a directory as an empty file.
         if (!Files.isDirectory(path)) {
-            ConfigGrammar.read(path, path.toString(), sections, FileSections.TOP);
+            ConfigParser.read(path, path.toString(), sections, ConfigSectionHandler.TOP);
         }
         final Path directory = path.resolveSibling("uidgid.d");
         for (final Path access : accessFiles(directory)) {
-            ConfigGrammar.read(access, access.toString(), new AccessSections(sections), false);
+            ConfigParser.read(access, access.toString(), new UidGidSectionHandler(sections), false);
         }
         return file;
     }
 
     /** Parses configuration text held in memory. */
-    static ConfigFile parse(final String name, final byte[] text, final Accounts accounts)
+    static ConfigFile parse(final String name, final byte[] text, final AccountResolver accounts)
         throws ConfigurationException {
         final ConfigFile file = new ConfigFile(name, new ConfigMap());
-        ConfigGrammar.parse(name, text, new FileSections(file, accounts), FileSections.TOP);
+        ConfigParser.parse(name, text, new ConfigSectionHandler(file, accounts), ConfigSectionHandler.TOP);
         return file;
     }
 
@@ -96,26 +96,26 @@ public final class ConfigFile {
      *
      * @throws ConfigurationException if the path cannot be represented in this system's locale
      */
-    Path path(final String key, final Path otherwise) throws ConfigurationException {
+    Path path(final String key, final Path defaultValue) throws ConfigurationException {
         final String text = keys.getString(key);
         try {
-            return text == null ? otherwise : Path.of(text);
+            return text == null ? defaultValue : Path.of(text);
         } catch (final InvalidPathException e) {
-            throw refuse(key, "is not a valid path: " + e.getReason());
+            throw invalid(key, "is not a valid path: " + e.getReason());
         }
     }
 
-    void located(final String key, final SourceLine where) {
+    void recordLocation(final String key, final SourceLine where) {
         lines.put(key, where);
     }
 
     /** Returns an exception that reports an invalid key and its location. */
-    public ConfigurationException refuse(final int exitStatus, final String key, final String problem) {
+    public ConfigurationException invalid(final int exitStatus, final String key, final String problem) {
         return new ConfigurationException(exitStatus, "parse error in config: " + where(key)
             + ": " + key + ": " + problem);
     }
 
-    ConfigurationException refuse(final String key, final String problem) {
-        return refuse(ConfigurationException.EXIT_CONFIGURATION, key, problem);
+    ConfigurationException invalid(final String key, final String problem) {
+        return invalid(ConfigurationException.EXIT_CONFIGURATION, key, problem);
     }
 }

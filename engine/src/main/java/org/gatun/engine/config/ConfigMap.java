@@ -68,29 +68,29 @@ public final class ConfigMap {
     }
 
     /** Returns the value of an integer key, or the default if it is missing or not of exactly the given type. */
-    public long getInteger(final ValueType type, final String key, final long otherwise) {
+    public long getInteger(final ValueType type, final String key, final long defaultValue) {
         final Value value = get(key);
-        return value != null && value.type() == type ? value.asLong() : otherwise;
+        return value != null && value.type() == type ? value.asLong() : defaultValue;
     }
 
     /** Returns a {@code u8} value; see {@link #getInteger}. */
-    public int getU8(final String key, final int otherwise) {
-        return (int)getInteger(ValueType.U8, key, otherwise);
+    public int getU8(final String key, final int defaultValue) {
+        return (int)getInteger(ValueType.U8, key, defaultValue);
     }
 
     /** Returns a {@code u16} value; see {@link #getInteger}. */
-    public int getU16(final String key, final int otherwise) {
-        return (int)getInteger(ValueType.U16, key, otherwise);
+    public int getU16(final String key, final int defaultValue) {
+        return (int)getInteger(ValueType.U16, key, defaultValue);
     }
 
     /** Returns a {@code u32} value in the range 0..2^32-1; see {@link #getInteger}. */
-    public long getU32(final String key, final long otherwise) {
-        return getInteger(ValueType.U32, key, otherwise);
+    public long getU32(final String key, final long defaultValue) {
+        return getInteger(ValueType.U32, key, defaultValue);
     }
 
     /** Returns the bits of a {@code u64} value; see {@link #getInteger}. */
-    public long getU64(final String key, final long otherwise) {
-        return getInteger(ValueType.U64, key, otherwise);
+    public long getU64(final String key, final long defaultValue) {
+        return getInteger(ValueType.U64, key, defaultValue);
     }
 
     /**
@@ -259,8 +259,8 @@ public final class ConfigMap {
         final Track track = new Track(this, key, flags, tracker);
         int position = 0;
         // Comparing lengths is enough: two equally long prefixes of a changed key are identical.
-        final int behind = key.isEmpty() || (flags & TRACK_PREFIX) == 0 ? key.length() + 1 : key.length();
-        while (position < tracks.length && tracks[position].key().length() >= behind) {
+        final int minLength = key.isEmpty() || (flags & TRACK_PREFIX) == 0 ? key.length() + 1 : key.length();
+        while (position < tracks.length && tracks[position].key().length() >= minLength) {
             position++;
         }
         final Track[] more = Arrays.copyOf(tracks, tracks.length + 1);
@@ -332,7 +332,7 @@ public final class ConfigMap {
      */
     private void refreshCounters(final Track track) {
         for (final Map.Entry<String, Object> entry : entries.entrySet()) {
-            if (entry.getValue() instanceof final Counter counter && track.concerns(entry.getKey(), TRACK_MODIFY)) {
+            if (entry.getValue() instanceof final Counter counter && track.covers(entry.getKey(), TRACK_MODIFY)) {
                 counter.tracked(isTracked(entry.getKey()));
             }
         }

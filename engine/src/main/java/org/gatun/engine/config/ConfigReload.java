@@ -14,7 +14,7 @@ public final class ConfigReload {
     private static final List<String> REPLACED =
         List.of("logging.", "totem.", "nodelist.", "quorum.", "uidgid.config.", "nozzle.",
         LoggingReader.JSON_LOG);
-    private static final List<String> UNCHANGEABLE =
+    private static final List<String> NOT_RELOADABLE =
         List.of("totem.version", "totem.threads", "totem.ip_version", "totem.rrp_mode", "totem.netmtu",
         "totem.transport", "totem.cluster_name", "totem.link_mode", "totem.clear_node_high_bit", "quorum.provider",
         "quorum.allow_downscale", "quorum.wait_for_all", "quorum.last_man_standing", "quorum.last_man_standing_window",
@@ -22,24 +22,24 @@ public final class ConfigReload {
         "system.move_to_root_cgroup", "system.allow_knet_handle_fallback", "system.sched_rr", "system.priority",
         "system.qb_ipc_type", "system.state_dir");
 
-    private final SettingsInForce before;
+    private final EffectiveConfig before;
     private final ConfigFile file;
     private final List<String> warnings;
     private final List<String> ignored = new ArrayList<>();
-    private final SettingsInForce inForce;
+    private final EffectiveConfig effective;
 
-    private ConfigReload(final ConfigFile file, final SettingsInForce before, final HostNames host)
+    private ConfigReload(final ConfigFile file, final EffectiveConfig before, final HostResolver host)
         throws ConfigurationException {
         this.before = before;
         this.file = file;
         final LoggingSettings logging = LoggingReader.read(file);
         GatunSettings.read(file);
-        UNCHANGEABLE.forEach(this::keep);
+        NOT_RELOADABLE.forEach(this::keep);
         GatunSettings.keys().stream().filter(key -> !key.equals(LoggingReader.JSON_LOG)).forEach(this::keep);
         final TotemReader reader = new TotemReader(file, host, before.totem());
         final TotemSettings totem = reader.read();
         warnings = reader.warnings();
-        inForce = new SettingsInForce(file.keys(),
+        effective = new EffectiveConfig(file.keys(),
             totem.withLinks(totem.links().stream().map(this::keepSocket).toList()), logging);
     }
 
@@ -49,10 +49,10 @@ public final class ConfigReload {
      *
      * @throws ConfigurationException if the file is invalid
      */
-    public static ConfigReload prepare(final ConfigFile file, final SettingsInForce before, final HostNames host)
+    public static ConfigReload prepare(final ConfigFile file, final EffectiveConfig before, final HostResolver host)
         throws ConfigurationException {
         final ConfigReload reload = new ConfigReload(file, before, host);
-        LinkChanges.check(before.totem(), reload.inForce.totem());
+        LinkChangeValidator.check(before.totem(), reload.effective.totem());
         return reload;
     }
 
@@ -67,8 +67,8 @@ public final class ConfigReload {
     }
 
     /** Returns the configuration that takes effect with {@link #commit}. */
-    public SettingsInForce inForce() {
-        return inForce;
+    public EffectiveConfig effective() {
+        return effective;
     }
 
     /**
@@ -89,7 +89,7 @@ public final class ConfigReload {
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             live.put(key, fresh.get(key));
         }
-        inForce.totem().publish(live);
+        effective.totem().publish(live);
     }
 
     /**

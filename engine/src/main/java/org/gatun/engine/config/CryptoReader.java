@@ -27,7 +27,7 @@ public final class CryptoReader {
         final String cipher = orElse(keys.getString("totem.crypto_cipher"), secauth ? "aes256" : "none");
         final String hash = orElse(keys.getString("totem.crypto_hash"), secauth ? "sha256" : "none");
         if (!cipher.equals("none") && hash.equals("none")) {
-            throw file.refuse("totem.crypto_cipher", "encryption requires a crypto_hash other than none");
+            throw file.invalid("totem.crypto_cipher", "encryption requires a crypto_hash other than none");
         }
         final boolean enabled = !hash.equals("none");
         return new CryptoSettings(orElse(keys.getString("totem.crypto_model"), "nss"), cipher, hash,
@@ -48,7 +48,7 @@ public final class CryptoReader {
         final Value inline = file.keys().get("totem.key");
         // The terminating NUL is part of the key, as in corosync.
         if (inline.length() < KEY_LENGTH_MIN || inline.length() > KEY_LENGTH_MAX) {
-            throw file.refuse("totem.key", "must have " + (KEY_LENGTH_MIN - 1) + " to " + (KEY_LENGTH_MAX - 1)
+            throw file.invalid("totem.key", "must have " + (KEY_LENGTH_MIN - 1) + " to " + (KEY_LENGTH_MAX - 1)
                 + " characters, but has " + (inline.length() - 1));
         }
         return inline.toBytes();
@@ -60,16 +60,16 @@ public final class CryptoReader {
         try (InputStream stream = Files.newInputStream(path)) {
             length = stream.readNBytes(bytes, 0, bytes.length);
         } catch (final IOException e) {
-            throw file.refuse(KEY_FILE, "cannot open " + path + ": " + FileErrors.reason(e));
+            throw file.invalid(KEY_FILE, "cannot open " + path + ": " + FileErrors.reason(e));
         }
         if (length < KEY_LENGTH_MIN) {
-            throw file.refuse(KEY_FILE, path + " contains only " + length * 8 + " bits, but at least "
+            throw file.invalid(KEY_FILE, path + " contains only " + length * 8 + " bits, but at least "
                 + KEY_LENGTH_MIN * 8 + " are required");
         }
         return Arrays.copyOf(bytes, length);
     }
 
-    private static String orElse(final String text, final String otherwise) {
-        return text == null ? otherwise : text;
+    private static String orElse(final String text, final String defaultValue) {
+        return text == null ? defaultValue : text;
     }
 }

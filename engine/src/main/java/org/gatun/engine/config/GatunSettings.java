@@ -18,12 +18,12 @@ import java.util.Locale;
  * @param knet {@code knet_implementation}: {@code auto} (default), {@code java} or {@code libknet}
  * @param crypto {@code crypto_provider}: the provider for {@link Knet#JAVA}, {@code auto} (default), {@code openssl},
  *     {@code java} or {@code bouncycastle}
- * @param tokenStay {@code token_linger}: whether the token briefly waits for clients to send, for at most a few
+ * @param tokenLinger {@code token_linger}: whether the token briefly waits for clients to send, for at most a few
  *     rotations, {@code on} (default) or {@code off}
  * @param failureDetection {@code failure_detection}: {@code fast} (default) or {@code timeout}
  */
 public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading threading,
-    Idle idle, Switch recorder, Knet knet, Crypto crypto, Switch tokenStay, FailureDetection failureDetection) {
+    Idle idle, Switch recorder, Knet knet, Crypto crypto, Switch tokenLinger, FailureDetection failureDetection) {
     /** The default lock file. */
     public static final Path DEFAULT_PID_FILE = Path.of("/run/corosync.pid");
 
@@ -103,12 +103,12 @@ public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading thread
         final KeyCursor cursor = keys.iterate(PREFIX);
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             if (!NAMES.contains(key.substring(PREFIX.length()))) {
-                throw file.refuse(key, "unknown key; valid keys are " + String.join(", ", NAMES));
+                throw file.invalid(key, "unknown key; valid keys are " + String.join(", ", NAMES));
             }
         }
         final String suffix = keys.getString(PREFIX + "ipc_name_suffix");
         if (suffix != null && !suffix.matches("[A-Za-z0-9._-]{0,32}")) {
-            throw file.refuse(PREFIX + "ipc_name_suffix", "must consist of at most 32 letters, digits, '.', '_' and '-'");
+            throw file.invalid(PREFIX + "ipc_name_suffix", "must consist of at most 32 letters, digits, '.', '_' and '-'");
         }
         return new GatunSettings(
             suffix == null ? "" : suffix,
@@ -126,17 +126,17 @@ public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading thread
      * Returns the idle strategy to use with the given number of CPUs. This is {@link #idle}, unless non-sleeping
      * real-time threads would occupy every CPU and starve the engine's other threads. Then it is {@link Idle#BLOCK}.
      */
-    public Idle idleOn(final int processors) {
-        final boolean isAwake = idle == Idle.YIELD || idle == Idle.SPIN;
-        return isAwake && processors <= (threading == Threading.DEDICATED ? 2 : 1) ? Idle.BLOCK : idle;
+    public Idle idleOn(final int cpus) {
+        final boolean neverSleeps = idle == Idle.YIELD || idle == Idle.SPIN;
+        return neverSleeps && cpus <= (threading == Threading.DEDICATED ? 2 : 1) ? Idle.BLOCK : idle;
     }
 
     private static <E extends Enum<E>> E choice(final ConfigFile file, final String name, final E[] choices,
-        final E otherwise)
+        final E defaultValue)
         throws ConfigurationException {
         final String text = file.keys().getString(PREFIX + name);
         if (text == null) {
-            return otherwise;
+            return defaultValue;
         }
         final StringBuilder words = new StringBuilder();
         for (final E choice : choices) {
@@ -146,6 +146,6 @@ public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading thread
             }
             words.append(words.isEmpty() ? "" : ", ").append(word);
         }
-        throw file.refuse(PREFIX + name, "expected " + words + ", but \"" + text + "\" was given");
+        throw file.invalid(PREFIX + name, "expected " + words + ", but \"" + text + "\" was given");
     }
 }

@@ -15,19 +15,19 @@ public enum IpVersion {
     /** IPv6, falling back to IPv4. The default for udpu and knet. */
     IPV6_4("ipv6-4", false, true);
 
-    private final String word;
+    private final String configValue;
     private final boolean prefersV4;
-    private final boolean takesOther;
+    private final boolean allowsFallback;
 
-    IpVersion(final String word, final boolean prefersV4, final boolean takesOther) {
-        this.word = word;
+    IpVersion(final String configValue, final boolean prefersV4, final boolean allowsFallback) {
+        this.configValue = configValue;
         this.prefersV4 = prefersV4;
-        this.takesOther = takesOther;
+        this.allowsFallback = allowsFallback;
     }
 
     /** Returns the value as written in the configuration file. */
-    public String word() {
-        return word;
+    public String configValue() {
+        return configValue;
     }
 
     /** Returns the preferred address, or {@code null} if none is of an allowed family. */
@@ -37,19 +37,19 @@ public enum IpVersion {
             if (address instanceof Inet4Address == prefersV4) {
                 return address;
             }
-            if (other == null && takesOther) {
+            if (other == null && allowsFallback) {
                 other = address;
             }
         }
         return other;
     }
 
-    static IpVersion of(final String word) {
+    static IpVersion of(final String configValue) {
         for (final IpVersion version : values()) {
-            if (version.word.equals(word)) {
+            if (version.configValue.equals(configValue)) {
                 return version;
             }
         }
-        throw new IllegalArgumentException("unknown ip_version: " + word);
+        throw new IllegalArgumentException("unknown ip_version: " + configValue);
     }
 }

@@ -26,7 +26,7 @@ public final class KeyCursor {
     }
 
     /** Skips all remaining keys with the given prefix, which must be a prefix of the last returned key. */
-    void skip(final String begin) {
-        last = begin + Character.MAX_VALUE;
+    void skip(final String skippedPrefix) {
+        last = skippedPrefix + Character.MAX_VALUE;
     }
 }

@@ -19,13 +19,13 @@ public record KeySection(String name, String description, List<Key> keys) {
      * The documentation of one key.
      *
      * @param values the allowed values, or a description of their format
-     * @param standard the default value, or empty if there is none
+     * @param defaultValue the default value, or empty if there is none
      */
-    public record Key(String name, String values, String standard, String description) {
+    public record Key(String name, String values, String defaultValue, String description) {
     }
 
     /** Prefixes under which any key is accepted: the options of corosync-qdevice, and user and group ids. */
-    private static final List<String> OPEN = List.of("quorum.device.", "uidgid.");
+    private static final List<String> UNCHECKED_PREFIXES = List.of("quorum.device.", "uidgid.");
 
     /**
      * Returns whether one of the sections lists the key or mentions it in a description.
@@ -34,7 +34,7 @@ public record KeySection(String name, String description, List<Key> keys) {
      */
     public static boolean isListed(final List<KeySection> sections, final String key) {
         final String name = key.substring(key.lastIndexOf('.') + 1).replaceFirst("^ring[1-7]_addr$", "ring0_addr");
-        return OPEN.stream().anyMatch(key::startsWith)
+        return UNCHECKED_PREFIXES.stream().anyMatch(key::startsWith)
             || sections.stream().filter(section -> key.startsWith(section.name + '.'))
             .flatMap(section -> section.keys.stream())
             .anyMatch(known -> known.name.equals(name) || known.description.contains('`' + name + '`'));

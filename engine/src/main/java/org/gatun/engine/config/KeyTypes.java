@@ -8,7 +8,7 @@ import java.util.Set;
 /** The types of the numeric configuration keys, and the allowed values of the enumerated ones. */
 final class KeyTypes {
     private static final Map<String, ValueType> BY_PATH = new HashMap<>();
-    private static final Map<String, List<String>> WORDS = Map.of(
+    private static final Map<String, List<String>> ALLOWED_VALUES = Map.of(
         "totem.ip_version", List.of("ipv4", "ipv6", "ipv4-6", "ipv6-4"),
         "totem.crypto_model", List.of("nss", "openssl"),
         "totem.crypto_cipher", List.of("none", "aes256", "aes192", "aes128"),
@@ -54,8 +54,8 @@ final class KeyTypes {
     }
 
     /** Returns the allowed values of a key, or {@code null} if they are not restricted. */
-    static List<String> words(final String path) {
-        return WORDS.get(path);
+    static List<String> allowedValues(final String path) {
+        return ALLOWED_VALUES.get(path);
     }
 
     private static void type(final ValueType type, final String section, final String... names) {

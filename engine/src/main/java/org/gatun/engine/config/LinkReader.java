@@ -14,10 +14,10 @@ final class LinkReader {
     private final ConfigFile file;
     private final TransportKind transport;
     private final IpVersion ipVersion;
-    private final HostNames host;
+    private final HostResolver host;
     private final List<String> warnings;
 
-    LinkReader(final ConfigFile file, final TransportKind transport, final IpVersion ipVersion, final HostNames host,
+    LinkReader(final ConfigFile file, final TransportKind transport, final IpVersion ipVersion, final HostResolver host,
         final List<String> warnings) {
         this.file = file;
         this.transport = transport;
@@ -35,7 +35,7 @@ final class LinkReader {
             final int link =
                 dot < 0 ? -1 : (int)Numbers.parse(key.substring(PREFIX.length(), dot), 0, Integer.MAX_VALUE, -1);
             if (link >= exists.length) {
-                throw file.refuse(key, "the highest link number is " + (exists.length - 1));
+                throw file.invalid(key, "the highest link number is " + (exists.length - 1));
             }
             if (link >= 0) {
                 exists[link] = true;
@@ -55,7 +55,7 @@ final class LinkReader {
     }
 
     /** Adds warnings for legacy settings that the nodelist overrides. */
-    void warnOfOldKeys() {
+    void warnAboutLegacyKeys() {
         boolean members = false;
         boolean binds = false;
         final KeyCursor cursor = file.keys().iterate(PREFIX);
@@ -81,7 +81,7 @@ final class LinkReader {
         final boolean broadcast = "yes".equals(keys.getString(prefix + "broadcast"));
         final String knetTransport = keys.getString(prefix + "knet_transport");
         if (knetTransport != null && !knetTransport.equals("udp") && !knetTransport.equals("sctp")) {
-            throw file.refuse(prefix + "knet_transport", "expected udp or sctp, but \""
+            throw file.invalid(prefix + "knet_transport", "expected udp or sctp, but \""
                 + knetTransport + "\" was given");
         }
         if (transport == TransportKind.UDP) {
@@ -98,46 +98,46 @@ final class LinkReader {
             keys.getU8(prefix + "ttl", 1),
             keys.getU8(prefix + "knet_link_priority", 1),
             "sctp".equals(knetTransport),
-            cut(nonZero(prefix + "knet_ping_interval", token / (2 * pongCount))),
-            cut(nonZero(prefix + "knet_ping_timeout", token / pongCount)),
-            cut(nonZero(prefix + "knet_ping_precision", 2048)),
-            cut(pongCount));
+            clampToInt(nonZero(prefix + "knet_ping_interval", token / (2 * pongCount))),
+            clampToInt(nonZero(prefix + "knet_ping_timeout", token / pongCount)),
+            clampToInt(nonZero(prefix + "knet_ping_precision", 2048)),
+            clampToInt(pongCount));
     }
 
     /** Rejects link settings that the transport does not support. */
     void check(final LinkSettings link) throws ConfigurationException {
         final String prefix = PREFIX + link.link() + '.';
         if (transport == TransportKind.UDP && !link.broadcast() && link.multicastAddress() == null) {
-            throw file.refuse(prefix + "mcastaddr",
+            throw file.invalid(prefix + "mcastaddr",
                 "is missing, and there is no totem.cluster_name to derive the multicast address from");
         }
         if (transport != TransportKind.UDP && link.ttl() != 1) {
-            throw file.refuse(prefix + "ttl", "is supported only by the udp transport");
+            throw file.invalid(prefix + "ttl", "is supported only by the udp transport");
         }
         if (transport != TransportKind.KNET && link.knetPriority() > 1) {
-            throw file.refuse(prefix + "knet_link_priority", "is supported only by the knet transport");
+            throw file.invalid(prefix + "knet_link_priority", "is supported only by the knet transport");
         }
         if (transport == TransportKind.KNET && link.knetPingInterval() == 0) {
-            throw file.refuse(prefix + "knet_pong_count",
+            throw file.invalid(prefix + "knet_pong_count",
                 "is too high: this many pings must fit into half the token timeout, which makes the ping interval 0");
         }
         if (transport != TransportKind.KNET && link.port() < PORT_MIN) {
-            throw file.refuse(prefix + "mcastport", "must be at least " + PORT_MIN
+            throw file.invalid(prefix + "mcastport", "must be at least " + PORT_MIN
                 + ", because the next lower port is also used");
         }
         if (link.broadcast() && transport == TransportKind.UDP && !(link.bindAddress() instanceof Inet4Address)) {
-            throw file.refuse(prefix + "broadcast", "requires this node to have an IPv4 address");
+            throw file.invalid(prefix + "broadcast", "requires this node to have an IPv4 address");
         }
         final InetAddress group = link.multicastAddress();
         if (group == null) {
             return;
         }
         if (group instanceof Inet4Address != link.bindAddress() instanceof Inet4Address) {
-            throw file.refuse(prefix + "mcastaddr", AddressText.of(group) + " has a different address family than "
+            throw file.invalid(prefix + "mcastaddr", AddressText.of(group) + " has a different address family than "
                 + AddressText.of(link.bindAddress()));
         }
         if (!group.isMulticastAddress()) {
-            throw file.refuse(prefix + "mcastaddr", AddressText.of(group) + " is not a multicast address");
+            throw file.invalid(prefix + "mcastaddr", AddressText.of(group) + " is not a multicast address");
         }
     }
 
@@ -163,23 +163,23 @@ final class LinkReader {
             if (clusterName == null) {
                 return null;
             }
-            text = MulticastAddresses.make(clusterName, link, bindAddress);
+            text = MulticastAddresses.derive(clusterName, link, bindAddress);
             file.keys().put(prefix + "mcastaddr", Value.ofString(text));
         }
         final InetAddress address = ipVersion.choose(host.resolve(text));
         if (address == null) {
-            throw file.refuse(prefix + "mcastaddr",
-                '"' + text + "\" is not a valid address for ip_version " + ipVersion.word());
+            throw file.invalid(prefix + "mcastaddr",
+                '"' + text + "\" is not a valid address for ip_version " + ipVersion.configValue());
         }
         return address;
     }
 
-    private long nonZero(final String key, final long otherwise) {
+    private long nonZero(final String key, final long defaultValue) {
         final long value = file.keys().getU32(key, 0);
-        return value == 0 ? otherwise : value;
+        return value == 0 ? defaultValue : value;
     }
 
-    private static int cut(final long value) {
+    private static int clampToInt(final long value) {
         return (int)Math.min(value, Integer.MAX_VALUE);
     }
 }

@@ -46,7 +46,7 @@ public enum LogPriority {
      * Returns the priority for a configuration value, or {@code null} if it is unknown. The value {@code trace} is not
      * accepted.
      */
-    static LogPriority ofWord(final String word) {
+    static LogPriority parse(final String word) {
         for (final LogPriority priority : values()) {
             if (priority != TRACE && word.equals(priority == ERR ? "err" : priority.label)) {
                 return priority;

@@ -63,7 +63,7 @@ public final class LoggingReader {
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             names++;
             if (names > SUBSYSTEMS_MAX) {
-                throw file.refuse(ConfigurationException.EXIT_LOGGING, key,
+                throw file.invalid(ConfigurationException.EXIT_LOGGING, key,
                     "at most " + SUBSYSTEMS_MAX + " subsystems are supported");
             }
             final int dot = key.indexOf('.', SUBSYSTEMS.length());
@@ -74,7 +74,7 @@ public final class LoggingReader {
             cursor.skip(prefix);
             final String name = key.substring(SUBSYSTEMS.length(), dot);
             if (name.length() > NAME_LENGTH_MAX) {
-                throw file.refuse(ConfigurationException.EXIT_LOGGING, key,
+                throw file.invalid(ConfigurationException.EXIT_LOGGING, key,
                     "the name is longer than " + NAME_LENGTH_MAX + " characters");
             }
             if (!name.isEmpty() && file.keys().get(prefix + "subsys") != null) {
@@ -98,12 +98,12 @@ public final class LoggingReader {
             debug(prefix + "debug", outer.debug()));
     }
 
-    private String word(final String name, final String otherwise, final String... words)
+    private String word(final String name, final String defaultValue, final String... words)
         throws ConfigurationException {
         final String key = PREFIX + name;
         final String text = file.keys().getString(key);
         if (text == null) {
-            return otherwise;
+            return defaultValue;
         }
         if (!List.of(words).contains(text)) {
             throw unknown(key, text, String.join(", ", words));
@@ -111,10 +111,10 @@ public final class LoggingReader {
         return text;
     }
 
-    private boolean yes(final String key, final boolean otherwise) throws ConfigurationException {
+    private boolean yes(final String key, final boolean defaultValue) throws ConfigurationException {
         final String text = file.keys().getString(key);
         if (text == null) {
-            return otherwise;
+            return defaultValue;
         }
         return switch (text) {
             case "yes", "on" -> true;
@@ -123,22 +123,22 @@ public final class LoggingReader {
         };
     }
 
-    private LogPriority priority(final String key, final LogPriority otherwise) throws ConfigurationException {
+    private LogPriority priority(final String key, final LogPriority defaultValue) throws ConfigurationException {
         final String text = file.keys().getString(key);
         if (text == null) {
-            return otherwise;
+            return defaultValue;
         }
-        final LogPriority priority = LogPriority.ofWord(text);
+        final LogPriority priority = LogPriority.parse(text);
         if (priority == null) {
             throw unknown(key, text, "alert, crit, debug, emerg, err, info, notice, warning");
         }
         return priority;
     }
 
-    private LogPriority debug(final String key, final LogPriority otherwise) throws ConfigurationException {
+    private LogPriority debug(final String key, final LogPriority defaultValue) throws ConfigurationException {
         final String text = file.keys().getString(key);
         if (text == null) {
-            return otherwise;
+            return defaultValue;
         }
         return switch (text) {
             case "on" -> LogPriority.DEBUG;
@@ -148,10 +148,10 @@ public final class LoggingReader {
         };
     }
 
-    private int facility(final String key, final int otherwise) throws ConfigurationException {
+    private int facility(final String key, final int defaultValue) throws ConfigurationException {
         final String text = file.keys().getString(key);
         if (text == null) {
-            return otherwise;
+            return defaultValue;
         }
         final int index = text.isEmpty() ? -1 : FACILITIES.indexOf(text);
         if (index < 0) {
@@ -161,7 +161,7 @@ public final class LoggingReader {
     }
 
     private ConfigurationException unknown(final String key, final String given, final String wanted) {
-        return file.refuse(ConfigurationException.EXIT_LOGGING, key,
+        return file.invalid(ConfigurationException.EXIT_LOGGING, key,
             "expected " + wanted + ", but \"" + given + "\" was given");
     }
 }

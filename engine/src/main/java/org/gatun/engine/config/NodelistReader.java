@@ -23,10 +23,10 @@ final class NodelistReader {
     private final ConfigFile file;
     private final TransportKind transport;
     private final IpVersion ipVersion;
-    private final HostNames host;
+    private final HostResolver host;
 
     NodelistReader(final ConfigFile file, final TransportKind transport, final IpVersion ipVersion,
-        final HostNames host) {
+        final HostResolver host) {
         this.file = file;
         this.transport = transport;
         this.ipVersion = ipVersion;
@@ -47,7 +47,7 @@ final class NodelistReader {
                 rings.computeIfAbsent(key.substring(PREFIX.length(), dot), number -> new String[LINKS_MAX]);
             final int link = ringNumber(key.substring(dot + 1));
             if (link >= LINKS_MAX) {
-                throw file.refuse(key, "the highest link number is " + (LINKS_MAX - 1));
+                throw file.invalid(key, "the highest link number is " + (LINKS_MAX - 1));
             }
             if (link >= 0) {
                 addresses[link] = file.keys().getString(key);
@@ -62,16 +62,16 @@ final class NodelistReader {
 
     /** Finds the local node by host name and address. Returns {@code null} if it is not in the list. */
     NodeEntry findLocal(final List<NodeEntry> nodes) {
-        final List<LocalNode.Candidate> candidates = new ArrayList<>(nodes.size());
+        final List<LocalNodeFinder.Candidate> candidates = new ArrayList<>(nodes.size());
         for (final NodeEntry node : nodes) {
-            candidates.add(new LocalNode.Candidate(node.position(), node.name(), node.ringAddresses().getFirst()));
+            candidates.add(new LocalNodeFinder.Candidate(node.position(), node.name(), node.ringAddresses().getFirst()));
         }
-        final int position = LocalNode.find(host, candidates);
+        final int position = LocalNodeFinder.find(host, candidates);
         return local(nodes, node -> node.position() == position);
     }
 
     /** Selects the local node by id. Returns {@code null} if it is not in the list. */
-    NodeEntry takeLocal(final List<NodeEntry> nodes, final int nodeId) {
+    NodeEntry selectLocal(final List<NodeEntry> nodes, final int nodeId) {
         return local(nodes, node -> node.nodeId() == nodeId);
     }
 
@@ -90,8 +90,8 @@ final class NodelistReader {
             if (ringAddresses[link] != null) {
                 addresses[link] = ipVersion.choose(host.resolve(ringAddresses[link]));
                 if (addresses[link] == null) {
-                    throw file.refuse(prefix + "ring" + link + "_addr", '"' + ringAddresses[link]
-                        + "\" cannot be resolved to an address for ip_version " + ipVersion.word());
+                    throw file.invalid(prefix + "ring" + link + "_addr", '"' + ringAddresses[link]
+                        + "\" cannot be resolved to an address for ip_version " + ipVersion.configValue());
                 }
             }
         }
@@ -106,24 +106,24 @@ final class NodelistReader {
         final long configured = file.keys().getU32(key, 0);
         if (transport == TransportKind.KNET) {
             if (configured == 0) {
-                throw file.refuse(key, "knet requires an explicit node id");
+                throw file.invalid(key, "knet requires an explicit node id");
             }
             if (configured > KNET_NODE_ID_MAX) {
-                throw file.refuse(key, "knet supports node ids up to " + KNET_NODE_ID_MAX + ", but this is " + configured);
+                throw file.invalid(key, "knet supports node ids up to " + KNET_NODE_ID_MAX + ", but this is " + configured);
             }
         }
         if (configured != 0 || address == null) {
             return (int)configured;
         }
         if (!(address instanceof Inet4Address)) {
-            throw file.refuse(key, "a node with an IPv6 address requires an explicit node id");
+            throw file.invalid(key, "a node with an IPv6 address requires an explicit node id");
         }
-        int made = ByteBuffer.wrap(address.getAddress()).getInt();
+        int derived = ByteBuffer.wrap(address.getAddress()).getInt();
         if ("yes".equals(file.keys().getString("totem.clear_node_high_bit"))) {
-            made &= Integer.MAX_VALUE;
+            derived &= Integer.MAX_VALUE;
         }
-        file.keys().put(key, Value.ofU32(made));
-        return made;
+        file.keys().put(key, Value.ofU32(derived));
+        return derived;
     }
 
     /** Returns the N in {@code ringN_addr}, or -1 for any other name. */

@@ -26,11 +26,11 @@ final class Numbers {
     }
 
     /** Returns the parsed number if it is in {@code min..max}, otherwise the default. */
-    static long parse(final String text, final long min, final long max, final long otherwise) {
+    static long parse(final String text, final long min, final long max, final long defaultValue) {
         final BigInteger number = number(text);
         final boolean fits = number != null && number.bitLength() <= 63 && number.longValue() >= min
             && number.longValue() <= max;
-        return fits ? number.longValue() : otherwise;
+        return fits ? number.longValue() : defaultValue;
     }
 
     private static BigInteger number(final String text) {

@@ -45,7 +45,7 @@ public record SystemSettings(
         final ConfigMap keys = file.keys();
         final Path stateDirectory = file.path("system.state_dir", DEFAULT_STATE_DIRECTORY);
         if (!Files.isDirectory(stateDirectory)) {
-            throw file.refuse(ConfigurationException.EXIT_STATE_DIRECTORY, "system.state_dir",
+            throw file.invalid(ConfigurationException.EXIT_STATE_DIRECTORY, "system.state_dir",
                 stateDirectory + " is not a directory");
         }
         final String ipcType = keys.getString("system.qb_ipc_type");
@@ -67,7 +67,7 @@ public record SystemSettings(
             return null;
         }
         if (!text.equals("max") && !text.equals("min") && Numbers.parse(ValueType.I32, text) == null) {
-            throw file.refuse(key, "expected max, min or a number, but \"" + text + "\" was given");
+            throw file.invalid(key, "expected max, min or a number, but \"" + text + "\" was given");
         }
         return text;
     }

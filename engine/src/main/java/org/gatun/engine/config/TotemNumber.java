@@ -29,19 +29,19 @@ enum TotemNumber {
 
     final String key;
     final long minimum;
-    private final long standard;
+    private final long defaultValue;
 
-    TotemNumber(final String key, final long standard, final long minimum) {
+    TotemNumber(final String key, final long defaultValue, final long minimum) {
         this.key = key;
-        this.standard = standard;
+        this.defaultValue = defaultValue;
         this.minimum = minimum;
     }
 
     /**
      * Returns the configured value. A missing key or 0 selects the default, except that 0 disables the token warning.
      */
-    long in(final ConfigMap keys) {
-        final long value = keys.getU32("totem." + key, standard);
-        return value == 0 && this != TOKEN_WARNING ? standard : value;
+    long readFrom(final ConfigMap keys) {
+        final long value = keys.getU32("totem." + key, defaultValue);
+        return value == 0 && this != TOKEN_WARNING ? defaultValue : value;
     }
 }

@@ -29,19 +29,19 @@ public final class TotemReader {
     private static final int NODES_MAX = 384;
 
     private final ConfigFile file;
-    private final HostNames host;
+    private final HostResolver host;
     private final TotemSettings before;
     /** The local node id, or 0 to detect it. */
     private final int self;
     private final List<String> warnings = new ArrayList<>();
 
     /** Creates a reader for startup that finds the local node by the host's names and addresses. */
-    public TotemReader(final ConfigFile file, final HostNames host) {
+    public TotemReader(final ConfigFile file, final HostResolver host) {
         this(file, host, null, 0);
     }
 
     /** Creates a reader for startup with a known local node id. */
-    public TotemReader(final ConfigFile file, final HostNames host, final int nodeId) {
+    public TotemReader(final ConfigFile file, final HostResolver host, final int nodeId) {
         this(file, host, null, nodeId);
     }
 
@@ -50,11 +50,11 @@ public final class TotemReader {
      *
      * @param before the running engine's settings
      */
-    TotemReader(final ConfigFile file, final HostNames host, final TotemSettings before) {
+    TotemReader(final ConfigFile file, final HostResolver host, final TotemSettings before) {
         this(file, host, before, before.localNode().nodeId());
     }
 
-    private TotemReader(final ConfigFile file, final HostNames host, final TotemSettings before, final int self) {
+    private TotemReader(final ConfigFile file, final HostResolver host, final TotemSettings before, final int self) {
         this.file = file;
         this.host = host;
         this.before = before;
@@ -86,10 +86,10 @@ public final class TotemReader {
         final LinkReader linkReader = new LinkReader(file, transport, ipVersion, host, warnings);
         final List<Integer> numbers = linkReader.configured(nodes);
         if (!nodes.isEmpty()) {
-            linkReader.warnOfOldKeys();
+            linkReader.warnAboutLegacyKeys();
         }
         if (numbers.isEmpty()) {
-            throw file.refuse("nodelist.node.0.ring0_addr",
+            throw file.invalid("nodelist.node.0.ring0_addr",
                 "no link is configured: add a nodelist with addresses or an interface section");
         }
         final NodeEntry local = local(nodelist, nodes);
@@ -130,7 +130,7 @@ public final class TotemReader {
         final String advice = " requires gatun.knet_implementation: libknet";
         for (final LinkSettings link : links) {
             if (link.knetSctp()) {
-                throw file.refuse("totem.interface." + link.link() + ".knet_transport", "sctp" + advice);
+                throw file.invalid("totem.interface." + link.link() + ".knet_transport", "sctp" + advice);
             }
         }
     }
@@ -139,15 +139,15 @@ public final class TotemReader {
         if (self == 0) {
             final NodeEntry found = nodelist.findLocal(nodes);
             if (found == null) {
-                throw file.refuse("nodelist",
+                throw file.invalid("nodelist",
                     "no node in the nodelist matches this host's name (" + host.nodeName()
                     + ") or any of its interface addresses");
             }
             return found;
         }
-        final NodeEntry same = nodelist.takeLocal(nodes, self);
+        final NodeEntry same = nodelist.selectLocal(nodes, self);
         if (same == null) {
-            throw file.refuse("nodelist", "this node, " + Integer.toUnsignedString(self) + ", is missing"
+            throw file.invalid("nodelist", "this node, " + Integer.toUnsignedString(self) + ", is missing"
                 + (before == null ? "" : ": to remove a node from the cluster, stop its engine"));
         }
         return same;
@@ -157,7 +157,7 @@ public final class TotemReader {
         final String word = file.keys().getString("totem.transport");
         final TransportKind transport = word == null ? TransportKind.KNET : TransportKind.of(word);
         if (transport == null) {
-            throw file.refuse("totem.transport", "expected knet, udpu or udp, but \"" + word + "\" was given");
+            throw file.invalid("totem.transport", "expected knet, udpu or udp, but \"" + word + "\" was given");
         }
         return transport;
     }
@@ -177,7 +177,7 @@ public final class TotemReader {
     private String linkMode() throws ConfigurationException {
         final String mode = file.keys().getString("totem.link_mode");
         if (mode != null && mode.length() > LINK_MODE_LENGTH_MAX) {
-            throw file.refuse("totem.link_mode", "is longer than " + LINK_MODE_LENGTH_MAX + " characters");
+            throw file.invalid("totem.link_mode", "is longer than " + LINK_MODE_LENGTH_MAX + " characters");
         }
         return mode == null ? "passive" : mode;
     }
@@ -185,7 +185,7 @@ public final class TotemReader {
     private int netMtu(final TransportKind transport) throws ConfigurationException {
         final long configured = file.keys().getU32("totem.netmtu", 0);
         if (configured != 0 && (configured < NET_MTU_MIN || configured > NET_MTU_MAX)) {
-            throw file.refuse("totem.netmtu", "must be in the range " + NET_MTU_MIN + ".." + NET_MTU_MAX
+            throw file.invalid("totem.netmtu", "must be in the range " + NET_MTU_MIN + ".." + NET_MTU_MAX
                 + " bytes, but is " + configured);
         }
         return configured == 0 ? transport.defaultMtu() : (int)configured;
@@ -194,20 +194,20 @@ public final class TotemReader {
     private void checkVersion() throws ConfigurationException {
         final long version = file.keys().getU32("totem.version", 0);
         if (version != 2) {
-            throw file.refuse("totem.version", "must be 2, but is " + version);
+            throw file.invalid("totem.version", "must be 2, but is " + version);
         }
     }
 
     private void checkTunables(final TotemTunables tunables) throws ConfigurationException {
         final TotemTunables.Problem problem = tunables.problem();
         if (problem != null) {
-            throw file.refuse(problem.key(), problem.text());
+            throw file.invalid(problem.key(), problem.text());
         }
     }
 
     private void checkNodes(final List<NodeEntry> nodes, final List<Integer> links) throws ConfigurationException {
         if (nodes.size() > NODES_MAX) {
-            throw file.refuse("nodelist", "has " + nodes.size() + " nodes, but a ring supports at most " + NODES_MAX);
+            throw file.invalid("nodelist", "has " + nodes.size() + " nodes, but a ring supports at most " + NODES_MAX);
         }
         if (links.size() > 1) {
             checkLinksOfNodes(nodes, links);
@@ -218,7 +218,7 @@ public final class TotemReader {
         final Map<Integer, NodeEntry> byId = new HashMap<>();
         for (final NodeEntry node : nodes) {
             if (node.nodeId() != 0 && byId.put(node.nodeId(), node) != null) {
-                throw file.refuse(nodeKey(node, "nodeid"),
+                throw file.invalid(nodeKey(node, "nodeid"),
                     "node id " + Integer.toUnsignedString(node.nodeId()) + " appears twice");
             }
         }
@@ -228,7 +228,7 @@ public final class TotemReader {
         throws ConfigurationException {
         for (final NodeEntry node : nodes) {
             if (node.name() == null) {
-                throw file.refuse(nodeKey(node, "name"), "is missing: with more than one link every node needs a name");
+                throw file.invalid(nodeKey(node, "name"), "is missing: with more than one link every node needs a name");
             }
         }
         int most = 0;
@@ -238,7 +238,7 @@ public final class TotemReader {
         for (final int link : links) {
             if (members(nodes, link) < most) {
                 final NodeEntry missing = nodes.stream().filter(node -> !node.isOnLink(link)).findFirst().orElseThrow();
-                throw file.refuse(nodeKey(missing, "ring" + link + "_addr"),
+                throw file.invalid(nodeKey(missing, "ring" + link + "_addr"),
                     "is missing: all nodes need the same number of links");
             }
         }
@@ -262,7 +262,7 @@ public final class TotemReader {
             if (first == null) {
                 first = address;
             } else if (first instanceof Inet4Address != address instanceof Inet4Address) {
-                throw file.refuse(nodeKey(node, "ring" + link + "_addr"), AddressText.of(address)
+                throw file.invalid(nodeKey(node, "ring" + link + "_addr"), AddressText.of(address)
                     + " has a different address family than " + AddressText.of(first) + " on link " + link);
             }
         }
@@ -270,7 +270,7 @@ public final class TotemReader {
 
     private void checkLinkMode(final String mode) throws ConfigurationException {
         if (!mode.equals("passive") && !mode.equals("active") && !mode.equals("rr")) {
-            throw file.refuse("totem.link_mode", "expected passive, active or rr, but \"" + mode + "\" was given");
+            throw file.invalid("totem.link_mode", "expected passive, active or rr, but \"" + mode + "\" was given");
         }
     }
 
@@ -280,24 +280,24 @@ public final class TotemReader {
             return;
         }
         if (links.size() > 1) {
-            throw file.refuse("totem.transport", transport.word() + " supports only one link, but "
+            throw file.invalid("totem.transport", transport.configValue() + " supports only one link, but "
                 + links.size() + " are configured");
         }
         if (crypto.isEnabled()) {
-            throw file.refuse("totem.transport", transport.word() + " does not support encryption or authentication; use knet");
+            throw file.invalid("totem.transport", transport.configValue() + " does not support encryption or authentication; use knet");
         }
         final int link = links.getFirst().link();
         if (link != 0) {
             // C corosync accepts this, but then finds no other node.
-            throw file.refuse(nodeKey(local, "ring" + link + "_addr"),
-                transport.word() + " uses only link 0, which is configured with ring0_addr");
+            throw file.invalid(nodeKey(local, "ring" + link + "_addr"),
+                transport.configValue() + " uses only link 0, which is configured with ring0_addr");
         }
         // C corosync detects these two errors only by exiting when the ring starts.
         if (links.getFirst().bindAddress() == null) {
-            throw file.refuse(nodeKey(local, "ring0_addr"), "is required for the local node");
+            throw file.invalid(nodeKey(local, "ring0_addr"), "is required for the local node");
         }
         if (local.nodeId() == 0) {
-            throw file.refuse(nodeKey(local, "nodeid"), "is required for the local node");
+            throw file.invalid(nodeKey(local, "nodeid"), "is required for the local node");
         }
     }
 

@@ -49,7 +49,7 @@ public record TotemSettings(
             .max().orElse(0), 0, Integer.MAX_VALUE);
     }
 
-    /** Returns a copy with different timers and limits, whose {@link TotemTunables#refusal()} must be {@code null}. */
+    /** Returns a copy with different timers and limits, whose {@link TotemTunables#validationError()} must be {@code null}. */
     public TotemSettings with(final TotemTunables others) {
         return new TotemSettings(transport, ipVersion, clusterName, configVersion, others,
             new TotemParameters(localNode.nodeId(), parameters.netMtu(), others, parameters.votes(),
@@ -62,7 +62,7 @@ public record TotemSettings(
     public void publish(final ConfigMap map) {
         tunables.publish(map);
         for (final LinkSettings link : links) {
-            final String prefix = TotemTunables.IN_FORCE + "interface." + link.link() + '.';
+            final String prefix = TotemTunables.EFFECTIVE_PREFIX + "interface." + link.link() + '.';
             map.put(prefix + "knet_ping_interval", Value.ofU32(link.knetPingInterval()));
             map.put(prefix + "knet_ping_timeout", Value.ofU32(link.knetPingTimeout()));
         }

@@ -11,7 +11,7 @@ import java.util.Objects;
  */
 public final class TotemTunables {
     /** The prefix of the keys that publish the effective values. */
-    public static final String IN_FORCE = "runtime.config.totem.";
+    public static final String EFFECTIVE_PREFIX = "runtime.config.totem.";
 
     private static final String COMPRESSION_MODEL = "totem.knet_compression_model";
 
@@ -35,7 +35,7 @@ public final class TotemTunables {
 
     private TotemTunables(final ConfigMap keys, final int nodes) {
         for (final TotemNumber number : TotemNumber.values()) {
-            values.put(number, number.in(keys));
+            values.put(number, number.readFrom(keys));
             final Value given = keys.get("totem." + number.key);
             if (given != null) {
                 types.put(number, given.type());
@@ -69,7 +69,7 @@ public final class TotemTunables {
     }
 
     /**
-     * Reads the current values from the map. After a client's change, validate the result with {@link #refusal()}.
+     * Reads the current values from the map. After a client's change, validate the result with {@link #validationError()}.
      *
      * @param keys the map with the {@code totem} section
      * @param nodes the number of nodes with an address on link 0. (C corosync 3.1.7 counts a node twice if its only key
@@ -80,7 +80,7 @@ public final class TotemTunables {
     }
 
     /** Returns a validation error that starts with the key, or {@code null} if the values are valid. */
-    public String refusal() {
+    public String validationError() {
         final Problem problem = problem();
         return problem == null ? null : problem.key() + ": " + problem.text();
     }
@@ -115,7 +115,7 @@ public final class TotemTunables {
     }
 
     /** Returns the value clamped to {@code Integer.MAX_VALUE}. */
-    int limited(final TotemNumber number) {
+    int clampedValue(final TotemNumber number) {
         return (int)Math.min(value(number), Integer.MAX_VALUE);
     }
 
@@ -152,11 +152,11 @@ public final class TotemTunables {
         values.forEach((number, value) -> put(map, number.key, value));
         put(map, "block_unlisted_ips", blocksUnlistedIps ? 1 : 0);
         put(map, "cancel_token_hold_on_retransmit", cancelsTokenHoldOnRetransmit ? 1 : 0);
-        map.put(IN_FORCE + "knet_compression_level", Value.ofI32(compressionLevel));
-        map.put(IN_FORCE + "knet_compression_model", givenCompressionModel);
+        map.put(EFFECTIVE_PREFIX + "knet_compression_level", Value.ofI32(compressionLevel));
+        map.put(EFFECTIVE_PREFIX + "knet_compression_model", givenCompressionModel);
     }
 
     private static void put(final ConfigMap map, final String name, final long value) {
-        map.put(IN_FORCE + name, Value.ofU32(value));
+        map.put(EFFECTIVE_PREFIX + name, Value.ofU32(value));
     }
 }

@@ -29,11 +29,11 @@ public final class Track implements AutoCloseable {
     }
 
     boolean matches(final String changed, final int event) {
-        return open && concerns(changed, event);
+        return open && covers(changed, event);
     }
 
     /** Returns whether the key and event match this subscription, even if it is closed. */
-    boolean concerns(final String changed, final int event) {
+    boolean covers(final String changed, final int event) {
         return (flags & event) != 0
             && ((flags & ConfigMap.TRACK_PREFIX) != 0 ? changed.startsWith(key) : changed.equals(key));
     }

@@ -9,17 +9,17 @@ public enum TransportKind {
     /** UDP multicast or broadcast. */
     UDP("udp", 1500);
 
-    private final String word;
+    private final String configValue;
     private final int defaultMtu;
 
-    TransportKind(final String word, final int defaultMtu) {
-        this.word = word;
+    TransportKind(final String configValue, final int defaultMtu) {
+        this.configValue = configValue;
         this.defaultMtu = defaultMtu;
     }
 
     /** Returns the value as written in the configuration file. */
-    public String word() {
-        return word;
+    public String configValue() {
+        return configValue;
     }
 
     /** Returns the default {@code netmtu} in bytes. */
@@ -28,9 +28,9 @@ public enum TransportKind {
     }
 
     /** Returns the transport for a configuration value, or {@code null} if it is unknown. */
-    static TransportKind of(final String word) {
+    static TransportKind of(final String configValue) {
         for (final TransportKind kind : values()) {
-            if (kind.word.equals(word)) {
+            if (kind.configValue.equals(configValue)) {
                 return kind;
             }
         }

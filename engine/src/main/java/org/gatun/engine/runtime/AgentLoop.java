@@ -10,14 +10,14 @@ import org.gatun.engine.runtime.seam.Doorbell;
  */
 final class AgentLoop {
     /** The maximum sleep time in nanoseconds. */
-    static final long LONGEST_SLEEP_NS = 1_000_000_000L;
+    static final long MAX_SLEEP_NS = 1_000_000_000L;
     /** How long {@link Idle#BACKOFF} polls after the last work before it sleeps, in nanoseconds. */
     private static final long BACKOFF_NS = 50_000;
 
     private final Waiter waiter;
     private final Idle idle;
     private final Doorbell doorbell;
-    private final TurnLengths turns;
+    private final DutyCycleTracker cycles;
     private final Agent[] agents;
     private volatile boolean running = true;
 
@@ -25,14 +25,14 @@ final class AgentLoop {
      * Creates a loop.
      *
      * @param doorbell wakes the loop when another thread submits work for its agents
-     * @param turns records the duration of each duty cycle, excluding sleep
+     * @param cycles records the duration of each duty cycle, excluding sleep
      */
-    AgentLoop(final Waiter waiter, final Idle idle, final Doorbell doorbell, final TurnLengths turns,
+    AgentLoop(final Waiter waiter, final Idle idle, final Doorbell doorbell, final DutyCycleTracker cycles,
         final Agent... agents) {
         this.waiter = waiter;
         this.idle = idle;
         this.doorbell = doorbell;
-        this.turns = turns;
+        this.cycles = cycles;
         this.agents = agents.clone();
     }
 
@@ -45,17 +45,17 @@ final class AgentLoop {
             final boolean asleep = sleepsAfter(nowNs - lastWorkNs);
             int work = asleep ? sleep(nowNs) : waiter.poll(0);
             nowNs = System.nanoTime();
-            final long beginNs = waiter.toldNs() - lastEndNs > 0 ? waiter.toldNs() : nowNs;
+            final long beginNs = waiter.lastDispatchNs() - lastEndNs > 0 ? waiter.lastDispatchNs() : nowNs;
             for (final Agent agent : agents) {
                 work += agent.doWork(nowNs);
             }
             if (work > 0) {
                 lastWorkNs = nowNs;
             } else if (!asleep) {
-                rest();
+                spinOrYield();
             }
             nowNs = System.nanoTime();
-            turns.add(nowNs - beginNs);
+            cycles.add(nowNs - beginNs);
         }
     }
 
@@ -70,7 +70,7 @@ final class AgentLoop {
     private int sleep(final long nowNs) {
         // Arm before querying the agents, so that work submitted from now on ends the sleep.
         doorbell.arm();
-        long deadlineNs = nowNs + LONGEST_SLEEP_NS;
+        long deadlineNs = nowNs + MAX_SLEEP_NS;
         for (final Agent agent : agents) {
             final long next = agent.nextDeadlineNs(nowNs);
             if (next - deadlineNs < 0) {
@@ -82,7 +82,7 @@ final class AgentLoop {
         return ready;
     }
 
-    private void rest() {
+    private void spinOrYield() {
         if (idle == Idle.YIELD) {
             Thread.yield();
         } else {

@@ -5,7 +5,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.gatun.engine.service.Background;
+import org.gatun.engine.service.BlockingTaskExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,13 +14,13 @@ import org.slf4j.LoggerFactory;
  * that must not delay each other need separate instances. As an agent, it runs each task's completion callback on the
  * service thread.
  */
-final class BackgroundThread implements Background, Agent {
+final class BackgroundThread implements BlockingTaskExecutor, Agent {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
-    private static final int FINISH_S = 2;
+    private static final int SHUTDOWN_TIMEOUT_S = 2;
 
     private final ThreadPoolExecutor thread;
-    private final ConcurrentLinkedQueue<Runnable> returned = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Runnable> completions = new ConcurrentLinkedQueue<>();
     private final Runnable wake;
 
     /**
@@ -33,7 +33,7 @@ final class BackgroundThread implements Background, Agent {
         // A daemon thread, so that a hung disk cannot block process exit.
         thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
             work -> Thread.ofPlatform().name(name).daemon().unstarted(() -> {
-                Scheduling.stepBehindEngine();
+                Scheduling.lowerToBackgroundPriority();
                 work.run();
             }));
         this.wake = wake;
@@ -56,13 +56,13 @@ final class BackgroundThread implements Background, Agent {
             } catch (final RuntimeException | Error e) {
                 LOG.error("Background task failed", e);
             }
-            returned.add(next);
+            completions.add(next);
             wake.run();
         });
     }
 
     /** Runs a task without a completion callback or wake-up. */
-    void executeAlone(final Runnable work) {
+    void executeDetached(final Runnable work) {
         thread.execute(() -> {
             try {
                 work.run();
@@ -74,15 +74,15 @@ final class BackgroundThread implements Background, Agent {
     }
 
     /** Stops accepting tasks. The thread exits once the submitted ones have finished. */
-    void end() {
+    void shutdown() {
         thread.shutdown();
     }
 
-    /** Calls {@link #end} and waits a bounded time for the thread to exit. */
-    void finish() {
-        end();
+    /** Calls {@link #shutdown} and waits a bounded time for the thread to exit. */
+    void shutdownAndAwait() {
+        shutdown();
         try {
-            thread.awaitTermination(FINISH_S, TimeUnit.SECONDS);
+            thread.awaitTermination(SHUTDOWN_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -90,7 +90,7 @@ final class BackgroundThread implements Background, Agent {
 
     @Override
     public int doWork(final long nowNs) {
-        final Runnable next = returned.poll();
+        final Runnable next = completions.poll();
         if (next == null) {
             return 0;
         }
@@ -100,6 +100,6 @@ final class BackgroundThread implements Background, Agent {
 
     @Override
     public long nextDeadlineNs(final long nowNs) {
-        return returned.isEmpty() ? nowNs + AgentLoop.LONGEST_SLEEP_NS : nowNs;
+        return completions.isEmpty() ? nowNs + AgentLoop.MAX_SLEEP_NS : nowNs;
     }
 }

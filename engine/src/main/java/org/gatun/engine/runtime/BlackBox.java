@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.Value;
 import org.gatun.engine.runtime.logging.LoggingSystem;
-import org.gatun.engine.service.Background;
+import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,13 +28,13 @@ import org.slf4j.LoggerFactory;
 final class BlackBox {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss", Locale.ROOT);
-    private static final int LINES_AT_ONCE = 256;
+    private static final int LINES_PER_BATCH = 256;
 
     private final LoggingSystem logging;
     private final Path directory;
-    private final VmRecording recording;
-    private final Background background;
-    private final SharedWork<Boolean> files;
+    private final JfrRecording recording;
+    private final BlockingTaskExecutor background;
+    private final CoalescingTask<Boolean> files;
     private final AtomicBoolean isRecordingDumped = new AtomicBoolean();
     private Dump state = new Dump();
     private Dump last = state;
@@ -45,14 +45,14 @@ final class BlackBox {
      * @param recording the JFR recording, or {@code null} if there is none
      * @param background runs the dumps that the service thread requests
      */
-    BlackBox(final LoggingSystem logging, final Path directory, final VmRecording recording,
-        final Background background) {
+    BlackBox(final LoggingSystem logging, final Path directory, final JfrRecording recording,
+        final BlockingTaskExecutor background) {
         this.logging = logging;
         this.directory = directory.toAbsolutePath();
         this.recording = recording;
         this.background = background;
-        files = new SharedWork<>(background, this::dumpQuickly, false);
-        state.end();
+        files = new CoalescingTask<>(background, this::dumpLogAndStartRecordingDump, false);
+        state.complete();
     }
 
     /** Writes the dump files synchronously and logs any error. Thread-safe. */
@@ -63,7 +63,7 @@ final class BlackBox {
     }
 
     /** Writes the log dump, and starts the slow JFR dump on a separate thread unless one is already running. */
-    private boolean dumpQuickly() {
+    private boolean dumpLogAndStartRecordingDump() {
         final Path file = file();
         dumpLog(file);
         if (recording != null && isRecordingDumped.compareAndSet(false, true)) {
@@ -84,10 +84,10 @@ final class BlackBox {
      * Requests an asynchronous dump; {@link #afterDump} reports when the log file is written. Call on the service
      * thread.
      */
-    void dumpLater() {
+    void dumpAsync() {
         final Dump dump = new Dump();
         last = dump;
-        files.request(done -> dump.end());
+        files.request(done -> dump.complete());
     }
 
     /** Runs {@code next} when the last dump requested on the service thread has completed. */
@@ -134,12 +134,12 @@ final class BlackBox {
             state = new Dump();
             last = state;
             logKeys(config.iterate("")::next, config::get,
-                () -> logKeys(statistics.iterate(""), statistics::get, state::end));
+                () -> logKeys(statistics.iterate(""), statistics::get, state::complete));
         }
     }
 
     private void logKeys(final Supplier<String> keys, final Function<String, Value> values, final Runnable next) {
-        for (int i = 0; i < LINES_AT_ONCE; i++) {
+        for (int i = 0; i < LINES_PER_BATCH; i++) {
             final String key = keys.get();
             if (key == null) {
                 next.run();
@@ -167,7 +167,7 @@ final class BlackBox {
             }
         }
 
-        void end() {
+        void complete() {
             isDone = true;
             waiting.forEach(Runnable::run);
         }

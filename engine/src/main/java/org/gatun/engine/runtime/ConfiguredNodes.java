@@ -11,14 +11,14 @@ import org.gatun.engine.service.NodeDirectory;
 
 /** A node directory backed by the configured nodelist. Not thread-safe. */
 abstract class ConfiguredNodes implements NodeDirectory {
-    private final Supplier<TotemSettings> inForce;
+    private final Supplier<TotemSettings> effective;
 
-    ConfiguredNodes(final Supplier<TotemSettings> inForce) {
-        this.inForce = inForce;
+    ConfiguredNodes(final Supplier<TotemSettings> effective) {
+        this.effective = effective;
     }
 
     final TotemSettings settings() {
-        return inForce.get();
+        return effective.get();
     }
 
     @Override

@@ -3,7 +3,7 @@ package org.gatun.engine.runtime;
 import org.gatun.engine.config.ConfigFile;
 import org.gatun.engine.config.ConfigSource;
 import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.HostNames;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.LoggingReader;
 import org.gatun.engine.config.TotemReader;
@@ -27,7 +27,7 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
      * @throws ConfigurationException with the exit status, after the error has been logged or reported to
      *     {@code errors}
      */
-    static DaemonConfiguration load(final DaemonOptions options, final HostNames host, final StartErrors errors)
+    static DaemonConfiguration load(final DaemonOptions options, final HostResolver host, final StartupErrorReporter errors)
         throws ConfigurationException {
         final ConfigSource source = ConfigSource.of(options.configurationFile());
         final ConfigFile file;
@@ -37,7 +37,7 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
             logging = LoggingSystem.start(LoggingReader.read(file), host.nodeName(),
                 options.foreground() || options.test());
         } catch (final ConfigurationException e) {
-            errors.tell(e.getMessage());
+            errors.report(e.getMessage());
             throw e;
         }
         if (!options.test()) {
@@ -49,7 +49,7 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
                 logging);
         } catch (final ConfigurationException e) {
             LOGGER.error(e.getMessage());
-            Gatund.tellEnd(e.exitStatus());
+            Gatund.logExit(e.exitStatus());
             logging.close();
             throw e;
         }
@@ -60,7 +60,7 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
      *
      * @return the exit status
      */
-    static int check(final DaemonOptions options, final HostNames host, final StartErrors errors) {
+    static int check(final DaemonOptions options, final HostResolver host, final StartupErrorReporter errors) {
         try {
             // Log no exit message, so that tools do not conclude that an engine has run.
             load(options, host, errors).logging().close();

@@ -39,14 +39,14 @@ public final class DaemonOptions {
      *
      * @return the options, and whether the process should exit now
      */
-    public static Parsed parse(final String[] arguments, final PrintStream out, final StartErrors errors) {
+    public static Parsed parse(final String[] arguments, final PrintStream out, final StartupErrorReporter errors) {
         final DaemonOptions options = new DaemonOptions();
         for (int i = 0; i < arguments.length && !"--".equals(arguments[i]); i++) {
             final String argument = arguments[i];
             for (int k = 1; k < argument.length() && argument.startsWith("-"); k++) {
                 final char option = argument.charAt(k);
                 if (OPTIONS.indexOf(option) < 0) {
-                    return options.refuse("invalid option -- '" + option + "'", errors);
+                    return options.usageError("invalid option -- '" + option + "'", errors);
                 }
                 if (option == 'v') {
                     showVersion(out);
@@ -55,7 +55,7 @@ public final class DaemonOptions {
                 if (option == WITH_VALUE) {
                     final boolean isAttached = k + 1 < argument.length();
                     if (!isAttached && ++i == arguments.length) {
-                        return options.refuse("option requires an argument -- '" + option + "'", errors);
+                        return options.usageError("option requires an argument -- '" + option + "'", errors);
                     }
                     options.configurationFile = Path.of(isAttached ? argument.substring(k + 1) : arguments[i]);
                     break;
@@ -67,8 +67,8 @@ public final class DaemonOptions {
         return new Parsed(options, Parsed.RUN);
     }
 
-    private Parsed refuse(final String message, final StartErrors errors) {
-        errors.tell("gatund: " + message);
+    private Parsed usageError(final String message, final StartupErrorReporter errors) {
+        errors.report("gatund: " + message);
         errors.err().print(USAGE.formatted(DEFAULT_FILE));
         return new Parsed(this, EXIT_USAGE);
     }

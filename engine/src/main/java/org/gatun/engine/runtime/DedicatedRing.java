@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.GatunSettings.Idle;
-import org.gatun.engine.runtime.seam.DeliverySeam;
+import org.gatun.engine.runtime.seam.DeliveryQueue;
 import org.gatun.engine.runtime.seam.Doorbell;
-import org.gatun.engine.runtime.seam.MulticastSeam;
+import org.gatun.engine.runtime.seam.CommandQueue;
 import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.pg.PacketListener;
@@ -24,20 +24,20 @@ import org.gatun.engine.totem.pg.Unpacker;
  */
 final class DedicatedRing implements Executor {
     /** The maximum number of messages and commands taken from the services per duty cycle. */
-    private static final int MULTICASTS_AT_ONCE = 256;
+    private static final int MULTICASTS_PER_CYCLE = 256;
     /** The maximum number of ring events delivered to the services per duty cycle. */
-    private static final int REPORTS_AT_ONCE = 256;
+    private static final int EVENTS_PER_CYCLE = 256;
     private static final long ALIVE_CHECK_MS = 100;
     private static final long SERVICES_BEHIND_PAUSE_NS = 50_000;
 
     private final Poller poller = new Poller();
     private final Doorbell doorbell = new Doorbell(poller::wake);
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final TurnLengths turns = new TurnLengths();
+    private final DutyCycleTracker cycles = new DutyCycleTracker();
     private final Arena arena;
-    private final DeliverySeam deliveries;
+    private final DeliveryQueue deliveries;
     private final Unpacker services;
-    private MulticastSeam multicasts;
+    private CommandQueue multicasts;
     private AgentLoop loop;
     private Thread thread;
     private volatile RuntimeException failure;
@@ -46,13 +46,13 @@ final class DedicatedRing implements Executor {
      * Creates the ring's side without starting its thread.
      *
      * @param arena a shared arena that owns the queue buffers
-     * @param servicesBell wakes the service thread
+     * @param servicesDoorbell wakes the service thread
      * @param services receives the ring's packets on the service thread
      */
-    DedicatedRing(final Arena arena, final Doorbell servicesBell, final Unpacker services) {
+    DedicatedRing(final Arena arena, final Doorbell servicesDoorbell, final Unpacker services) {
         this.arena = arena;
         this.services = services;
-        this.deliveries = new DeliverySeam(arena, servicesBell);
+        this.deliveries = new DeliveryQueue(arena, servicesDoorbell);
     }
 
     /** Returns the poller for the ring's file descriptors. */
@@ -61,8 +61,8 @@ final class DedicatedRing implements Executor {
     }
 
     /** Returns the duty cycle statistics of the ring thread. */
-    TurnLengths turns() {
-        return turns;
+    DutyCycleTracker cycles() {
+        return cycles;
     }
 
     /** Returns the listener through which the group layer delivers to the services. */
@@ -74,16 +74,16 @@ final class DedicatedRing implements Executor {
      * Returns a proxy of the group layer for use on the service thread. Call once, after the layer is bound to its
      * ring.
      */
-    Groups seenFromServices(final GroupLayer groups) {
+    Groups serviceProxy(final GroupLayer groups) {
         multicasts =
-            new MulticastSeam(arena, doorbell, groups.localNodeId(), groups.bytesPerUnit(), groups.maximumBytes(),
+            new CommandQueue(arena, doorbell, groups.localNodeId(), groups.bytesPerUnit(), groups.maximumBytes(),
             groups.capacity(), () -> services.onSynchronisation(false));
         return multicasts;
     }
 
     /** Returns the agent that delivers ring events to the services on their thread. */
-    Agent reports() {
-        return new Reports();
+    Agent deliveryAgent() {
+        return new DeliveryAgent();
     }
 
     /**
@@ -91,13 +91,13 @@ final class DedicatedRing implements Executor {
      *
      * @param owner the ring agent's owner number in {@link #poller()}
      * @param onStart runs first on the new thread; this method rethrows its exceptions
-     * @param onFailure runs last on that thread if the ring fails, after which {@link #end} throws
+     * @param onFailure runs last on that thread if the ring fails, after which {@link #awaitTermination} throws
      */
     void start(final RingAgent ring, final GroupLayer groups, final int owner, final Idle idle, final Runnable onStart,
         final Runnable onFailure) {
-        final SeamedRing agent = new SeamedRing(ring, groups);
+        final QueuedRingAgent agent = new QueuedRingAgent(ring, groups);
         poller.owner(owner, agent);
-        loop = new AgentLoop(poller, idle, doorbell, turns, agent);
+        loop = new AgentLoop(poller, idle, doorbell, cycles, agent);
         // A daemon thread: the ring is useless once the service thread has exited, for whatever reason.
         final FutureTask<Void> start = new FutureTask<>(onStart, null);
         thread = Thread.ofPlatform().name("gatun-ring").daemon().start(() -> {
@@ -118,14 +118,14 @@ final class DedicatedRing implements Executor {
         try {
             start.get();
         } catch (final ExecutionException e) {
-            throw thrown(e);
+            throw unwrap(e);
         } catch (final InterruptedException e) {
             throw new IllegalStateException("the service thread was interrupted unexpectedly", e);
         }
     }
 
-    private static RuntimeException thrown(final ExecutionException e) {
-        return e.getCause() instanceof final RuntimeException refused ? refused
+    private static RuntimeException unwrap(final ExecutionException e) {
+        return e.getCause() instanceof final RuntimeException cause ? cause
             : new IllegalStateException("ring thread failed: " + e.getCause().getMessage(), e.getCause());
     }
 
@@ -145,7 +145,7 @@ final class DedicatedRing implements Executor {
             } catch (final TimeoutException e) {
                 continue;
             } catch (final ExecutionException e) {
-                throw thrown(e);
+                throw unwrap(e);
             } catch (final InterruptedException e) {
                 throw new IllegalStateException("the service thread was interrupted unexpectedly", e);
             }
@@ -157,14 +157,14 @@ final class DedicatedRing implements Executor {
      *
      * @throws RuntimeException the exception that the thread failed with
      */
-    void end() {
-        awaitEnd();
+    void awaitTermination() {
+        joinThread();
         if (failure != null) {
             throw failure;
         }
     }
 
-    private void awaitEnd() {
+    private void joinThread() {
         try {
             thread.join();
         } catch (final InterruptedException e) {
@@ -176,7 +176,7 @@ final class DedicatedRing implements Executor {
     void close() {
         if (thread != null) {
             stop();
-            awaitEnd();
+            joinThread();
         }
         poller.close();
     }
@@ -187,12 +187,12 @@ final class DedicatedRing implements Executor {
     }
 
     /** Wraps the ring agent and services its queues. Confined to the ring thread. */
-    private final class SeamedRing implements Agent, Poller.Source {
+    private final class QueuedRingAgent implements Agent, Poller.Source {
         private final RingAgent ring;
         private final GroupLayer groups;
-        private long lookedAt = -1;
+        private long lastPolled = -1;
 
-        SeamedRing(final RingAgent ring, final GroupLayer groups) {
+        QueuedRingAgent(final RingAgent ring, final GroupLayer groups) {
             this.ring = ring;
             this.groups = groups;
         }
@@ -218,13 +218,13 @@ final class DedicatedRing implements Executor {
             }
             isBehind();
             work += takeMulticasts() + ring.doWork(nowNs);
-            multicasts.publishFigures(groups.room());
+            multicasts.publishCapacity(groups.freeUnits());
             return work;
         }
 
         @Override
         public long nextDeadlineNs(final long nowNs) {
-            if (!tasks.isEmpty() || multicasts.published() != lookedAt) {
+            if (!tasks.isEmpty() || multicasts.published() != lastPolled) {
                 return nowNs;
             }
             final long next = ring.nextDeadlineNs(nowNs);
@@ -240,23 +240,23 @@ final class DedicatedRing implements Executor {
         private int takeMulticasts() {
             final long published = multicasts.published();
             final int count =
-                multicasts.poll(groups, deliveries.configurations(), MULTICASTS_AT_ONCE, groups::isSynchronising);
+                multicasts.poll(groups, deliveries.configurations(), MULTICASTS_PER_CYCLE, groups::isSynchronising);
             // Messages blocked by a full send queue wait for the token, so do not poll for them again.
-            lookedAt = count < MULTICASTS_AT_ONCE ? published : -1;
+            lastPolled = count < MULTICASTS_PER_CYCLE ? published : -1;
             return count;
         }
     }
 
     /** Delivers ring events to the services. Confined to the service thread. */
-    private final class Reports implements Agent {
+    private final class DeliveryAgent implements Agent {
         @Override
         public int doWork(final long nowNs) {
-            return deliveries.poll(services, REPORTS_AT_ONCE, multicasts::configurationReported);
+            return deliveries.poll(services, EVENTS_PER_CYCLE, multicasts::configurationReported);
         }
 
         @Override
         public long nextDeadlineNs(final long nowNs) {
-            return deliveries.isEmpty() ? nowNs + AgentLoop.LONGEST_SLEEP_NS : nowNs;
+            return deliveries.isEmpty() ? nowNs + AgentLoop.MAX_SLEEP_NS : nowNs;
         }
     }
 }

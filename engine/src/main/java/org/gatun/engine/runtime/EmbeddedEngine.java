@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionException;
 import org.gatun.engine.config.ConfigFile;
 import org.gatun.engine.config.ConfigSource;
 import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.HostNames;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.transport.TransportFailedException;
@@ -20,15 +20,15 @@ public final class EmbeddedEngine implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final int nodeId;
-    private final Life life;
+    private final EngineRunner runner;
     private final Thread thread;
     private final Engine engine;
     private final InProcessEndpoint endpoint;
 
-    private EmbeddedEngine(final int nodeId, final Life life, final Thread thread, final Engine engine,
+    private EmbeddedEngine(final int nodeId, final EngineRunner runner, final Thread thread, final Engine engine,
         final InProcessEndpoint endpoint) {
         this.nodeId = nodeId;
-        this.life = life;
+        this.runner = runner;
         this.thread = thread;
         this.engine = engine;
         this.endpoint = endpoint;
@@ -39,41 +39,41 @@ public final class EmbeddedEngine implements AutoCloseable {
      *
      * @param nodeId the local node's id, or 0 to find it by this host's names and addresses
      * @param keepsState whether to use the configured state directory, like a daemon
-     * @param servesPrograms whether other local processes may connect
+     * @param servesLocalClients whether other local processes may connect
      * @throws ConfigurationException if the configuration is invalid
      * @throws ServiceStartException if a service cannot start because another engine owns its socket
      * @throws TransportFailedException if the network cannot be set up
      * @throws IpcException if no file descriptor is available
      */
     public static EmbeddedEngine start(final ConfigSource source, final int nodeId, final boolean keepsState,
-        final boolean servesPrograms)
+        final boolean servesLocalClients)
         throws ConfigurationException, IpcException {
         final ConfigFile file = source.read();
-        final HostNames host = HostNames.ofSystem();
+        final HostResolver host = HostResolver.ofSystem();
         final EngineConfiguration configuration =
             EngineConfiguration.check(source, file, nodeId == 0 ? new TotemReader(file, host)
             : new TotemReader(file, host, nodeId));
-        final Life life =
-            new Life(configuration, new ProgramProcess(keepsState ? configuration.system().stateDirectory() : null,
-            servesPrograms ? EngineProcess.transport(configuration.system()) : Transport.IN_PROCESS));
+        final EngineRunner runner =
+            new EngineRunner(configuration, new EmbeddedHost(keepsState ? configuration.system().stateDirectory() : null,
+            servesLocalClients ? EngineHost.transport(configuration.system()) : Transport.IN_PROCESS));
         final int self = configuration.totem().localNode().nodeId();
         final Thread thread =
-            Thread.ofPlatform().name("gatun-engine-" + Integer.toUnsignedString(self)).daemon().start(life);
-        final Started started = life.awaitStart();
-        return new EmbeddedEngine(self, life, thread, started.engine(), started.endpoint());
+            Thread.ofPlatform().name("gatun-engine-" + Integer.toUnsignedString(self)).daemon().start(runner);
+        final Started started = runner.awaitStart();
+        return new EmbeddedEngine(self, runner, thread, started.engine(), started.endpoint());
     }
 
     private record Started(Engine engine, InProcessEndpoint endpoint) {
     }
 
     /** The body of the engine thread: creates, runs and closes the engine. */
-    private static final class Life implements Runnable {
+    private static final class EngineRunner implements Runnable {
         private final EngineConfiguration configuration;
-        private final EngineProcess process;
+        private final EngineHost process;
         private final CompletableFuture<Started> started = new CompletableFuture<>();
-        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
-        Life(final EngineConfiguration configuration, final EngineProcess process) {
+        EngineRunner(final EngineConfiguration configuration, final EngineHost process) {
             this.configuration = configuration;
             this.process = process;
         }
@@ -81,8 +81,8 @@ public final class EmbeddedEngine implements AutoCloseable {
         @Override
         public void run() {
             Throwable failure = null;
-            try (Releases releases = new Releases()) {
-                final Engine engine = new Engine(configuration, process, releases);
+            try (Closer closer = new Closer()) {
+                final Engine engine = new Engine(configuration, process, closer);
                 final InProcessEndpoint endpoint = engine.inProcess();
                 engine.start();
                 started.complete(new Started(engine, endpoint));
@@ -94,11 +94,11 @@ public final class EmbeddedEngine implements AutoCloseable {
                 failure = e;
             }
             if (failure == null) {
-                ended.complete(null);
+                terminated.complete(null);
             } else if (!started.completeExceptionally(failure)) {
                 LOG.error("The embedded engine of node {} has terminated",
                     Integer.toUnsignedString(configuration.totem().localNode().nodeId()), failure);
-                ended.completeExceptionally(failure);
+                terminated.completeExceptionally(failure);
             }
         }
 
@@ -130,8 +130,8 @@ public final class EmbeddedEngine implements AutoCloseable {
      * Returns a future that completes when the engine has stopped and released its resources. It completes
      * exceptionally if the engine failed or was terminated without leaving the ring.
      */
-    public CompletableFuture<Void> ended() {
-        return life.ended.copy();
+    public CompletableFuture<Void> terminated() {
+        return runner.terminated.copy();
     }
 
     /** Leaves the ring and waits until all resources are released. Further calls only wait. */

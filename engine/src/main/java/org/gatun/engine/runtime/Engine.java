@@ -11,7 +11,7 @@ import org.gatun.engine.config.GatunSettings;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.runtime.seam.Doorbell;
-import org.gatun.engine.service.Background;
+import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.ServiceManager;
 import org.gatun.engine.service.cfg.CfgService;
@@ -30,7 +30,7 @@ import org.gatun.engine.totem.srp.RingCounters;
 import org.gatun.engine.totem.srp.RingOptions;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.ipc.InProcessEndpoint;
 import org.gatun.ipc.IpcEndpoint;
@@ -53,9 +53,9 @@ final class Engine implements EngineControl {
     private static final int QUIT = 2;
 
     private final EngineConfiguration configuration;
-    private final EngineProcess process;
+    private final EngineHost process;
     private final TokenPacedWaiter waiter;
-    private final TokenStay tokenStay;
+    private final TokenLingerPolicy tokenLinger;
     private final RingTransport transport;
     private final SingleRing ring;
     /** {@code null} if this engine sends no exit notice. */
@@ -82,34 +82,34 @@ final class Engine implements EngineControl {
     /**
      * Creates the engine.
      *
-     * @param releases collects the engine's resources; the caller closes it after {@link #run}, or if this constructor
+     * @param closer collects the engine's resources; the caller closes it after {@link #run}, or if this constructor
      *     throws
      */
-    Engine(final EngineConfiguration configuration, final EngineProcess process, final Releases releases) {
+    Engine(final EngineConfiguration configuration, final EngineHost process, final Closer closer) {
         this.configuration = configuration;
         this.process = process;
         final TotemParameters parameters = configuration.totem().parameters();
         final GatunSettings gatun = configuration.gatun();
-        final Arena arena = releases.add(Arena.ofShared(), Arena::close);
-        waiter = releases.add(new TokenPacedWaiter(), TokenPacedWaiter::close);
+        final Arena arena = closer.add(Arena.ofShared(), Arena::close);
+        waiter = closer.add(new TokenPacedWaiter(), TokenPacedWaiter::close);
         // Registered early so that it is closed after the services, which use some of these threads.
-        releases.add(backgrounds, all -> all.forEach(BackgroundThread::end));
+        closer.add(backgrounds, all -> all.forEach(BackgroundThread::shutdown));
         final BackgroundThread logWork = backgroundThread("log-work");
-        process.begin(logWork, this::background);
-        transport = releases.add(Transports.create(configuration.totem(), configuration.system(), gatun),
+        process.initialize(logWork, this::background);
+        transport = closer.add(Transports.create(configuration.totem(), configuration.system(), gatun),
             RingTransport::close);
         final RingCounters ringCounters = new RingCounters(System::nanoTime);
         final GroupCounters groupCounters = new GroupCounters();
-        final Deliveries deliveries = new Deliveries();
-        final Background configurationReader = background("configuration");
+        final ForwardingGroupListener deliveries = new ForwardingGroupListener();
+        final BlockingTaskExecutor configurationReader = background("configuration");
         configurationReader.execute(() -> {
-            process.settle();
+            process.initializeInBackground();
             return () -> { };
         });
         final Doorbell doorbell = new Doorbell(waiter::wake);
         final Unpacker unpacker = new Unpacker(deliveries, groupCounters);
         dedicated = gatun.threading() == GatunSettings.Threading.DEDICATED
-            ? releases.add(new DedicatedRing(arena, doorbell, unpacker), DedicatedRing::close) : null;
+            ? closer.add(new DedicatedRing(arena, doorbell, unpacker), DedicatedRing::close) : null;
         final RingHistory history = new RingHistory();
         final RingLog ringLog = new RingLog(this::ringParameters, history, this::onRingInstalled);
         final Set<Capability> capabilities = Capabilities.offered(gatun, transport);
@@ -117,33 +117,33 @@ final class Engine implements EngineControl {
             ? new ExitNotifier(configuration.totem()) : null;
         groups = new GroupLayer(arena, parameters.nodeId(), parameters.netMtu(), dedicated == null
             ? unpacker : dedicated.deliveries(), groupCounters);
-        ring = new SingleRing(parameters, transport, process.ringIds(parameters.nodeId(), releases),
+        ring = new SingleRing(parameters, transport, process.ringIds(parameters.nodeId(), closer),
             groups, ringCounters, ringLog, new RingOptions(arena, Randoms::upTo, 0, transport,
                 capabilities, exitNotifier == null ? null : exitNotifier.notice(),
                 dedicated == null ? () -> wakeClients() : () -> { }));
         groups.bind(ring);
-        final BackgroundThread clientFiles = releases.add(backgroundThread("ended-clients"), BackgroundThread::finish);
-        server = releases.add(new IpcServer(waiter.clients().descriptor(), CLIENTS,
-            IpcEndpoint.standard().withNames("", gatun.ipcNameSuffix()), process.clients(),
-            IpcServer.DEFAULT_QUEUE_LIMIT, new IpcSessions.Reports(), clientFiles::executeAlone), IpcServer::close);
+        final BackgroundThread clientFiles = closer.add(backgroundThread("ended-clients"), BackgroundThread::shutdownAndAwait);
+        server = closer.add(new IpcServer(waiter.clients().descriptor(), CLIENTS,
+            IpcEndpoint.standard().withNames("", gatun.ipcNameSuffix()), process.clientTransport(),
+            IpcServer.DEFAULT_QUEUE_LIMIT, new IpcSessions.Reports(), clientFiles::executeDetached), IpcServer::close);
         final IpcSessions sessions = new IpcSessions(server);
         ringThread = dedicated == null ? Runnable::run : dedicated;
         live = new LiveConfiguration(configuration, process, ring, transport, ringThread, configurationReader);
         // Token linger needs shared threading: a dedicated ring thread has no access to the clients.
-        tokenStay = new TokenStay(dedicated == null && gatun.tokenStay() == GatunSettings.Switch.ON, ring,
+        tokenLinger = new TokenLingerPolicy(dedicated == null && gatun.tokenLinger() == GatunSettings.Switch.ON, ring,
             this::serveClients, () -> groupCounters.messagesQueued, server::events,
             live::tokenTimeoutMs, System::nanoTime);
-        waiter.pace(tokenStay::requestsRestNs);
-        services = new ServiceManager(dedicated == null ? groups : dedicated.seenFromServices(groups),
+        waiter.pace(tokenLinger::requestDeferralNs);
+        services = new ServiceManager(dedicated == null ? groups : dedicated.serviceProxy(groups),
             sessions, configuration.keys(), Transports.nodes(live::totem, transport), this, statistics);
-        deliveries.to(services);
+        deliveries.setTarget(services);
         sessions.gateway(services.gateway());
-        final TurnLengths turns = new TurnLengths();
-        final FormationWatch formation =
-            new FormationWatch(() -> ringCounters.continuousGather, transport::continuousSendFailures);
+        final DutyCycleTracker cycles = new DutyCycleTracker();
+        final FormationMonitor formation =
+            new FormationMonitor(() -> ringCounters.continuousGather, transport::continuousSendFailures);
         final CpgService cpg = new CpgService();
         EngineStatistics.register(statistics, ringCounters, groupCounters, cpg.deliveryTimes(), transport, formation,
-            dedicated == null ? turns : dedicated.turns(), tokenStay, ringThread);
+            dedicated == null ? cycles : dedicated.cycles(), tokenLinger, ringThread);
         statistics.add("stats.engine.key_fingerprint", live::keyFingerprint);
         final Agent transportStatistics = Transports.statistics(statistics, transport, ringThread);
         // Initialize the services' clock before any of them starts a timer.
@@ -160,7 +160,7 @@ final class Engine implements EngineControl {
         historyQuery.track(configuration.keys(), () -> ringThread.execute(historyExchange::request));
         ringAgent = new RingAgent(transport, ring);
         final Agent scheduling =
-            new SchedulingWatch(live::tokenTimeoutMs, new SchedulingMisses(statistics), logWork::executeAlone);
+            new SchedulingMonitor(live::tokenTimeoutMs, new SchedulingMisses(statistics), logWork::executeDetached);
         final ServiceAgent serviceAgent = new ServiceAgent(server, services);
         waiter.ring().owner(RING, ringAgent);
         waiter.clients().owner(CLIENTS, serviceAgent);
@@ -173,15 +173,15 @@ final class Engine implements EngineControl {
         if (dedicated == null) {
             agents.addAll(List.of(serviceAgent, ringAgent));
         } else {
-            agents.addAll(List.of(dedicated.reports(), serviceAgent));
+            agents.addAll(List.of(dedicated.deliveryAgent(), serviceAgent));
         }
-        final int processors = Runtime.getRuntime().availableProcessors();
-        idle = gatun.idleOn(processors);
+        final int cpus = Runtime.getRuntime().availableProcessors();
+        idle = gatun.idleOn(cpus);
         if (idle != gatun.idle()) {
             LOG.warn("Ignoring gatun.idle_strategy: it needs more CPUs than the {} available to the engine",
-                processors);
+                cpus);
         }
-        loop = new AgentLoop(waiter, idle, doorbell, turns, agents.toArray(Agent[]::new));
+        loop = new AgentLoop(waiter, idle, doorbell, cycles, agents.toArray(Agent[]::new));
     }
 
     private TotemParameters ringParameters() {
@@ -203,7 +203,7 @@ final class Engine implements EngineControl {
      * @throws TransportFailedException if the network cannot be set up
      */
     void start() {
-        process.enterThread();
+        process.configureThread();
         backgrounds.forEach(BackgroundThread::start);
         if (exitNotifier != null) {
             exitNotifier.start();
@@ -212,7 +212,7 @@ final class Engine implements EngineControl {
             startRing();
         } else {
             dedicated.start(ringAgent, groups, RING, idle, () -> {
-                process.enterThread();
+                process.configureThread();
                 startRing();
             }, loop::stop);
         }
@@ -226,7 +226,7 @@ final class Engine implements EngineControl {
     int run() {
         loop.run();
         if (dedicated != null) {
-            dedicated.end();
+            dedicated.awaitTermination();
         }
         return exitStatus;
     }
@@ -239,7 +239,7 @@ final class Engine implements EngineControl {
     private void startRing() {
         final long nowNs = System.nanoTime();
         ring.start(nowNs);
-        transport.start(tokenStay, nowNs);
+        transport.start(tokenLinger, nowNs);
     }
 
     private void wakeClients() {
@@ -272,7 +272,7 @@ final class Engine implements EngineControl {
     }
 
     @Override
-    public Background background(final String name) {
+    public BlockingTaskExecutor background(final String name) {
         return backgroundThread(name);
     }
 
@@ -345,7 +345,7 @@ final class Engine implements EngineControl {
     @Override
     public void switchCrypto(final CryptoPhase phase) {
         ringThread.execute(() -> {
-            final Sealing sealing = transport.sealing();
+            final KeyRotation sealing = transport.keyRotation();
             switch (phase) {
                 case HOLD -> sealing.hold();
                 case ACTIVATE -> sealing.activate();
@@ -393,7 +393,7 @@ final class Engine implements EngineControl {
 
         @Override
         public long nextDeadlineNs(final long nowNs) {
-            return nowNs + AgentLoop.LONGEST_SLEEP_NS;
+            return nowNs + AgentLoop.MAX_SLEEP_NS;
         }
     }
 }

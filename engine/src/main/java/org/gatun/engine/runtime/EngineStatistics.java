@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 import org.gatun.engine.config.Value;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.pg.GroupCounters;
-import org.gatun.engine.totem.srp.DurationCounts;
+import org.gatun.engine.totem.srp.LatencyHistogram;
 import org.gatun.engine.totem.srp.RingCounters;
 import org.gatun.engine.transport.RingTransport;
 
@@ -28,30 +28,30 @@ final class EngineStatistics {
      * @param ringThread the thread that updates the other counters and must therefore clear them
      */
     static void register(final StatisticsMap map, final RingCounters ring, final GroupCounters groups,
-        final DurationCounts deliveries, final RingTransport transport, final FormationWatch formation,
-        final TurnLengths turns, final TokenStay tokenStay, final Executor ringThread) {
+        final LatencyHistogram deliveries, final RingTransport transport, final FormationMonitor formation,
+        final DutyCycleTracker cycles, final TokenLingerPolicy tokenLinger, final Executor ringThread) {
         final EngineStatistics statistics = new EngineStatistics(map);
         statistics.addRing(ring);
         statistics.u32("stats.srp.continuous_sendmsg_failures", transport::continuousSendFailures);
         map.add("stats.srp.firewall_enabled_or_nic_failure", () -> Value.ofU8(formation.fault() == null ? 0 : 1));
         statistics.u32("stats.pg.msg_reserved", () -> groups.msgReserved);
         statistics.u32("stats.pg.msg_queue_avail", () -> groups.msgQueueAvail);
-        statistics.u64("stats.engine.rx_dropped", transport::datagramsRefused);
-        statistics.u64("stats.engine.tx_dropped", transport::datagramsUnsent);
-        map.add("stats.engine.cycle_time", () -> Value.ofString(turns.counts().toString()));
+        statistics.u64("stats.engine.rx_dropped", transport::rxDropped);
+        statistics.u64("stats.engine.tx_dropped", transport::txDropped);
+        map.add("stats.engine.cycle_time", () -> Value.ofString(cycles.histogram().toString()));
         map.add("stats.engine.token_rotations", () -> Value.ofString(ring.tokenRotations.toString()));
         map.add("stats.engine.deliveries", () -> Value.ofString(deliveries.toString()));
-        statistics.u64("stats.engine.max_cycle_time_us", turns::longestUs);
-        statistics.u64("stats.engine.slow_cycles", turns::longOnes);
-        statistics.u64("stats.engine.token_lingers", tokenStay::stays);
-        statistics.u64("stats.engine.token_linger_misses", tokenStay::staysInVain);
-        statistics.u64("stats.engine.token_linger_us", tokenStay::stayedUs);
+        statistics.u64("stats.engine.max_cycle_time_us", cycles::maxCycleTimeUs);
+        statistics.u64("stats.engine.slow_cycles", cycles::slowCycles);
+        statistics.u64("stats.engine.token_lingers", tokenLinger::lingers);
+        statistics.u64("stats.engine.token_linger_misses", tokenLinger::lingerMisses);
+        statistics.u64("stats.engine.token_linger_us", tokenLinger::lingerUs);
         map.onClear("totem", () -> {
             deliveries.clear();
             ringThread.execute(() -> {
                 ring.clear();
-                turns.clear();
-                tokenStay.clear();
+                cycles.clear();
+                tokenLinger.clear();
             });
         });
     }
@@ -88,11 +88,11 @@ final class EngineStatistics {
         u32("stats.srp.avg_backlog_calc", c::meanBacklog);
     }
 
-    private void u64(final String key, final LongSupplier figure) {
-        map.add(key, () -> Value.ofU64(figure.getAsLong()));
+    private void u64(final String key, final LongSupplier statistic) {
+        map.add(key, () -> Value.ofU64(statistic.getAsLong()));
     }
 
-    private void u32(final String key, final IntSupplier figure) {
-        map.add(key, () -> Value.ofU32(Integer.toUnsignedLong(figure.getAsInt())));
+    private void u32(final String key, final IntSupplier statistic) {
+        map.add(key, () -> Value.ofU32(Integer.toUnsignedLong(statistic.getAsInt())));
     }
 }

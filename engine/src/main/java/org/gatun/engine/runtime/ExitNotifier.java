@@ -63,7 +63,7 @@ final class ExitNotifier {
     }
 
     private void run() {
-        Scheduling.stepBehindEngine();
+        Scheduling.lowerToBackgroundPriority();
         long backoffNs = 0;
         while (true) {
             final long startNs = System.nanoTime();

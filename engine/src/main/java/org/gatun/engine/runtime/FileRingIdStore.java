@@ -37,19 +37,19 @@ final class FileRingIdStore implements RingIdStore {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
     /** How many numbers are reserved ahead of the ring: enough for 64 membership changes. */
-    private static final int AHEAD = 256;
+    private static final int RESERVE_AHEAD = 256;
     private static final int RETRY_S = 10;
     private static final long RETRY_NS = RETRY_S * 1_000_000_000L;
 
-    private static final Duration END = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Path file;
-    private final long found;
+    private final long initial;
     private final Thread thread;
     /** The highest sequence number seen. Confined to the ring thread, like {@link #close}. */
     private long highest;
     /** The number to persist. Written by the ring thread. */
-    private volatile long wanted;
+    private volatile long target;
     /** The number in the file. Written by the writer thread, except for the initial write. */
     private volatile long written;
     private volatile boolean isClosed;
@@ -58,25 +58,25 @@ final class FileRingIdStore implements RingIdStore {
     /** Reads the file and reserves the first numbers of this incarnation. */
     FileRingIdStore(final Path stateDirectory, final int nodeId) {
         file = stateDirectory.resolve("ringid_" + Integer.toUnsignedString(nodeId));
-        found = read();
-        highest = found;
-        wanted = found + AHEAD;
-        written = found;
+        initial = read();
+        highest = initial;
+        target = initial + RESERVE_AHEAD;
+        written = initial;
         // The first ring may form immediately, so write synchronously and leave only the fsync to the writer thread.
-        write(wanted, false);
-        thread = Thread.ofPlatform().name("ring-id").daemon().start(this::keep);
+        write(target, false);
+        thread = Thread.ofPlatform().name("ring-id").daemon().start(this::runWriter);
     }
 
     @Override
     public long load() {
-        return found;
+        return initial;
     }
 
     @Override
     public boolean reserve(final long sequence) {
         highest = Math.max(highest, sequence);
-        if (wanted - sequence < AHEAD / 2) {
-            wanted = sequence + AHEAD;
+        if (target - sequence < RESERVE_AHEAD / 2) {
+            target = sequence + RESERVE_AHEAD;
             LockSupport.unpark(thread);
         }
         return sequence <= written;
@@ -87,11 +87,11 @@ final class FileRingIdStore implements RingIdStore {
      * reserved the following numbers, so none needs a random skip when this node rejoins.
      */
     void close() {
-        wanted = highest;
+        target = highest;
         isClosed = true;
         LockSupport.unpark(thread);
         try {
-            thread.join(END);
+            thread.join(CLOSE_TIMEOUT);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -114,16 +114,16 @@ final class FileRingIdStore implements RingIdStore {
         return 0;
     }
 
-    private void keep() {
-        long kept = found;
+    private void runWriter() {
+        long persisted = initial;
         while (true) {
             final boolean isLast = isClosed;
-            final long next = wanted;
-            if (next != kept && write(next, true)) {
-                kept = next;
+            final long next = target;
+            if (next != persisted && write(next, true)) {
+                persisted = next;
             } else if (isLast) {
                 return;
-            } else if (next == kept) {
+            } else if (next == persisted) {
                 LockSupport.park(this);
             } else {
                 LockSupport.parkNanos(this, RETRY_NS);

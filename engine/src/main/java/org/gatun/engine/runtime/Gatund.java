@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.HostNames;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.engine.service.ServiceStartException;
@@ -31,44 +31,44 @@ public final class Gatund {
 
     /** Runs the daemon and exits with its status. */
     public static void main(final String[] arguments) {
-        final StartErrors errors = new StartErrors(System.err, LoggingSystem::tellSystemLog);
+        final StartupErrorReporter errors = new StartupErrorReporter(System.err, LoggingSystem::logToSyslog);
         int status;
         try {
             status = run(arguments, errors);
         } catch (final RuntimeException | Error e) {
             final StringWriter trace = new StringWriter();
             e.printStackTrace(new PrintWriter(trace));
-            errors.tell("The engine is exiting because of an internal error: " + trace);
+            errors.report("The engine is exiting because of an internal error: " + trace);
             status = EXIT_FATAL;
         }
         System.exit(status);
     }
 
-    private static int run(final String[] arguments, final StartErrors errors) {
+    private static int run(final String[] arguments, final StartupErrorReporter errors) {
         final DaemonOptions.Parsed parsed = DaemonOptions.parse(arguments, System.out, errors);
         if (parsed.exitStatus() != DaemonOptions.Parsed.RUN) {
             return parsed.exitStatus();
         }
         if (Processes.getuid() != Processes.geteuid() || Processes.getgid() != Processes.getegid()) {
-            errors.tell("gatund: refusing to run setuid or setgid");
+            errors.report("gatund: refusing to run setuid or setgid");
             return EXIT_FATAL;
         }
         // Clear the owner bits, so that the engine can access its own files whatever umask it inherited.
         Processes.umask((Processes.umask(WRITE_BY_OTHERS) | WRITE_BY_OTHERS) & ~OWNER);
-        return parsed.options().test() ? DaemonConfiguration.check(parsed.options(), HostNames.ofSystem(), errors)
+        return parsed.options().test() ? DaemonConfiguration.check(parsed.options(), HostResolver.ofSystem(), errors)
             : run(parsed.options(), errors);
     }
 
-    private static int run(final DaemonOptions options, final StartErrors errors) {
+    private static int run(final DaemonOptions options, final StartupErrorReporter errors) {
         final DaemonConfiguration configuration;
         try {
-            configuration = DaemonConfiguration.load(options, HostNames.ofSystem(), errors);
+            configuration = DaemonConfiguration.load(options, HostResolver.ofSystem(), errors);
         } catch (final ConfigurationException e) {
             return e.exitStatus();
         }
         try {
             final int status = runLocked(configuration);
-            tellEnd(status);
+            logExit(status);
             return status;
         } finally {
             configuration.logging().close();
@@ -76,7 +76,7 @@ public final class Gatund {
     }
 
     /** Logs the final message, by which tools detect that an engine has exited. */
-    static void tellEnd(final int status) {
+    static void logExit(final int status) {
         if (status == 0) {
             LOG.info(LogMarkers.NOTICE, "Corosync Cluster Engine exiting normally");
         } else {
@@ -100,11 +100,11 @@ public final class Gatund {
 
     private static int runEngine(final DaemonConfiguration configuration) {
         Scheduling.lockMemory();
-        final DaemonProcess process = new DaemonProcess(configuration);
-        final Releases releases = new Releases();
+        final DaemonHost process = new DaemonHost(configuration);
+        final Closer closer = new Closer();
         final Engine engine;
         try {
-            engine = new Engine(configuration.engine(), process, releases);
+            engine = new Engine(configuration.engine(), process, closer);
         } catch (final ServiceStartException e) {
             LOG.error("Service failed to start: {}", e.getMessage());
             return EXIT_SERVICE;
@@ -125,7 +125,7 @@ public final class Gatund {
         try {
             engine.start();
             final int status = engine.run();
-            releases.close();
+            closer.close();
             process.stopping();
             return status;
         } catch (final TransportFailedException e) {
@@ -133,14 +133,14 @@ public final class Gatund {
             return EXIT_FATAL;
         } catch (final RuntimeException | Error e) {
             LOG.error("The engine is exiting because of an internal error", e);
-            process.dumpAtEnd();
+            process.dumpBeforeExit();
             return EXIT_FATAL;
         }
     }
 
     /** Dumps the black box and re-raises SIGABRT with its default action. */
-    private static void abort(final DaemonProcess process) {
-        process.dumpAtEnd();
+    private static void abort(final DaemonHost process) {
+        process.dumpBeforeExit();
         Signals.restoreDefault("ABRT");
         Processes.kill(Processes.getpid(), Signals.SIGABRT);
     }

@@ -14,7 +14,7 @@ import org.gatun.engine.totem.srp.HistoryExchange;
 
 /**
  * Publishes this node's membership history as a statistics key and, for ten seconds after a client has set
- * {@link HistoryKeys#ASK_KEY}, those of the other members. The listener methods run on the ring thread, all others on
+ * {@link HistoryKeys#REQUEST_KEY}, those of the other members. The listener methods run on the ring thread, all others on
  * the services thread.
  */
 final class HistoryQuery implements Agent, HistoryExchange.Listener {
@@ -43,11 +43,11 @@ final class HistoryQuery implements Agent, HistoryExchange.Listener {
 
     /** Runs {@code request} whenever a client sets the key. The value 1 starts a query; others repeat the request. */
     void track(final ConfigMap config, final Runnable request) {
-        config.track(HistoryKeys.ASK_KEY, ConfigMap.TRACK_ADD, (key, event, newValue, oldValue) -> {
+        config.track(HistoryKeys.REQUEST_KEY, ConfigMap.TRACK_ADD, (key, event, newValue, oldValue) -> {
             if (Value.ofU8(1).equals(newValue)) {
                 clear();
             }
-            config.delete(HistoryKeys.ASK_KEY);
+            config.delete(HistoryKeys.REQUEST_KEY);
             expiryNs = System.nanoTime() + RETENTION_NS;
             active = true;
             request.run();
@@ -82,7 +82,7 @@ final class HistoryQuery implements Agent, HistoryExchange.Listener {
 
     @Override
     public long nextDeadlineNs(final long nowNs) {
-        return !active ? nowNs + AgentLoop.LONGEST_SLEEP_NS : received.isEmpty() ? expiryNs : nowNs;
+        return !active ? nowNs + AgentLoop.MAX_SLEEP_NS : received.isEmpty() ? expiryNs : nowNs;
     }
 
     private void publish(final int nodeId, final byte[] text) {

@@ -8,7 +8,7 @@ import org.gatun.ipc.IpcConnection;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.IpcHandler;
 import org.gatun.ipc.IpcRate;
-import org.gatun.ipc.IpcReports;
+import org.gatun.ipc.IpcServerListener;
 import org.gatun.ipc.IpcServer;
 import org.gatun.ipc.IpcService;
 import org.gatun.natives.linux.Errno;
@@ -29,7 +29,7 @@ final class IpcSessions implements ClientSessions {
 
     private final IpcServer server;
     private final IpcService[] services = new IpcService[SERVICES];
-    private final ClientLines denied = new ClientLines();
+    private final PerUserLogLimiter denied = new PerUserLogLimiter();
     private LibraryGateway gateway;
 
     IpcSessions(final IpcServer server) {
@@ -74,10 +74,10 @@ final class IpcSessions implements ClientSessions {
     }
 
     /** Logs the IPC server's events, rate-limited per user. */
-    static final class Reports implements IpcReports {
-        private final ClientLines dropped = new ClientLines();
-        private final ClientLines failed = new ClientLines();
-        private final ClientLines queueEmpty = new ClientLines();
+    static final class Reports implements IpcServerListener {
+        private final PerUserLogLimiter dropped = new PerUserLogLimiter();
+        private final PerUserLogLimiter failed = new PerUserLogLimiter();
+        private final PerUserLogLimiter queueEmpty = new PerUserLogLimiter();
 
         @Override
         public void dropped(final IpcConnection connection, final String reason) {

@@ -18,8 +18,8 @@ final class KnetNodes extends ConfiguredNodes {
 
     private final KnetLinks links;
 
-    KnetNodes(final Supplier<TotemSettings> inForce, final KnetLinks links) {
-        super(inForce);
+    KnetNodes(final Supplier<TotemSettings> effective, final KnetLinks links) {
+        super(effective);
         this.links = links;
     }
 

@@ -40,7 +40,7 @@ final class KnetStatistics implements Agent {
     private final StatisticsMap map;
     private final KnetLinks links;
     private final Map<KnetLink, List<String>> keysOfLink = new TreeMap<>();
-    private List<KnetLink> shown = List.of();
+    private List<KnetLink> published = List.of();
 
     /**
      * Registers the handle statistics.
@@ -51,7 +51,7 @@ final class KnetStatistics implements Agent {
         this.map = map;
         this.links = links;
         for (final String name : HANDLE) {
-            map.add(PREFIX + "handle." + name, () -> Value.ofU64(links.figure(name)));
+            map.add(PREFIX + "handle." + name, () -> Value.ofU64(links.statistic(name)));
         }
         map.onClear("knet", () -> ringThread.execute(links::clear));
     }
@@ -59,12 +59,12 @@ final class KnetStatistics implements Agent {
     @Override
     public int doWork(final long nowNs) {
         final List<KnetLink> all = links.all();
-        if (all == shown) {
+        if (all == published) {
             return 0;
         }
-        shown = all;
-        for (final KnetLink gone : keysOfLink.keySet().stream().filter(key -> !all.contains(key)).toList()) {
-            keysOfLink.remove(gone).forEach(map::remove);
+        published = all;
+        for (final KnetLink removed : keysOfLink.keySet().stream().filter(key -> !all.contains(key)).toList()) {
+            keysOfLink.remove(removed).forEach(map::remove);
         }
         all.stream().filter(key -> !keysOfLink.containsKey(key)).forEach(this::add);
         return 1;
@@ -72,7 +72,7 @@ final class KnetStatistics implements Agent {
 
     @Override
     public long nextDeadlineNs(final long nowNs) {
-        return nowNs + AgentLoop.LONGEST_SLEEP_NS;
+        return nowNs + AgentLoop.MAX_SLEEP_NS;
     }
 
     private void add(final KnetLink added) {
@@ -88,6 +88,6 @@ final class KnetStatistics implements Agent {
     private void add(final List<String> keys, final String key, final String name, final KnetLink of,
         final LongFunction<Value> type) {
         keys.add(key);
-        map.add(key, () -> type.apply(links.figure(of, name)));
+        map.add(key, () -> type.apply(links.statistic(of, name)));
     }
 }

@@ -8,20 +8,20 @@ import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.ConfigReload;
 import org.gatun.engine.config.ConfigurationException;
 import org.gatun.engine.config.CryptoSettings;
-import org.gatun.engine.config.HostNames;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.KnetSettings;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.LoggingReader;
-import org.gatun.engine.config.RepeatLimit;
-import org.gatun.engine.config.SettingsInForce;
+import org.gatun.engine.config.RateLimiter;
+import org.gatun.engine.config.EffectiveConfig;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.config.TotemTunables;
 import org.gatun.engine.config.Value;
-import org.gatun.engine.service.Background;
+import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.KeyRotation;
 import org.gatun.ipc.message.CsError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,26 +38,26 @@ final class LiveConfiguration {
     private static final String TOTEM_IN_PROGRESS = "config.totemconfig_reload_in_progress";
     private static final String IN_PROGRESS = "config.reload_in_progress";
     private static final String STATUS = "config.reload_status";
-    private static final int REFUSALS = 10;
-    private static final long REFUSALS_NS = 10_000_000_000L;
+    private static final int ERROR_LOG_BURST = 10;
+    private static final long ERROR_LOG_INTERVAL_NS = 10_000_000_000L;
     private static final Value YES = Value.ofU8(1);
     private static final Value NO = Value.ofU8(0);
 
     private final EngineConfiguration configuration;
-    private final EngineProcess process;
+    private final EngineHost process;
     private final ConfigMap keys;
     private final SingleRing ring;
     private final RingTransport transport;
     private final Executor ringThread;
-    private final Background reader;
+    private final BlockingTaskExecutor reader;
     /** The callbacks of pending reloads, starting with the one in progress. */
     private final ArrayDeque<Consumer<EngineControl.Reload>> waiting = new ArrayDeque<>();
-    private final RepeatLimit refusals = new RepeatLimit(REFUSALS, REFUSALS_NS);
-    private SettingsInForce inForce;
+    private final RateLimiter errorLogLimiter = new RateLimiter(ERROR_LOG_BURST, ERROR_LOG_INTERVAL_NS);
+    private EffectiveConfig effective;
     private Value keyFingerprint = Value.ofString("");
     private boolean changing;
     /** The configuration requested by the latest logging key change, until the background thread validates it. */
-    private final AtomicReference<SettingsInForce> wantedLog = new AtomicReference<>();
+    private final AtomicReference<EffectiveConfig> pendingLogging = new AtomicReference<>();
 
     /**
      * Creates the live configuration and starts tracking key changes.
@@ -65,8 +65,8 @@ final class LiveConfiguration {
      * @param ringThread runs ring and transport updates synchronously
      * @param reader reads files and resolves names
      */
-    LiveConfiguration(final EngineConfiguration configuration, final EngineProcess process,
-        final SingleRing ring, final RingTransport transport, final Executor ringThread, final Background reader) {
+    LiveConfiguration(final EngineConfiguration configuration, final EngineHost process,
+        final SingleRing ring, final RingTransport transport, final Executor ringThread, final BlockingTaskExecutor reader) {
         this.configuration = configuration;
         this.process = process;
         this.keys = configuration.keys();
@@ -74,17 +74,17 @@ final class LiveConfiguration {
         this.transport = transport;
         this.ringThread = ringThread;
         this.reader = reader;
-        this.inForce = new SettingsInForce(keys.copy(), configuration.totem());
+        this.effective = new EffectiveConfig(keys.copy(), configuration.totem());
         final int changes = ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY
             | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX;
-        identifyKey();
+        updateKeyFingerprint();
         keys.track("totem.", changes, (key, event, now, before) -> totemKeyChanged());
         keys.track("logging.", changes, (key, event, now, before) -> loggingKeyChanged());
     }
 
     /** Returns the effective nodes, links and timers. */
     TotemSettings totem() {
-        return inForce.totem();
+        return effective.totem();
     }
 
     /** Returns the effective token timeout. */
@@ -97,7 +97,7 @@ final class LiveConfiguration {
         return keyFingerprint;
     }
 
-    private void identifyKey() {
+    private void updateKeyFingerprint() {
         final KnetSettings knet = totem().knet();
         if (knet != null) {
             reader.execute(() -> {
@@ -116,26 +116,26 @@ final class LiveConfiguration {
     }
 
     private void readFile() {
-        final SettingsInForce before = inForce;
+        final EffectiveConfig before = effective;
         reader.execute(() -> {
             try {
                 final ConfigReload fresh =
-                    ConfigReload.prepare(configuration.source().read(), before, HostNames.ofSystem());
-                final Sealing sealing = transport.sealing();
+                    ConfigReload.prepare(configuration.source().read(), before, HostResolver.ofSystem());
+                final KeyRotation sealing = transport.keyRotation();
                 if (sealing != null) {
-                    sealing.prepare(fresh.inForce().totem().knet().crypto());
+                    sealing.prepare(fresh.effective().totem().knet().crypto());
                 }
                 // Do not validate the log files: one that cannot be opened is logged as an error and must not fail the
                 // reload.
-                return () -> end(() -> use(fresh));
+                return () -> completeReload(() -> commitReload(fresh));
             } catch (final ConfigurationException e) {
-                return () -> end(() -> {
+                return () -> completeReload(() -> {
                     throw e;
                 });
             } catch (final RuntimeException | Error e) {
                 // Always complete the reload, so that its caller is notified and queued reloads proceed.
                 LOG.error("Internal error while reading the configuration", e);
-                return () -> end(() -> {
+                return () -> completeReload(() -> {
                     throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION, e.toString());
                 });
             }
@@ -144,15 +144,15 @@ final class LiveConfiguration {
 
     /** Applies the result of a reload, returning whether the ring's crypto settings changed. */
     private interface Change {
-        boolean make() throws ConfigurationException;
+        boolean run() throws ConfigurationException;
     }
 
-    private void end(final Change change) {
+    private void completeReload(final Change change) {
         changing = true;
         keys.put(TOTEM_IN_PROGRESS, YES);
         EngineControl.Reload result;
         try {
-            result = new EngineControl.Reload(CsError.OK, change.make());
+            result = new EngineControl.Reload(CsError.OK, change.run());
         } catch (final ConfigurationException e) {
             LOG.error("Unable to reload config file: {}", e.getMessage());
             result = new EngineControl.Reload(CsError.INVALID_PARAM, false);
@@ -167,15 +167,15 @@ final class LiveConfiguration {
         }
     }
 
-    private boolean use(final ConfigReload fresh) throws ConfigurationException {
-        final Sealing.Load[] crypto = {Sealing.Load.SAME};
+    private boolean commitReload(final ConfigReload fresh) throws ConfigurationException {
+        final KeyRotation.LoadResult[] crypto = {KeyRotation.LoadResult.SAME};
         ringThread.execute(() -> {
-            final Sealing sealing = transport.sealing();
+            final KeyRotation sealing = transport.keyRotation();
             if (sealing != null) {
-                crypto[0] = sealing.load(fresh.inForce().totem().knet().crypto());
+                crypto[0] = sealing.load(fresh.effective().totem().knet().crypto());
             }
         });
-        if (crypto[0] == Sealing.Load.REFUSED) {
+        if (crypto[0] == KeyRotation.LoadResult.REFUSED) {
             throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION,
                 "the crypto settings cannot be used on this node");
         }
@@ -186,8 +186,8 @@ final class LiveConfiguration {
         fresh.warnings().forEach(LOG::warn);
         keys.put(IN_PROGRESS, YES);
         fresh.commit(keys);
-        apply(fresh.inForce());
-        return crypto[0] == Sealing.Load.LOADED;
+        apply(fresh.effective());
+        return crypto[0] == KeyRotation.LoadResult.LOADED;
     }
 
     private void totemKeyChanged() {
@@ -195,13 +195,13 @@ final class LiveConfiguration {
             return;
         }
         final TotemTunables tunables = TotemTunables.of(keys, totem().nodesOnFirstLink());
-        final String refusal = tunables.refusal();
-        if (refusal != null) {
-            complain(refusal);
+        final String error = tunables.validationError();
+        if (error != null) {
+            logInvalidChange(error);
             return;
         }
         tunables.publish(keys);
-        apply(inForce.with(tunables));
+        apply(effective.with(tunables));
     }
 
     private void loggingKeyChanged() {
@@ -211,33 +211,33 @@ final class LiveConfiguration {
         try {
             // Queue at most one validation, of the latest values: clients may change keys faster than the disk
             // responds.
-            if (wantedLog.getAndSet(inForce.with(LoggingReader.read(configuration.file()))) == null) {
-                reader.execute(this::checkLog);
+            if (pendingLogging.getAndSet(effective.with(LoggingReader.read(configuration.file()))) == null) {
+                reader.execute(this::validatePendingLogging);
             }
         } catch (final ConfigurationException e) {
-            complain(e.getMessage());
+            logInvalidChange(e.getMessage());
         }
     }
 
-    private Runnable checkLog() {
-        final SettingsInForce wanted = wantedLog.getAndSet(null);
+    private Runnable validatePendingLogging() {
+        final EffectiveConfig requested = pendingLogging.getAndSet(null);
         try {
-            process.checkLog(wanted.logging());
+            process.validateLogging(requested.logging());
             return () -> {
                 // Skip if a reload has happened since. Changes are applied in order, so the latest wins.
-                if (wanted.isOfSameFile(inForce)) {
-                    apply(inForce.with(wanted.logging()));
+                if (requested.isFromSameLoad(effective)) {
+                    apply(effective.with(requested.logging()));
                 }
             };
         } catch (final ConfigurationException e) {
-            return () -> complain(e.getMessage());
+            return () -> logInvalidChange(e.getMessage());
         }
     }
 
-    private void complain(final String refusal) {
-        if (refusals.permits(System.nanoTime())) {
-            LOG.error("Ignoring invalid configuration change: {} ({} similar messages suppressed)", refusal,
-                refusals.takeSuppressed());
+    private void logInvalidChange(final String error) {
+        if (errorLogLimiter.permits(System.nanoTime())) {
+            LOG.error("Ignoring invalid configuration change: {} ({} similar messages suppressed)", error,
+                errorLogLimiter.takeSuppressed());
         }
     }
 
@@ -245,24 +245,24 @@ final class LiveConfiguration {
      * Makes validated settings effective. The ring, the transport and the logging system keep their own copies and are
      * updated here, in order. All other components query the effective configuration.
      */
-    private void apply(final SettingsInForce now) {
-        final SettingsInForce old = inForce;
-        inForce = now;
+    private void apply(final EffectiveConfig now) {
+        final EffectiveConfig old = effective;
+        effective = now;
         if (now.logging() != old.logging()) {
-            process.useLog(now.logging());
+            process.applyLogging(now.logging());
         }
         if (now.totem() != old.totem()) {
             ringThread.execute(() -> {
                 ring.updateParameters(now.totem().parameters());
-                if (now.isOfSameFile(old)) {
+                if (now.isFromSameLoad(old)) {
                     transport.tune(now.totem());
                 } else {
                     transport.reconfigure(now.totem());
                 }
             });
         }
-        if (!now.isOfSameFile(old)) {
-            identifyKey();
+        if (!now.isFromSameLoad(old)) {
+            updateKeyFingerprint();
         }
     }
 }

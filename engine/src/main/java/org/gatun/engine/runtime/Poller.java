@@ -3,8 +3,8 @@ package org.gatun.engine.runtime;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.locks.LockSupport;
-import org.gatun.engine.config.RepeatLimit;
-import org.gatun.ipc.Bell;
+import org.gatun.engine.config.RateLimiter;
+import org.gatun.ipc.EventFdSignal;
 import org.gatun.natives.linux.Clock;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
@@ -35,31 +35,31 @@ final class Poller implements Waiter {
     /** The bit position of the owner number in a registered value. */
     static final int OWNER_SHIFT = 48;
     private static final int OWNERS = 4;
-    private static final int EVENTS_AT_ONCE = 64;
-    private static final long TOLD_EVERY_NS = 60_000_000_000L;
+    private static final int MAX_EVENTS = 64;
+    private static final long ERROR_LOG_INTERVAL_NS = 60_000_000_000L;
     private static final long PAUSE_AFTER_FAILURE_NS = 1_000_000;
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final Arena arena = Arena.ofShared();
-    private final MemorySegment events = Epoll.allocateEvents(arena, EVENTS_AT_ONCE);
+    private final MemorySegment events = Epoll.allocateEvents(arena, MAX_EVENTS);
     private final MemorySegment timeout = arena.allocate(Clock.TIMESPEC_SIZE, 8);
-    private final MemorySegment itself = arena.allocate(Files.POLLFD_SIZE, Integer.BYTES);
+    private final MemorySegment epollPollFd = arena.allocate(Files.POLLFD_SIZE, Integer.BYTES);
     private final Source[] owners = new Source[OWNERS];
-    private final RepeatLimit failures = new RepeatLimit(TOLD_EVERY_NS);
-    private final Bell bell = new Bell();
+    private final RateLimiter failures = new RateLimiter(ERROR_LOG_INTERVAL_NS);
+    private final EventFdSignal wakeup = new EventFdSignal();
     private final int epollFd;
-    private boolean waitsInTwoCalls;
+    private boolean usesPpollFallback;
     private long toldNs;
 
     Poller() {
         epollFd = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
         if (epollFd < 0) {
-            bell.close();
+            wakeup.close();
         }
         Errno.check("epoll_create1", epollFd);
-        Files.setPollFd(itself, 0, epollFd, Files.POLLIN);
-        owners[0] = (data, bits, nowNs) -> bell.hear();
-        final int watched = Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, bell.fd(), Epoll.EPOLLIN, 0);
+        Files.setPollFd(epollPollFd, 0, epollFd, Files.POLLIN);
+        owners[0] = (data, bits, nowNs) -> wakeup.consume();
+        final int watched = Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, wakeup.fd(), Epoll.EPOLLIN, 0);
         if (watched < 0) {
             close();
         }
@@ -101,16 +101,16 @@ final class Poller implements Waiter {
 
     private int sleep(final long timeoutNs) {
         Clock.setTimespec(timeout, 0, timeoutNs);
-        if (!waitsInTwoCalls) {
+        if (!usesPpollFallback) {
             final int ready = Epoll.epollPwait2(epollFd, events, timeout);
             if (ready != -Errno.ENOSYS && ready != -Errno.EPERM) {
                 return ready;
             }
             LOG.info("epoll_pwait2 is not available (requires Linux 5.11): each poll uses two system calls");
-            waitsInTwoCalls = true;
+            usesPpollFallback = true;
         }
         // Wait in ppoll, because epoll_wait has only millisecond resolution and timers need more.
-        final int ready = Files.ppoll(itself, timeout);
+        final int ready = Files.ppoll(epollPollFd, timeout);
         return ready > 0 ? Epoll.epollWait(epollFd, events, 0) : ready;
     }
 
@@ -128,18 +128,18 @@ final class Poller implements Waiter {
     }
 
     @Override
-    public long toldNs() {
+    public long lastDispatchNs() {
         return toldNs;
     }
 
     @Override
     public void wake() {
-        bell.ring();
+        wakeup.signal();
     }
 
     @Override
     public void close() {
-        bell.close();
+        wakeup.close();
         Files.close(epollFd);
         arena.close();
     }

@@ -47,14 +47,14 @@ final class QuitSignal {
     /** Returns whether a JDK tool is attaching. Such tools create a marker file before sending SIGQUIT. */
     private static boolean isToolAttaching() {
         final String file = ".attach_pid" + ProcessHandle.current().pid();
-        return isOfTool(Path.of("/proc/self/cwd", file)) || isOfTool(Path.of("/tmp", file));
+        return isTrustedAttachFile(Path.of("/proc/self/cwd", file)) || isTrustedAttachFile(Path.of("/tmp", file));
     }
 
     /**
      * Returns whether the file exists and its owner may attach. Anyone can create a file in {@code /tmp}, including a
      * symlink to another user's file.
      */
-    static boolean isOfTool(final Path file) {
+    static boolean isTrustedAttachFile(final Path file) {
         try {
             final int owner = (Integer)Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS);
             return owner == 0 || owner == Processes.geteuid();

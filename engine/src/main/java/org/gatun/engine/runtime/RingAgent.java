@@ -9,7 +9,7 @@ import org.gatun.engine.transport.RingTransport;
  */
 final class RingAgent implements Agent, Poller.Source {
     /** The maximum number of datagram batches per duty cycle, so that timers and clients are not starved. */
-    private static final int BATCHES_AT_ONCE = 8;
+    private static final int BATCHES_PER_CYCLE = 8;
 
     private final RingTransport transport;
     private final SingleRing ring;
@@ -22,7 +22,7 @@ final class RingAgent implements Agent, Poller.Source {
     @Override
     public void onReady(final long data, final int events, final long nowNs) {
         // A partial batch has drained the socket, so another read would waste a system call.
-        for (int i = 0; i < BATCHES_AT_ONCE && transport.receive(data, nowNs) >= RingTransport.BATCH; i++) {
+        for (int i = 0; i < BATCHES_PER_CYCLE && transport.receive(data, nowNs) >= RingTransport.BATCH; i++) {
             continue;
         }
     }

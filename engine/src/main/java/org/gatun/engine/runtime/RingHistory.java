@@ -29,13 +29,13 @@ final class RingHistory {
     private final ArrayDeque<String> changes = new ArrayDeque<>();
     private final ArrayDeque<ConflictRecord> conflicts = new ArrayDeque<>();
     private final Map<Integer, Departure> failed = new HashMap<>();
-    private RingId before = RingId.NONE;
+    private RingId previousRing = RingId.NONE;
     private boolean isGathering;
     private long sinceNs;
     private long tokenMs;
     private long pauseMs;
-    private boolean isDeaf;
-    private String gaps = "";
+    private boolean failedToReceive;
+    private String missingLinks = "";
     private volatile String text = "";
 
     /** Returns the recorded history, oldest first. Thread-safe. */
@@ -48,16 +48,16 @@ final class RingHistory {
      *
      * @param tokenTimeoutMs the effective token timeout
      */
-    void gathers(final GatherReason reason, final int tokenTimeoutMs) {
+    void onGather(final GatherReason reason, final int tokenTimeoutMs) {
         if (!isGathering) {
             isGathering = true;
             sinceNs = System.nanoTime();
             tokenMs = reason == GatherReason.TOKEN_LOST_IN_OPERATIONAL ? tokenTimeoutMs : 0;
         }
-        isDeaf |= reason == GatherReason.FAILED_TO_RECEIVE;
+        failedToReceive |= reason == GatherReason.FAILED_TO_RECEIVE;
     }
 
-    void exited(final int nodeId) {
+    void onMemberExited(final int nodeId) {
         failed.put(nodeId, Departure.ENDED);
     }
 
@@ -70,13 +70,13 @@ final class RingHistory {
         publish();
     }
 
-    void stoodStill(final long ms) {
+    void onPause(final long ms) {
         pauseMs = Math.max(pauseMs, ms);
     }
 
     /** Records the pairs of running nodes that cannot reach each other, replacing the previous ones. */
     void linksMissing(final String pairs) {
-        gaps = pairs;
+        missingLinks = pairs;
     }
 
     /**
@@ -84,7 +84,7 @@ final class RingHistory {
      *
      * @param failedToAnnounce the nodes that left without a leave message
      */
-    void formed(final RingId ring, final int[] members, final int[] joined, final int[] left,
+    void onRingFormed(final RingId ring, final int[] members, final int[] joined, final int[] left,
         final int[] failedToAnnounce) {
         final List<Integer> unannounced = list(failedToAnnounce);
         final Map<Departure, List<Integer>> departures = new EnumMap<>(Departure.class);
@@ -93,12 +93,12 @@ final class RingHistory {
                 ? failed.getOrDefault(nodeId, Departure.MISSING) : Departure.ANNOUNCED;
             departures.computeIfAbsent(departure, kind -> new ArrayList<>()).add(nodeId);
         }
-        keep(new RingChange(ring, before, System.currentTimeMillis(), (System.nanoTime() - sinceNs) / NANOS_PER_MS,
-            list(members), list(joined), departures, tokenMs, pauseMs, isDeaf, gaps).toString());
-        before = ring;
+        append(new RingChange(ring, previousRing, System.currentTimeMillis(), (System.nanoTime() - sinceNs) / NANOS_PER_MS,
+            list(members), list(joined), departures, tokenMs, pauseMs, failedToReceive, missingLinks).toString());
+        previousRing = ring;
         isGathering = false;
         pauseMs = 0;
-        isDeaf = false;
+        failedToReceive = false;
         failed.clear();
     }
 
@@ -106,7 +106,7 @@ final class RingHistory {
         return Arrays.stream(nodes).boxed().toList();
     }
 
-    private void keep(final String change) {
+    private void append(final String change) {
         changes.add(change);
         publish();
     }

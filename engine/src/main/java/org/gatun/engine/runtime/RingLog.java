@@ -45,7 +45,7 @@ final class RingLog implements RingTrace {
     @Override
     public void stateEntered(final RingState state, final GatherReason reason, final RingId ringId) {
         if (reason != null) {
-            history.gathers(reason, parameters.get().tokenLossMs());
+            history.onGather(reason, parameters.get().tokenLossMs());
         }
         if (!LOG.isDebugEnabled()) {
             return;
@@ -61,8 +61,8 @@ final class RingLog implements RingTrace {
     public void membershipFormed(final RingId ringId, final int[] members, final int[] joined, final int[] left,
         final int[] failedToAnnounce) {
         onRingInstalled.run();
-        history.formed(ringId, members, joined, left, failedToAnnounce);
-        RingEvents.membershipChanged(parameters.get().nodeId(), ringId, members, joined, left);
+        history.onRingFormed(ringId, members, joined, left, failedToAnnounce);
+        RingJfrEvents.membershipChanged(parameters.get().nodeId(), ringId, members, joined, left);
         LOG.info(LogMarkers.NOTICE, "A new membership ({}) was formed. Members{}{}", ringId, joined.length == 0
             ? "" : " joined: " + text(joined), left.length == 0 ? "" : " left: " + text(left));
         if (failedToAnnounce.length > 0) {
@@ -83,7 +83,7 @@ final class RingLog implements RingTrace {
     @Override
     public void tokenLost(final RingState state) {
         if (state == RingState.OPERATIONAL) {
-            RingEvents.tokenLost(parameters.get().nodeId(), parameters.get().token());
+            RingJfrEvents.tokenLost(parameters.get().nodeId(), parameters.get().token());
             LOG.info(LogMarkers.NOTICE,
                 "A processor failed, forming new configuration: token timed out ({}ms), waiting {}ms for consensus.",
                 parameters.get().token(), parameters.get().consensus());
@@ -94,7 +94,7 @@ final class RingLog implements RingTrace {
 
     @Override
     public void pauseDetected(final long pauseMs) {
-        history.stoodStill(pauseMs);
+        history.onPause(pauseMs);
         LOG.warn("Process pause detected for {} ms, flushing membership messages.", pauseMs);
     }
 
@@ -105,7 +105,7 @@ final class RingLog implements RingTrace {
 
     @Override
     public void retransmitList(final int[] seqs, final int count) {
-        RingEvents.messagesMissing(parameters.get().nodeId(), count);
+        RingJfrEvents.messagesMissing(parameters.get().nodeId(), count);
         if (LOG.isInfoEnabled()) {
             final StringBuilder text = new StringBuilder();
             for (int i = 0; i < count; i++) {
@@ -122,20 +122,20 @@ final class RingLog implements RingTrace {
 
     @Override
     public void memberExited(final int nodeId) {
-        history.exited(nodeId);
+        history.onMemberExited(nodeId);
         LOG.info(LogMarkers.NOTICE,
             "A processor failed, forming new configuration: received the exit notice of node {}.",
             Integer.toUnsignedString(nodeId));
     }
 
     @Override
-    public void linksMissing(final String pairs, final String companions) {
+    public void linksMissing(final String pairs, final String clique) {
         history.linksMissing(pairs);
         if (pairs.isEmpty()) {
             LOG.info(LogMarkers.NOTICE, "Full connectivity restored: no link between running nodes is down or lossy.");
         } else {
             LOG.warn("Partial connectivity: links between running nodes are down or lossy: {}. The best fully connected ring for this node is {}.", pairs,
-                companions);
+                clique);
         }
     }
 

@@ -88,7 +88,7 @@ final class Scheduling {
                     Errno.describe("sched_setscheduler", result));
                 setNice(NICE_MAX);
             } else {
-                raiseMachineThreads(priority);
+                raiseJvmThreads(priority);
             }
         } else if (settings.priority() != null) {
             setNice(switch (settings.priority()) {
@@ -104,7 +104,7 @@ final class Scheduling {
      * the two would alternate in 100 ms time slices. It stays above ordinary processes, because a safepoint makes the
      * engine wait for every thread that runs Java code.
      */
-    static void stepBehindEngine() {
+    static void lowerToBackgroundPriority() {
         if (Processes.schedGetscheduler(0) == Processes.SCHED_RR) {
             Processes.schedSetscheduler(0, Processes.SCHED_RR, LOWEST_REAL_TIME);
         }
@@ -143,7 +143,7 @@ final class Scheduling {
      * ordinary processes while the engine waits at a safepoint. Compiler threads are not raised, because they would
      * starve clients of CPU time.
      */
-    private static void raiseMachineThreads(final int enginePriority) {
+    private static void raiseJvmThreads(final int enginePriority) {
         final Path tasks = Path.of("/proc/self/task");
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(tasks)) {
             for (final Path thread : threads) {

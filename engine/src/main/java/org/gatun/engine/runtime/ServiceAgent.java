@@ -28,7 +28,7 @@ final class ServiceAgent implements Agent, Poller.Source {
         final long serverNs = server.nextDeadlineNs(nowNs);
         final long servicesNs = services.nextDeadlineNs();
         if (serverNs == Long.MAX_VALUE && servicesNs == Long.MAX_VALUE) {
-            return nowNs + AgentLoop.LONGEST_SLEEP_NS;
+            return nowNs + AgentLoop.MAX_SLEEP_NS;
         }
         if (serverNs == Long.MAX_VALUE || servicesNs == Long.MAX_VALUE) {
             return Math.min(serverNs, servicesNs);

@@ -6,7 +6,7 @@ import org.gatun.natives.linux.Errno;
 
 /**
  * Polls the ring and the clients on one thread. While the token is circulating, client requests need not wake the
- * thread ({@link TokenStay} decides when). They are then read in one batch when the token arrives, before it is
+ * thread ({@link TokenLingerPolicy} decides when). They are then read in one batch when the token arrives, before it is
  * processed.
  */
 final class TokenPacedWaiter implements Waiter {
@@ -15,7 +15,7 @@ final class TokenPacedWaiter implements Waiter {
 
     private final Poller ring = new Poller();
     private final Poller clients;
-    private LongUnaryOperator requestsRestNs = nowNs -> 0;
+    private LongUnaryOperator requestDeferralNs = nowNs -> 0;
     private boolean clientsWake = true;
     private long toldNs;
 
@@ -42,7 +42,7 @@ final class TokenPacedWaiter implements Waiter {
      * means that they wake the thread. Call before the first {@link #poll}.
      */
     void pace(final LongUnaryOperator pace) {
-        requestsRestNs = pace;
+        requestDeferralNs = pace;
     }
 
     /** Returns the poller for the ring's descriptors. Owner number 3 is reserved. */
@@ -57,16 +57,16 @@ final class TokenPacedWaiter implements Waiter {
 
     @Override
     public int poll(final long timeoutNs) {
-        final long restNs = timeoutNs > 0 ? requestsRestNs.applyAsLong(System.nanoTime()) : 0;
-        if (clientsWake == restNs > 0) {
-            letClientsWake(restNs == 0);
+        final long deferralNs = timeoutNs > 0 ? requestDeferralNs.applyAsLong(System.nanoTime()) : 0;
+        if (clientsWake == deferralNs > 0) {
+            letClientsWake(deferralNs == 0);
         }
-        final int ready = ring.await(restNs > 0 ? Math.min(timeoutNs, restNs) : timeoutNs);
+        final int ready = ring.await(deferralNs > 0 ? Math.min(timeoutNs, deferralNs) : timeoutNs);
         // Always poll the clients, so that a request that arrived meanwhile is sent during this token visit.
-        final int asked = clients.poll(0);
+        final int readyClients = clients.poll(0);
         ring.dispatch(ready);
-        toldNs = asked > 0 ? clients.toldNs() : ring.toldNs();
-        return ready + asked;
+        toldNs = readyClients > 0 ? clients.lastDispatchNs() : ring.lastDispatchNs();
+        return ready + readyClients;
     }
 
     private void letClientsWake(final boolean wake) {
@@ -83,7 +83,7 @@ final class TokenPacedWaiter implements Waiter {
     }
 
     @Override
-    public long toldNs() {
+    public long lastDispatchNs() {
         return toldNs;
     }
 

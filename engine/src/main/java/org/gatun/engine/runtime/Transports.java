@@ -25,7 +25,7 @@ final class Transports {
     static RingTransport create(final TotemSettings settings, final SystemSettings system, final GatunSettings gatun) {
         if (settings.transport() == TransportKind.KNET) {
             return gatun.knet() == GatunSettings.Knet.JAVA || gatun.knet() == GatunSettings.Knet.AUTO
-                && !KnetTransport.lacks(settings)
+                && !KnetTransport.requiresLibknet(settings)
                 ? new KnetTransport(settings, gatun.crypto())
                 : new LibknetTransport(settings, system.allowKnetHandleFallback());
         }
@@ -45,19 +45,19 @@ final class Transports {
     }
 
     /** Returns the node directory for a transport created by {@link #create}. */
-    static ConfiguredNodes nodes(final Supplier<TotemSettings> inForce, final RingTransport transport) {
+    static ConfiguredNodes nodes(final Supplier<TotemSettings> effective, final RingTransport transport) {
         final KnetLinks links = transport.knetLinks();
-        return links == null ? new UdpNodes(inForce) : new KnetNodes(inForce, links);
+        return links == null ? new UdpNodes(effective) : new KnetNodes(effective, links);
     }
 
     /** Returns the service thread agent that publishes the transport's statistics, or a no-op agent if it has none. */
     static Agent statistics(final StatisticsMap map, final RingTransport transport, final Executor ringThread) {
         final KnetLinks links = transport.knetLinks();
-        return links == null ? new Idle() : new KnetStatistics(map, links, ringThread);
+        return links == null ? new NoOpAgent() : new KnetStatistics(map, links, ringThread);
     }
 
     /** An agent that does nothing. */
-    private static final class Idle implements Agent {
+    private static final class NoOpAgent implements Agent {
         @Override
         public int doWork(final long nowNs) {
             return 0;
@@ -65,7 +65,7 @@ final class Transports {
 
         @Override
         public long nextDeadlineNs(final long nowNs) {
-            return nowNs + AgentLoop.LONGEST_SLEEP_NS;
+            return nowNs + AgentLoop.MAX_SLEEP_NS;
         }
     }
 }

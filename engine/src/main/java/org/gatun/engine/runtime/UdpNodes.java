@@ -10,8 +10,8 @@ import org.gatun.engine.config.TotemSettings;
  * thread-safe.
  */
 final class UdpNodes extends ConfiguredNodes {
-    UdpNodes(final Supplier<TotemSettings> inForce) {
-        super(inForce);
+    UdpNodes(final Supplier<TotemSettings> effective) {
+        super(effective);
     }
 
     @Override

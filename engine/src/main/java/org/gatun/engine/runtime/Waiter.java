@@ -10,7 +10,7 @@ interface Waiter extends AutoCloseable {
     int poll(long timeoutNs);
 
     /** Returns the {@link System#nanoTime} at which the last non-empty {@link #poll} started dispatching. */
-    long toldNs();
+    long lastDispatchNs();
 
     /** Makes a blocked {@link #poll} return. Thread-safe. */
     void wake();

@@ -25,7 +25,7 @@ public interface EngineControl {
      *
      * @param name the thread name
      */
-    Background background(String name);
+    BlockingTaskExecutor background(String name);
 
     /** Returns the directory for state that must survive a restart, or {@code null} if nothing is persisted. */
     Path stateDirectory();

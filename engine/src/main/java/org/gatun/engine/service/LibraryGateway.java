@@ -35,7 +35,7 @@ public final class LibraryGateway {
     private final ConfigMap config;
     private final Synchroniser synchroniser;
     private final FlowControl flowControl;
-    private final MemorySegment refusal = Arena.ofAuto().allocate(ResponseHeader.LENGTH, 8);
+    private final MemorySegment rejection = Arena.ofAuto().allocate(ResponseHeader.LENGTH, 8);
     private boolean ready;
     /** The statistics of each session, looked up only on rejections and disconnects. */
     private final Map<ClientSession, ConnectionStatistics> connections = new IdentityHashMap<>();
@@ -103,7 +103,7 @@ public final class LibraryGateway {
             return;
         }
         if (length < RequestHeader.LENGTH) {
-            refuse(session, CsError.INVALID_PARAM);
+            reject(session, CsError.INVALID_PARAM);
             return;
         }
         final LibraryRequest entry = service.libraryRequest(RequestHeader.id(request, offset));
@@ -111,9 +111,9 @@ public final class LibraryGateway {
         try {
             flowControl.evaluate();
             if (reserved < 0 || entry == null || length < entry.minimumLength()) {
-                refuse(service, entry, session, CsError.INVALID_PARAM);
+                reject(service, entry, session, CsError.INVALID_PARAM);
             } else if (entry.flowControlled() && (reserved == 0 || synchroniser.inProgress())) {
-                refuse(service, entry, session, CsError.TRY_AGAIN);
+                reject(service, entry, session, CsError.TRY_AGAIN);
             } else {
                 entry.handler().onRequest(session, request, offset, length);
             }
@@ -145,19 +145,19 @@ public final class LibraryGateway {
         return serviceId >= 0 && serviceId < services.length ? services[serviceId] : null;
     }
 
-    private void refuse(final Service service, final LibraryRequest entry, final ClientSession session,
+    private void reject(final Service service, final LibraryRequest entry, final ClientSession session,
         final CsError error) {
-        if (entry != null && !entry.answered()) {
+        if (entry != null && !entry.hasResponse()) {
             count(session, error);
         } else {
-            refuse(session, error);
+            reject(session, error);
         }
     }
 
-    private void refuse(final ClientSession session, final CsError error) {
+    private void reject(final ClientSession session, final CsError error) {
         count(session, error);
-        ResponseHeader.put(refusal, 0, 0, ResponseHeader.LENGTH, error);
-        session.respond(refusal, 0, ResponseHeader.LENGTH);
+        ResponseHeader.put(rejection, 0, 0, ResponseHeader.LENGTH, error);
+        session.respond(rejection, 0, ResponseHeader.LENGTH);
     }
 
     private void count(final ClientSession session, final CsError error) {

@@ -7,11 +7,11 @@ package org.gatun.engine.service;
  *     invalid
  * @param flowControlled whether the request is rejected with {@code CS_ERR_TRY_AGAIN} while the send queue is full or a
  *     synchronisation is in progress
- * @param answered {@code false} for the one request that never gets a response, not even an error
+ * @param hasResponse {@code false} for the one request that never gets a response, not even an error
  */
-public record LibraryRequest(LibraryHandler handler, int minimumLength, boolean flowControlled, boolean answered) {
+public record LibraryRequest(LibraryHandler handler, int minimumLength, boolean flowControlled, boolean hasResponse) {
     /** Returns an entry for a request that is exempt from flow control. */
-    public static LibraryRequest free(final int minimumLength, final LibraryHandler handler) {
+    public static LibraryRequest unthrottled(final int minimumLength, final LibraryHandler handler) {
         return new LibraryRequest(handler, minimumLength, false, true);
     }
 

@@ -16,15 +16,15 @@ public final class ResourceState {
         /** Over its limit or no longer reporting. */
         FAILED("failed");
 
-        private final String word;
+        private final String label;
 
-        State(final String word) {
-            this.word = word;
+        State(final String label) {
+            this.label = label;
         }
 
         /** Returns the name used in keys and in the log. */
-        public String word() {
-            return word;
+        public String label() {
+            return label;
         }
     }
 
@@ -35,10 +35,10 @@ public final class ResourceState {
         /** A check of the resource failed. */
         FAILURE("failure");
 
-        private final String word;
+        private final String label;
 
-        Event(final String word) {
-            this.word = word;
+        Event(final String label) {
+            this.label = label;
         }
     }
 
@@ -60,7 +60,7 @@ public final class ResourceState {
     }
 
     /** Returns whether a {@code poll_period} is in the range 500..120000 ms, logging a warning if not. */
-    public boolean isPeriod(final long ms) {
+    public boolean isValidPeriod(final long ms) {
         if (ms >= PERIOD_MIN_MS && ms <= PERIOD_MAX_MS) {
             return true;
         }
@@ -73,11 +73,11 @@ public final class ResourceState {
      *
      * @return whether the state changed
      */
-    public boolean enter(final State next, final Event why) {
+    public boolean enter(final State next, final Event cause) {
         if (next == state) {
             return false;
         }
-        logger.info("Fsm:{} event \"{}\", state \"{}\" --> \"{}\"", name, why.word, state.word, next.word);
+        logger.info("Fsm:{} event \"{}\", state \"{}\" --> \"{}\"", name, cause.label, state.label, next.label);
         state = next;
         return true;
     }

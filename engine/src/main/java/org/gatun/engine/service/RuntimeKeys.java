@@ -44,7 +44,7 @@ final class RuntimeKeys implements AutoCloseable {
         tracks.add(config.track(key, events, tracker));
     }
 
-    void showSafeDelivery(final boolean safe) {
+    void publishSafeDelivery(final boolean safe) {
         config.put(SAFE_DELIVERY, Value.ofU8(safe ? 1 : 0));
     }
 

@@ -37,12 +37,12 @@ public abstract class Service implements SyncService {
     }
 
     /** Registers the handlers of executive messages, indexed by function number. */
-    protected final void exec(final ExecHandler... handlers) {
+    protected final void registerExecHandlers(final ExecHandler... handlers) {
         execHandlers = handlers;
     }
 
     /** Registers the handlers of client library requests, indexed by request id. */
-    protected final void library(final LibraryRequest... requests) {
+    protected final void registerLibraryRequests(final LibraryRequest... requests) {
         libraryRequests = requests;
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.Counter;
 import org.gatun.engine.config.LogMarkers;
-import org.gatun.engine.config.RepeatLimit;
+import org.gatun.engine.config.RateLimiter;
 import org.gatun.engine.config.Value;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.service.sync.SyncListener;
@@ -36,7 +36,7 @@ public final class ServiceManager implements GroupListener {
     private static final Logger LOGGER = LoggerFactory.getLogger("SERV");
     private static final long STOP_DEADLINE_NS = 500_000_000L;
     /** Minimum interval between warnings about invalid messages from other nodes. */
-    private static final long DISCARDS_TOLD_NS = 10_000_000_000L;
+    private static final long DISCARD_LOG_INTERVAL_NS = 10_000_000_000L;
     /**
      * Token visits to wait for on shutdown. A delivered message can trigger the shutdown, and the current visit has
      * then already finished sending.
@@ -58,7 +58,7 @@ public final class ServiceManager implements GroupListener {
     private final LibraryGateway gateway;
     private final Context context;
     private final Timers.Timer stopTimer = timers.create(this::stopped);
-    private final RepeatLimit discards = new RepeatLimit(DISCARDS_TOLD_NS);
+    private final RateLimiter discards = new RateLimiter(DISCARD_LOG_INTERVAL_NS);
     private Runnable whenStopped;
     private int[] members = {};
     private boolean stopping;
@@ -103,7 +103,7 @@ public final class ServiceManager implements GroupListener {
             throw new ServiceStartException("service id is already in use: id=" + id + ", by=" + services[id].name());
         }
         services[id] = service;
-        makeKeys(service);
+        createKeys(service);
         service.start(context);
         if (service.isSynchronised()) {
             synchroniser.add(service);
@@ -169,7 +169,7 @@ public final class ServiceManager implements GroupListener {
             return;
         }
         if (foreignOrder) {
-            discarded(nodeId, "the sender uses a different byte order");
+            logDiscarded(nodeId, "the sender uses a different byte order");
         } else if (group == GroupName.SYNC) {
             synchroniser.onMessage(nodeId, message, offset, length);
         } else {
@@ -214,7 +214,7 @@ public final class ServiceManager implements GroupListener {
         }
         final int function = ExecHeader.function(id);
         if (function >= service.execFunctions()) {
-            discarded(nodeId, "unknown message " + function + " for service " + service.fullName() + " (max id "
+            logDiscarded(nodeId, "unknown message " + function + " for service " + service.fullName() + " (max id "
                 + (service.execFunctions() - 1) + ")");
             return;
         }
@@ -223,18 +223,18 @@ public final class ServiceManager implements GroupListener {
             service.execHandler(function).onMessage(nodeId, message, offset, length);
         } catch (final IndexOutOfBoundsException | IllegalArgumentException e) {
             // Every node receives the same message, so a malformed one must not crash the engine.
-            discarded(nodeId, "message " + function + " for service " + service.fullName() + ": " + e);
+            logDiscarded(nodeId, "message " + function + " for service " + service.fullName() + ": " + e);
         }
     }
 
-    private void discarded(final int nodeId, final String why) {
+    private void logDiscarded(final int nodeId, final String reason) {
         if (discards.permits(timers.nowNs())) {
             LOGGER.warn("Discarded message from node {}: {} ({} similar messages suppressed)", Integer.toUnsignedString(nodeId),
-                why, discards.takeSuppressed());
+                reason, discards.takeSuppressed());
         }
     }
 
-    private void makeKeys(final Service service) {
+    private void createKeys(final Service service) {
         final int id = service.id();
         final String internal = "internal_configuration.service." + id;
         config.put(internal + ".name", Value.ofString("corosync_" + service.name()));
@@ -269,7 +269,7 @@ public final class ServiceManager implements GroupListener {
             LoggerFactory.getLogger("MAIN").info(LogMarkers.NOTICE,
                 "Completed service synchronization, ready to provide service.");
             groups.synchronisationComplete();
-            runtimeKeys.showSafeDelivery(context.control().supportsSafeDelivery());
+            runtimeKeys.publishSafeDelivery(context.control().supportsSafeDelivery());
             gateway.allowConnections();
             flowControl.evaluate();
             context.control().synchronised();
@@ -333,7 +333,7 @@ public final class ServiceManager implements GroupListener {
         public boolean multicast(final Service service, final int function, final MemorySegment message,
             final int length) {
             sent[service.id()][function].increment();
-            return groups.multicastApart(GroupName.SERVICES, message, 0, length);
+            return groups.multicastInNewPacket(GroupName.SERVICES, message, 0, length);
         }
 
         @Override

@@ -32,14 +32,14 @@ public interface Groups {
     }
 
     /**
-     * Queues a single-part message of kind {@link MessageKind#APART}. Used for messages that change replicated service
+     * Queues a single-part message of kind {@link MessageKind#NEW_PACKET}. Used for messages that change replicated service
      * state.
      *
      * @return {@code false} if the send queue is full
      */
-    default boolean multicastApart(final GroupName group, final MemorySegment message, final long offset,
+    default boolean multicastInNewPacket(final GroupName group, final MemorySegment message, final long offset,
         final int length) {
-        return multicast(MessageKind.APART, group, message, offset, length, message, 0, 0);
+        return multicast(MessageKind.NEW_PACKET, group, message, offset, length, message, 0, 0);
     }
 
     /**

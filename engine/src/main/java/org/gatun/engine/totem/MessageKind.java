@@ -8,7 +8,7 @@ public enum MessageKind {
      * Like {@link #AGREED}, but always starts a new packet and is fragmented only if it exceeds one. A receiver drops a
      * sender's packets up to the end of a broken fragment chain, and such a message is never among them.
      */
-    APART,
+    NEW_PACKET,
     /**
      * Delivered only once all members are known to have received it. Behaves like {@link #AGREED} unless every member
      * supports safe delivery.

@@ -10,13 +10,13 @@ public interface TokenHolder extends TotemInput {
      * has sent since its previous send, and no node has a backlog. A caller that allows this must call
      * {@link #passToken} soon after each token.
      */
-    void keepToken(boolean keeps);
+    void allowLinger(boolean allowed);
 
     /** Returns whether the token is lingering at this node. */
     boolean hasToken();
 
     /** Sends the messages queued while the token lingered, then forwards the token unless it lingers again. */
-    void passToken(boolean keepsAgain, long nowNs);
+    void passToken(boolean lingerAgain, long nowNs);
 
     /** Returns the time passed with the last accepted token. Duplicate tokens do not count. */
     long lastTokenNs();

@@ -20,7 +20,7 @@ public interface TotemNetwork {
      * Called once per token when it has not returned within half the token timeout and is about to be retransmitted.
      * The next node may be unable to decrypt this node's frames.
      */
-    default void tokenUnanswered() {
+    default void onTokenOverdue() {
         // Nothing to do if every frame that arrives is readable.
     }
 
@@ -28,12 +28,12 @@ public interface TotemNetwork {
      * Returns how many bytes a peer can safely buffer before it next reads from the network. This is a local estimate
      * that assumes all hosts are alike.
      */
-    default int room() {
+    default int receiveBufferBytes() {
         return Integer.MAX_VALUE;
     }
 
     /** Called before frames that some nodes have missed are retransmitted. */
-    default void sendsAgain() {
+    default void onRetransmit() {
         // Nothing to do if retransmissions are sent like other frames.
     }
 

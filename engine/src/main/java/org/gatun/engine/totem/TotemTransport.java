@@ -24,12 +24,12 @@ public interface TotemTransport {
     void flush();
 
     /** Returns whether flushed frames are still waiting for send buffer capacity. */
-    default boolean isWaiting() {
+    default boolean isBackPressured() {
         return false;
     }
 
     /** Discards the frames that are waiting for send buffer capacity, because they are stale. */
-    default void giveUpWaiting() {
+    default void discardPendingSends() {
         // Nothing to do in a transport that never queues.
     }
 

@@ -20,10 +20,10 @@ public interface KnetLinks {
     LinkState state(KnetLink link);
 
     /** Returns a statistic of a link, or 0 if the link is unknown. Flags are returned as 0 or 1. */
-    long figure(KnetLink link, String name);
+    long statistic(KnetLink link, String name);
 
     /** Returns a statistic that covers the traffic of all links. */
-    long figure(String name);
+    long statistic(String name);
 
     /** Resets all statistics to 0. */
     void clear();

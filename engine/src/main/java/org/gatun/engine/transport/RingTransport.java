@@ -60,7 +60,7 @@ public interface RingTransport extends TotemTransport, TotemNetwork, AutoCloseab
      * Returns the key rotation control, or {@code null} if the transport does not support encryption or {@link #start}
      * has not been called. Thread-safe.
      */
-    default Sealing sealing() {
+    default KeyRotation keyRotation() {
         return null;
     }
 
@@ -76,14 +76,11 @@ public interface RingTransport extends TotemTransport, TotemNetwork, AutoCloseab
         return 0;
     }
 
-    /**
-     * {@code stats.engine.rx_dropped}: datagrams dropped before the ring saw them, too long or of nobody who may send
-     * any.
-     */
-    long datagramsRefused();
+    /** Returns {@code stats.engine.rx_dropped}: datagrams dropped for being too long or from an unknown sender. */
+    long rxDropped();
 
-    /** {@code stats.engine.tx_dropped}: datagrams that the kernel, or libknet's queue, did not take. */
-    long datagramsUnsent();
+    /** Returns {@code stats.engine.tx_dropped}: datagrams that the kernel or libknet's queue rejected. */
+    long txDropped();
 
     /** Flushes pending frames and releases all resources. */
     @Override

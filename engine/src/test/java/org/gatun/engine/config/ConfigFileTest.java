@@ -25,8 +25,8 @@ class ConfigFileTest {
     @TempDir
     Path directory;
 
-    private final Accounts accounts =
-        new Accounts(name -> Map.of("root", 0L, "hacluster", 189L).getOrDefault(name, -2L),
+    private final AccountResolver accounts =
+        new AccountResolver(name -> Map.of("root", 0L, "hacluster", 189L).getOrDefault(name, -2L),
         name -> Map.of("root", 0L, "haclient", 189L).getOrDefault(name, -2L));
 
     private ConfigFile parse(final String text) throws ConfigurationException {
@@ -74,7 +74,7 @@ class ConfigFileTest {
         resources {/watchdog_timeout: 9/system {/memory_used {/poll_period: 5/}/}/} | resources.system.memory_used.poll_period=5 (u64);resources.watchdog_timeout=9 (u32)
         pload {/count: 5/}                          | pload.count=5 (str)
         """)
-    void shouldStoreKeysWhenTextIsGood(final String text, final String keys) throws ConfigurationException {
+    void shouldStoreKeysWhenTextIsValid(final String text, final String keys) throws ConfigurationException {
         assertEquals(keys, String.join(";", dump(parse(text.replace('/', '\n').replace('~', ' ')))));
     }
 
@@ -108,7 +108,7 @@ class ConfigFileTest {
         uidgid {/foo: root/}                        | 2 | only the keys uid and gid
         system {/sched_rr: maybe/}                  | 2 | one of yes, no
         """)
-    void shouldSayFileLineAndReasonWhenTextIsWrong(final String text, final int line, final String reason) {
+    void shouldReportFileLineAndReasonWhenTextIsInvalid(final String text, final int line, final String reason) {
         final ConfigurationException e =
             assertThrows(ConfigurationException.class, () -> parse(text.replace('/', '\n')));
         assertTrue(e.getMessage().startsWith("parser error: x.conf:" + line + ": "), e.getMessage());
@@ -117,7 +117,7 @@ class ConfigFileTest {
     }
 
     @Test
-    void shouldTakeLineOf511BytesAndRefuseOneMore() throws ConfigurationException {
+    void shouldLimitLinesTo511Bytes() throws ConfigurationException {
         assertEquals(1, parse("top: " + "x".repeat(505) + "\n").keys().size());
         assertThrows(ConfigurationException.class, () -> parse("top: " + "x".repeat(506) + "\n"));
         assertEquals(1, parse("top: " + "x".repeat(506)).keys().size());
@@ -125,7 +125,7 @@ class ConfigFileTest {
     }
 
     @Test
-    void shouldTakePathOf254BytesAndRefuseOneMore() throws ConfigurationException {
+    void shouldLimitPathsTo254Bytes() throws ConfigurationException {
         assertEquals(1, parse("a".repeat(250) + " {\nxyz: 1\n}\n").keys().size());
         assertThrows(ConfigurationException.class, () -> parse("a".repeat(251) + " {\nxyz: 1\n}\n"));
         assertThrows(ConfigurationException.class, () -> parse("a".repeat(255) + " {\n}\n"));
@@ -137,13 +137,13 @@ class ConfigFileTest {
     }
 
     @Test
-    void shouldKeepBytesOfValueWhenTheyAreNotText() throws ConfigurationException {
+    void shouldPreserveValueBytesThatAreNotUtf8() throws ConfigurationException {
         final byte[] bytes = parse("top: \u00e4\u00ff").keys().get("top").toBytes();
         assertEquals(List.of((byte)0xe4, (byte)0xff, (byte)0), List.of(bytes[0], bytes[1], bytes[2]));
     }
 
     @Test
-    void shouldKnowLineOfKey() throws ConfigurationException {
+    void shouldRecordSourceLineOfKey() throws ConfigurationException {
         final ConfigFile file = parse("totem {\n\ninterface {\nlinknumber: 3\nttl: 2\n}\n}\n");
         assertEquals("x.conf:5", file.where("totem.interface.3.ttl"));
         assertEquals("x.conf", file.where("totem.version"));
@@ -151,7 +151,7 @@ class ConfigFileTest {
     }
 
     @Test
-    void shouldReadAccessFilesBesideTheFile() throws IOException, ConfigurationException {
+    void shouldReadUidGidDirectory() throws IOException, ConfigurationException {
         final Path conf = Files.writeString(directory.resolve("corosync.conf"), "totem {\nversion: 2\n}\n");
         final Path access = Files.createDirectory(directory.resolve("uidgid.d"));
         Files.writeString(access.resolve("one"), "uidgid {\nuid: 99\n}\nuidgid {\ngid: 98\n}\n");
@@ -167,7 +167,7 @@ class ConfigFileTest {
         uid: 5/                  | 1
         uidgid {/uid: 5/foo: 1/} | 3
         """)
-    void shouldRefuseAccessFileWhenItHoldsAnythingElse(final String text, final int line) throws IOException {
+    void shouldRejectUidGidFileWithOtherContent(final String text, final int line) throws IOException {
         final Path conf = Files.writeString(directory.resolve("corosync.conf"), "");
         final Path access = Files.writeString(Files.createDirectory(directory.resolve("uidgid.d")).resolve("one"),
             text.replace('/', '\n'));
@@ -176,14 +176,14 @@ class ConfigFileTest {
     }
 
     @Test
-    void shouldSayWhyWhenFileCannotBeRead() {
+    void shouldReportReasonWhenFileCannotBeRead() {
         final Path missing = directory.resolve("missing");
         final ConfigurationException e = assertThrows(ConfigurationException.class, () -> ConfigFile.read(missing));
         assertEquals("Can't read file " + missing + ": No such file or directory", e.getMessage());
     }
 
     @Property(tries = 2000)
-    void shouldParseOrRefuseButNeverFailWhenTextIsArbitrary(
+    void shouldParseOrRejectArbitraryText(
         @ForAll @Chars({'{', '}', ':', '\n', ' ', '\t', 'a', 'b', '#', '\0', '1'})
         final String text) {
         try {
@@ -195,14 +195,14 @@ class ConfigFileTest {
 
     /** The amount read must be bounded, whatever the size of the file. */
     @Test
-    void shouldRefuseAFileThatNobodyWrote() throws IOException {
+    void shouldRejectOversizedFile() throws IOException {
         final Path file = directory.resolve("corosync.conf");
         try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
             sparse.setLength(5L << 30);
         }
 
-        final ConfigurationException refusal = assertThrows(ConfigurationException.class, () -> ConfigFile.read(file));
+        final ConfigurationException error = assertThrows(ConfigurationException.class, () -> ConfigFile.read(file));
 
-        assertTrue(refusal.getMessage().contains("larger than 16777216 bytes"), refusal::getMessage);
+        assertTrue(error.getMessage().contains("larger than 16777216 bytes"), error::getMessage);
     }
 }

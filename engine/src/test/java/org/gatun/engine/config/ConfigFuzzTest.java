@@ -23,7 +23,7 @@ final class ConfigFuzzTest {
     private static final String ACCESS = "fuzz.access";
     private static final int PARTS = 3;
     private static final Path KEY_FILE = temporaryFile();
-    private static final HostNames HOST = new Host();
+    private static final HostResolver HOST = new Host();
 
     @FuzzTest
     void shouldTakeOrRefuse(final byte[] input) throws IOException {
@@ -42,9 +42,9 @@ final class ConfigFuzzTest {
     }
 
     private static void read(final byte[][] parts) throws ConfigurationException {
-        final Accounts accounts = new Accounts(name -> -1, name -> -1);
+        final AccountResolver accounts = new AccountResolver(name -> -1, name -> -1);
         final ConfigFile file = ConfigFile.parse(NAME, parts[0], accounts);
-        ConfigGrammar.parse(ACCESS, parts[1], new AccessSections(new FileSections(file, accounts)), false);
+        ConfigParser.parse(ACCESS, parts[1], new UidGidSectionHandler(new ConfigSectionHandler(file, accounts)), false);
         if (parts[2].length > 0 || file.keys().get("totem.keyfile") != null) {
             // Keep the fuzzer from reading arbitrary local files.
             file.keys().put("totem.keyfile", Value.ofString(KEY_FILE.toString()));
@@ -83,7 +83,7 @@ final class ConfigFuzzTest {
     }
 
     /** A host with fixed addresses and no name resolution. */
-    private static final class Host implements HostNames {
+    private static final class Host implements HostResolver {
         @Override
         public String nodeName() {
             return "fuzz";

@@ -36,19 +36,19 @@ class ConfigMapTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "ab", "a b", "k\u00e4y", "key!", "a{b", "a,b"})
-    void shouldRefuseKeyWhenShortOrOfOtherCharacters(final String key) {
+    void shouldRejectKeyThatIsTooShortOrHasInvalidCharacters(final String key) {
         assertEquals(CsError.NAME_TOO_LONG, map.set(key, Value.ofU8(1)));
         assertEquals(0, map.size());
     }
 
     @Test
-    void shouldTakeKeyOf255AndRefuseOneOf256Characters() {
+    void shouldLimitKeysTo255Characters() {
         assertEquals(CsError.OK, map.set("k".repeat(255), Value.ofU8(1)));
         assertEquals(CsError.NAME_TOO_LONG, map.set("k".repeat(256), Value.ofU8(1)));
     }
 
     @Test
-    void shouldTakeValueOf16384AndRefuseOneMore() {
+    void shouldLimitValuesTo16384Bytes() {
         assertEquals(CsError.OK, map.set("big", Value.ofBinary(new byte[16384])));
         assertEquals(CsError.INVALID_PARAM, map.set("bigger", Value.ofBinary(new byte[16385])));
     }
@@ -65,7 +65,7 @@ class ConfigMapTest {
     }
 
     @Test
-    void shouldReportOnlyAskedKindsWhenTrackingPrefix() {
+    void shouldReportOnlyRequestedEventsWhenTrackingPrefix() {
         map.track("nodelist.", ConfigMap.TRACK_PREFIX | ConfigMap.TRACK_DELETE, this::record);
         map.track("", ConfigMap.TRACK_PREFIX | ConfigMap.TRACK_ADD, this::record);
         map.set("nodelist.x", Value.ofU8(1));
@@ -86,16 +86,16 @@ class ConfigMapTest {
     }
 
     @Test
-    void shouldTellTracksInTheOrderOfTheCEngine() {
-        final StringBuilder told = new StringBuilder();
+    void shouldNotifyTrackersInSameOrderAsCorosync() {
+        final StringBuilder order = new StringBuilder();
         for (final String track : List.of("A:", "b:s", "C:some.", "d:some.key", "E:some.", "F:", "g:some.key",
             "H:some.key", "I:some.key")) {
             final int prefix = Character.isUpperCase(track.charAt(0)) ? ConfigMap.TRACK_PREFIX : 0;
             map.track(track.substring(2), CHANGES | prefix, (key, event, newValue, oldValue) ->
-                told.append(track.charAt(0)));
+                order.append(track.charAt(0)));
         }
         map.set("some.key", Value.ofU8(1));
-        assertEquals("gdHICEFA", told.toString());
+        assertEquals("gdHICEFA", order.toString());
     }
 
     @Test
@@ -107,12 +107,12 @@ class ConfigMapTest {
     }
 
     @Test
-    void shouldRefuseTrackWhenFlagsAreUnknown() {
+    void shouldRejectTrackWhenFlagsAreUnknown() {
         assertNull(map.track("some.key", 16, this::record));
     }
 
     @Test
-    void shouldIterateInByteOrderWhenKeysComeAndGo() {
+    void shouldIterateInByteOrderWhileKeysAreDeleted() {
         for (final String key : List.of("b.10", "b.2", "B.1", "b_1", "b-1", "c.1", "b.1")) {
             map.set(key, Value.ofU8(1));
         }
@@ -129,7 +129,7 @@ class ConfigMapTest {
     @ParameterizedTest
     @CsvSource({"U8,255,1,0", "U8,0,-1,255", "I8,127,1,-128", "U16,65535,2,1", "I32,-1,-1,-2",
         "U32,4294967295,1,0", "I64,-1,1,0", "U64,-1,1,0", "I16,5,0,5"})
-    void shouldWrapInItsWidthWhenAdjusted(final ValueType type, final long start, final int step, final long expected) {
+    void shouldWrapAroundWhenAdjustOverflows(final ValueType type, final long start, final int step, final long expected) {
         map.set("n.n", Value.ofInteger(type, start));
         assertEquals(CsError.OK, map.adjust("n.n", step));
         assertEquals(Value.ofInteger(type, expected), map.get("n.n"));
@@ -137,7 +137,7 @@ class ConfigMapTest {
     }
 
     @Test
-    void shouldRefuseToAdjustWhenMissingOrNotAnInteger() {
+    void shouldRejectAdjustWhenKeyIsMissingOrNotAnInteger() {
         map.set("s.s", Value.ofString("1"));
         map.set("d.d", Value.ofDouble(1));
         assertEquals(CsError.INVALID_PARAM, map.adjust("s.s", 1));
@@ -148,7 +148,7 @@ class ConfigMapTest {
     @ParameterizedTest
     @ValueSource(strings = {"runtime.services.cpg.0.rx", "system.x", "nodelist.node.0.nodeid",
         "totem.transport", "quorum.wait_for_all"})
-    void shouldKeepClientsOutWhenKeyIsReadOnly(final String key) {
+    void shouldRejectClientWritesWhenKeyIsReadOnly(final String key) {
         map.readOnlyKey("quorum.wait_for_all");
         map.put(key, Value.ofU32(1));
         assertEquals(CsError.ACCESS, map.setByClient(key, Value.ofU32(2)));
@@ -189,7 +189,7 @@ class ConfigMapTest {
     }
 
     @Test
-    void shouldAllocateNothingWhenUntrackedCounterIsBumped() {
+    void shouldNotAllocateWhenIncrementingUntrackedCounter() {
         map.track("other.", ConfigMap.TRACK_PREFIX | CHANGES, this::record);
         final Counter counter = map.counter("runtime.services.cpg.0.rx");
         final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
@@ -223,7 +223,7 @@ class ConfigMapTest {
 
     @ParameterizedTest
     @EnumSource(ValueType.class)
-    void shouldFindTypeByItsNumber(final ValueType type) {
+    void shouldLookUpTypeByCode(final ValueType type) {
         assertEquals(type, ValueType.of(type.code()));
         assertNull(ValueType.of(0));
         assertNull(ValueType.of(13));
@@ -231,7 +231,7 @@ class ConfigMapTest {
     }
 
     @Test
-    void shouldTakeClientTextWithOrWithoutZeroByteButNothingBehindIt() {
+    void shouldAcceptOptionalNulButNoTrailingBytesInClientStrings() {
         assertEquals(Value.ofString("abc"), Value.fromBytes(ValueType.STR, "abc".getBytes(StandardCharsets.US_ASCII)));
         assertEquals(Value.ofString("abc"),
             Value.fromBytes(ValueType.STR, "abc\0".getBytes(StandardCharsets.US_ASCII)));
@@ -242,7 +242,7 @@ class ConfigMapTest {
     }
 
     @Property
-    void shouldGiveBackIntegerOfAnyType(@ForAll final ValueType type, @ForAll final long number) {
+    void shouldRoundTripIntegersOfEveryType(@ForAll final ValueType type, @ForAll final long number) {
         if (type.isInteger()) {
             final Value value = Value.ofInteger(type, number);
             assertEquals(value, Value.ofInteger(type, value.asLong()));
@@ -254,7 +254,7 @@ class ConfigMapTest {
     }
 
     @Property
-    void shouldGiveBackFloatingPoint(@ForAll final float single, @ForAll final double twice) {
+    void shouldRoundTripFloatingPointValues(@ForAll final float single, @ForAll final double twice) {
         assertEquals(single, Value.ofFloat(single).asFloat());
         assertEquals(twice, Value.ofDouble(twice).asDouble());
     }

@@ -25,7 +25,7 @@ class ConfigReloadTest {
     private final List<String> events = new ArrayList<>();
     private Path path;
     private ConfigMap live;
-    private SettingsInForce inForce;
+    private EffectiveConfig effective;
 
     private static String nodes(final int count) {
         final StringBuilder text = new StringBuilder("nodelist {\n");
@@ -46,14 +46,14 @@ class ConfigReloadTest {
         final TotemSettings settings = new TotemReader(file, host).read();
         settings.publish(file.keys());
         live = file.keys();
-        inForce = new SettingsInForce(live.copy(), settings);
+        effective = new EffectiveConfig(live.copy(), settings);
     }
 
     private ConfigReload prepare() throws ConfigurationException {
-        return ConfigReload.prepare(ConfigFile.read(path), inForce, host);
+        return ConfigReload.prepare(ConfigFile.read(path), effective, host);
     }
 
-    private String refusal() {
+    private String reloadError() {
         return assertThrows(ConfigurationException.class, this::prepare).getMessage();
     }
 
@@ -75,21 +75,21 @@ class ConfigReloadTest {
     }
 
     @Test
-    void shouldTakeAnotherJsonLogAndKeepOtherKeysOfItsSection() throws IOException, ConfigurationException {
+    void shouldReloadJsonLogButNoOtherGatunKey() throws IOException, ConfigurationException {
         write("transport: udpu/token: 2000/join: 60", nodes(3) + "gatun {\njson_log: log.json\ntoken_linger: off\n}\n");
         final ConfigReload reload = prepare();
-        assertEquals("log.json", reload.inForce().logging().jsonLog());
+        assertEquals("log.json", reload.effective().logging().jsonLog());
         assertEquals(List.of("gatun.token_linger"), reload.ignoredKeys());
         reload.commit(live);
         assertEquals("log.json", live.getString("gatun.json_log"));
-        inForce = reload.inForce();
+        effective = reload.effective();
         write("transport: udpu/token: 2000/join: 60", nodes(3));
         prepare().commit(live);
         assertNull(live.get("gatun.json_log"));
     }
 
     @Test
-    void shouldCarryOverDifferenceWhenFileChanged() throws IOException, ConfigurationException {
+    void shouldApplyDifferencesWhenFileChanged() throws IOException, ConfigurationException {
         write("transport: udpu/token: 2000/merge: 300", nodes(2));
         final ConfigReload reload = prepare();
         assertEquals(List.of(), events);
@@ -99,13 +99,13 @@ class ConfigReloadTest {
             events.subList(0, 6));
         assertEquals(2000, live.getU32("runtime.config.totem.token", 0));
         assertEquals(300, live.getU32("runtime.config.totem.merge", 0));
-        assertEquals(2, reload.inForce().totem().nodes().size());
-        assertEquals(2000, reload.inForce().totem().parameters().token());
+        assertEquals(2, reload.effective().totem().nodes().size());
+        assertEquals(2000, reload.effective().totem().parameters().token());
         assertEquals(1, live.getU8("resources.kept", 0));
     }
 
     @Test
-    void shouldKeepWhatCannotChange() throws IOException, ConfigurationException {
+    void shouldIgnoreChangesToNonReloadableKeys() throws IOException, ConfigurationException {
         write("transport: knet/netmtu: 1400/token: 2000/join: 60",
             nodes(3) + "gatun {\nthreading: dedicated\n}\nquorum {\nwait_for_all: 1\n}\n");
         final ConfigReload reload = prepare();
@@ -114,7 +114,7 @@ class ConfigReloadTest {
         reload.commit(live);
         assertEquals("udpu", live.getString("totem.transport"));
         assertEquals(List.of("1 totem.client_made"), events);
-        assertEquals(TransportKind.UDPU, reload.inForce().totem().transport());
+        assertEquals(TransportKind.UDPU, reload.effective().totem().transport());
     }
 
     /** Matches corosync; otherwise a mixed cluster would be partitioned. */
@@ -123,7 +123,7 @@ class ConfigReloadTest {
         write("transport: udpu/interface {/mcastport: 5999/}", nodes(3));
         final ConfigReload reload = prepare();
         assertEquals(List.of(), reload.ignoredKeys());
-        assertEquals(5999, reload.inForce().totem().links().getFirst().port());
+        assertEquals(5999, reload.effective().totem().links().getFirst().port());
     }
 
     /**
@@ -131,7 +131,7 @@ class ConfigReloadTest {
      * file.
      */
     @Test
-    void shouldCompareWithWhatIsInForceAndNotWithTheMap() throws ConfigurationException {
+    void shouldCompareWithEffectiveConfigRatherThanLiveMap() throws ConfigurationException {
         live.put("quorum.provider", Value.ofString("nonsense"));
         live.put("totem.link_mode", Value.ofU8(7));
         final ConfigReload reload = prepare();
@@ -142,37 +142,37 @@ class ConfigReloadTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"transport: udpu/join: 1", "transport: udpu/secauth: on/keyfile: no such file"})
-    void shouldChangeNothingWhenFileIsWrong(final String totem) throws IOException {
+    void shouldChangeNothingWhenFileIsInvalid(final String totem) throws IOException {
         write(totem, nodes(3));
-        refusal();
+        reloadError();
         assertEquals(List.of(), events);
     }
 
     /** Nodes could not find each other with this configuration. */
     @Test
-    void shouldRefuseUdpuWithoutLinkZero() throws IOException {
+    void shouldRejectUdpuWithoutLinkZero() throws IOException {
         write("transport: udpu", nodes(3).replace("ring0", "ring1"));
-        assertTrue(refusal().contains("nodelist.node.0.ring1_addr: udpu uses only link 0"));
+        assertTrue(reloadError().contains("nodelist.node.0.ring1_addr: udpu uses only link 0"));
         assertEquals(List.of(), events);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"threading: nonsense", "no_such_key: 1"})
-    void shouldRefuseWhatTheNextStartWouldRefuse(final String gatun) throws IOException {
+    void shouldRejectConfigThatWouldFailAtNextStart(final String gatun) throws IOException {
         write("transport: udpu", nodes(3) + "gatun {\n" + gatun + "\n}\n");
-        assertTrue(refusal().contains("gatun."));
+        assertTrue(reloadError().contains("gatun."));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"udpu", "udp", "knet"})
-    void shouldRefuseOtherAddresses(final String transport) throws IOException, ConfigurationException {
+    void shouldRejectChangedNodeAddresses(final String transport) throws IOException, ConfigurationException {
         final String totem = "transport: " + transport + "/cluster_name: c";
         start(totem, nodes(3));
         for (final String[] change : new String[][] {{"127.0.0.1\n", "127.0.0.9\n"}, {"127.0.0.3\n", "127.0.0.9\n"},
             {"127.0.0.", "fd77::"}}) {
             write(totem, nodes(3).replace(change[0], change[1]));
             // With udp, the multicast address derived from the cluster name fails an earlier address family check.
-            final String text = refusal();
+            final String text = reloadError();
             assertTrue(text.contains("New config has different address for link 0") || transport.equals("udp"), text);
         }
     }
@@ -180,36 +180,36 @@ class ConfigReloadTest {
     /** The file is unchanged, but DNS now returns additional addresses. */
     @ParameterizedTest
     @CsvSource({"ipv6-4, false", "ipv4-6, true", "ipv4, true"})
-    void shouldRefuseNamesThatHaveAnotherAddressNow(final String version, final boolean taken)
+    void shouldRejectNamesThatResolveToDifferentAddress(final String version, final boolean accepted)
         throws IOException, ConfigurationException {
         host.withName("one", "10.77.0.1").withName("two", "10.77.0.2");
         start("transport: udpu/ip_version: " + version, nodes(2).replace("127.0.0.1", "one").replace("127.0.0.2", "two")
             .replace("name: n1", "name: host"));
         host.withName("two", "10.77.0.2", "fd77::2").withName("one", "10.77.0.1", "fd77::1");
-        if (taken) {
+        if (accepted) {
             assertEquals(List.of(), prepare().ignoredKeys());
         } else {
-            assertTrue(refusal().contains("(addr changed from 10.77.0.1 to fd77::1)"));
+            assertTrue(reloadError().contains("(addr changed from 10.77.0.1 to fd77::1)"));
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"nodeid: 1\n", "node {\nnodeid: 1\nname: n1\nring0_addr: 127.0.0.1\n}\n"})
-    void shouldRefuseAListWithoutThisNode(final String own) throws IOException {
+    void shouldRejectNodelistWithoutLocalNode(final String own) throws IOException {
         write("transport: udpu", nodes(3).replace(own, own.startsWith("node {") ? "" : "nodeid: 7\n"));
-        assertTrue(refusal().contains("this node, 1, is missing"));
+        assertTrue(reloadError().contains("this node, 1, is missing"));
     }
 
     @Test
-    void shouldRefuseToTakeTheLastLinkAway() throws IOException, ConfigurationException {
+    void shouldRejectRemovalOfLastLink() throws IOException, ConfigurationException {
         start("transport: knet", nodes(1));
         write("transport: knet/interface {/knet_link_priority: 2/}", nodes(1).replace("ring0_addr: 127.0.0.1\n", ""));
-        assertTrue(refusal().contains("New config has no address for this node"));
+        assertTrue(reloadError().contains("New config has no address for this node"));
         write("transport: knet", nodes(1).replace("ring0_addr", "ring1_addr"));
-        assertEquals(List.of(1), inForceAfter().totem().links().stream().map(LinkSettings::link).toList());
+        assertEquals(List.of(1), effectiveAfterReload().totem().links().stream().map(LinkSettings::link).toList());
     }
 
-    private SettingsInForce inForceAfter() throws ConfigurationException {
-        return prepare().inForce();
+    private EffectiveConfig effectiveAfterReload() throws ConfigurationException {
+        return prepare().effective();
     }
 }

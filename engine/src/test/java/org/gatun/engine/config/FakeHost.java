@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A host resolver with names and addresses set by the test. Address literals resolve to themselves. */
-final class FakeHost implements HostNames {
+final class FakeHost implements HostResolver {
     private final String nodeName;
     private final List<InetAddress> interfaces = new ArrayList<>();
     private final Map<String, List<InetAddress>> names = new HashMap<>();

@@ -22,35 +22,35 @@ class KeySectionTest {
     }
 
     @Test
-    void shouldHaveTheNumbersOfTheRingWithTheirDefaults() {
+    void shouldDocumentTotemNumbersWithTheirDefaults() {
         for (final TotemNumber number : TotemNumber.values()) {
             final String name = "totem." + number.key;
-            final long standard = number.in(new ConfigMap());
+            final long defaultValue = number.readFrom(new ConfigMap());
             // 0 means a derived default, unless the documented default is 0 itself.
-            final String described = keys.get(name).standard();
-            if (standard != 0 || described.equals("0")) {
-                assertEquals(Long.toString(standard), described, name);
+            final String described = keys.get(name).defaultValue();
+            if (defaultValue != 0 || described.equals("0")) {
+                assertEquals(Long.toString(defaultValue), described, name);
             }
         }
     }
 
     @Test
-    void shouldHaveTheWordsThatKeysTake() {
-        final List<String> closed = keys.keySet().stream().filter(name -> KeyTypes.words(name) != null).toList();
+    void shouldDocumentAllowedValues() {
+        final List<String> closed = keys.keySet().stream().filter(name -> KeyTypes.allowedValues(name) != null).toList();
         assertFalse(closed.isEmpty());
         for (final String name : closed) {
-            assertEquals(String.join(", ", KeyTypes.words(name)), keys.get(name).values(), name);
+            assertEquals(String.join(", ", KeyTypes.allowedValues(name)), keys.get(name).values(), name);
         }
     }
 
     @Test
-    void shouldHaveTheKeysThatOnlyGatunHas() {
+    void shouldDocumentGatunKeys() {
         assertEquals(GatunSettings.keys().stream().sorted().toList(),
             keys.keySet().stream().filter(name -> name.startsWith("gatun.")).toList());
     }
 
     @Test
-    void shouldHaveEachTypedKey() {
+    void shouldDocumentEveryNumericKey() {
         final String all = keys.values().stream().map(Key::description).collect(Collectors.joining(" "));
         for (final String path : KeyTypes.paths()) {
             final String name = path.substring(path.lastIndexOf('.') + 1);
@@ -59,7 +59,7 @@ class KeySectionTest {
     }
 
     @Test
-    void shouldKnowKeysByTheirFullNames() {
+    void shouldRecognizeFullyQualifiedKeys() {
         final List<KeySection> all = KeySection.all();
         for (final String key : List.of("totem.interface.3.mcastport", "nodelist.node.0.ring2_addr", "totem.token",
             "logging.logger_subsys.CPG.debug", "resources.system.load_15min.max", "totem.rrp_token_expired_timeout",

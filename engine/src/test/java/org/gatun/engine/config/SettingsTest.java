@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SettingsTest {
     private static ConfigFile section(final String name, final String body) throws ConfigurationException {
         return ConfigFile.parse("x.conf", (name + " {\n" + body.replace('/', '\n') + "\n}\n")
-            .getBytes(StandardCharsets.UTF_8), Accounts.ofSystem());
+            .getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem());
     }
 
     private static LoggingSettings logging(final String body) throws ConfigurationException {
@@ -24,7 +24,7 @@ class SettingsTest {
     }
 
     @Test
-    void shouldLogToStderrAndSyslogFromInfoOnByDefault() throws ConfigurationException {
+    void shouldLogInfoToStderrAndSyslogByDefault() throws ConfigurationException {
         assertEquals(LoggingSettings.ofDefaults(), logging(""));
         final LogTarget target = logging("").target("CPG");
         assertTrue(target.toStderr() && target.toSyslog() && !target.toLogfile());
@@ -37,7 +37,7 @@ class SettingsTest {
     @ValueSource(strings = {"timestamp", "fileline", "function_name", "blackbox", "to_stderr",
         "to_syslog", "to_logfile", "to_file", "logfile_priority", "syslog_priority", "syslog_level",
             "syslog_facility", "debug"})
-    void shouldRefuseUnknownWordWithStatusSeven(final String key) {
+    void shouldRejectUnknownLoggingValueWithStatusSeven(final String key) {
         for (final String word : new String[] {"foo", "", "1"}) {
             final ConfigurationException e =
                 assertThrows(ConfigurationException.class, () -> logging(key + ": " + word));
@@ -65,7 +65,7 @@ class SettingsTest {
 
     /** Corosync refuses to start with more subsystems or longer names, and ignores names that contain a dot. */
     @Test
-    void shouldHaveRoomForSubsystemsAsCorosyncHas() throws ConfigurationException {
+    void shouldLimitSubsystemsLikeCorosync() throws ConfigurationException {
         final ConfigFile file = section("logging", "");
         for (int i = 0; i < 31; i++) {
             file.keys().put("logging.logger_subsys.S" + i + ".subsys", Value.ofString("S" + i));
@@ -90,22 +90,22 @@ class SettingsTest {
         final String state = "\nstate_dir: " + directory;
         final SystemSettings settings = SystemSettings.read(ConfigFile.parse("x.conf",
             ("system {\n" + body.replace('/', '\n') + state + "\n}\n").getBytes(StandardCharsets.UTF_8),
-            Accounts.ofSystem()));
+            AccountResolver.ofSystem()));
         assertEquals(type, settings.ipcType());
         assertEquals(roundRobin, settings.roundRobin());
         assertEquals(directory, settings.stateDirectory());
     }
 
     @Test
-    void shouldRefuseMissingStateDirectoryWithStatusSixteen() {
+    void shouldRejectMissingStateDirectoryWithStatusSixteen() {
         final ConfigurationException e =
             assertThrows(ConfigurationException.class, () -> SystemSettings.read(ConfigFile.parse("x.conf",
-            "system {\nstate_dir: /nonexistent\n}\n".getBytes(StandardCharsets.UTF_8), Accounts.ofSystem())));
+            "system {\nstate_dir: /nonexistent\n}\n".getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem())));
         assertEquals(ConfigurationException.EXIT_STATE_DIRECTORY, e.exitStatus());
     }
 
     @Test
-    void shouldBehaveAsCorosyncWithoutGatunSection() throws ConfigurationException {
+    void shouldUseDefaultsWithoutGatunSection() throws ConfigurationException {
         assertEquals(new GatunSettings("", Path.of("/run/corosync.pid"),
             GatunSettings.Threading.SHARED, GatunSettings.Idle.BLOCK, GatunSettings.Switch.OFF, GatunSettings.Knet.AUTO,
             GatunSettings.Crypto.AUTO, GatunSettings.Switch.ON, GatunSettings.FailureDetection.FAST),
@@ -125,17 +125,17 @@ class SettingsTest {
     @ParameterizedTest
     @CsvSource({"shared,spin,1,BLOCK", "shared,yield,1,BLOCK", "shared,backoff,1,BACKOFF", "shared,spin,2,SPIN",
         "dedicated,spin,2,BLOCK", "dedicated,spin,3,SPIN"})
-    void shouldLeaveAProcessorToTheOtherThreads(final String threading, final String idle, final int processors,
+    void shouldBlockWhenSpinningWouldOccupyEveryCpu(final String threading, final String idle, final int cpus,
         final GatunSettings.Idle expected) throws ConfigurationException {
         assertEquals(expected, GatunSettings.read(section("gatun",
-            "threading: " + threading + "/idle_strategy: " + idle)).idleOn(processors));
+            "threading: " + threading + "/idle_strategy: " + idle)).idleOn(cpus));
     }
 
     @ParameterizedTest
     @CsvSource({"foo: 1,gatun.foo", "threading: many,gatun.threading", "idle_strategy: sleep,gatun.idle_strategy",
         "flight_recorder: yes,gatun.flight_recorder",
         "ipc_name_suffix: a b,gatun.ipc_name_suffix", "sub {/threading: shared/},gatun.sub.threading"})
-    void shouldNameKeyAndLineWhenGatunSectionIsWrong(final String body, final String key) {
+    void shouldReportKeyAndLineWhenGatunSectionIsInvalid(final String body, final String key) {
         final ConfigurationException e =
             assertThrows(ConfigurationException.class, () -> GatunSettings.read(section("gatun", body)));
         assertTrue(e.getMessage().matches("parse error in config: x.conf:[23]: " + key + ": .*"), e.getMessage());

@@ -28,7 +28,7 @@ class TotemReaderTest {
 
     private static TotemReader reader(final String totem, final String rest) throws ConfigurationException {
         final String text = "totem {\nversion: 2\n" + totem.replace('/', '\n') + "\n}\n" + rest;
-        final ConfigFile file = ConfigFile.parse("x.conf", text.getBytes(StandardCharsets.UTF_8), Accounts.ofSystem());
+        final ConfigFile file = ConfigFile.parse("x.conf", text.getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem());
         return new TotemReader(file, HOST);
     }
 
@@ -78,7 +78,7 @@ class TotemReaderTest {
     }
 
     @Test
-    void shouldHaveDefaultsOfTheProtocol() throws ConfigurationException {
+    void shouldUseProtocolDefaults() throws ConfigurationException {
         assertEquals(new TotemParameters(1, 1410, 3000, 75, 714, 561, 4, 50, 0, 3600, 200, 1000, 2500,
             30, 0, 50, 50, 17, 5, false, Map.of(1, 1), TieBreaker.NONE), read("transport: udpu", LOCAL).parameters());
         assertEquals(65446, read("", LOCAL).parameters().netMtu());
@@ -92,7 +92,7 @@ class TotemReaderTest {
     }
 
     @Test
-    void shouldTakeZeroForDefaultExceptWhereZeroMeansOff() throws ConfigurationException {
+    void shouldTreatZeroAsDefaultUnlessItMeansOff() throws ConfigurationException {
         final TotemParameters parameters =
             read("transport: udpu/token: 0/join: 0/window_size: 0/token_warning: 0", LOCAL).parameters();
         assertEquals(List.of(3000, 50, 50, 0),
@@ -136,7 +136,7 @@ class TotemReaderTest {
         transport: udp/ip_version: ipv6-4/interface {/mcastaddr: ff15::1/} | :6: totem.interface.0.mcastaddr: | family
         transport: udp/interface {/mcastaddr: x/}   | :5: totem.interface.0.mcastaddr: | not a valid address
         """)
-    void shouldNameKeyAndLineWhenValueIsRefused(final String totem, final String where, final String problem) {
+    void shouldReportKeyAndLineWhenValueIsInvalid(final String totem, final String where, final String problem) {
         final ConfigurationException e = assertThrows(ConfigurationException.class, () -> read(totem, LOCAL));
         assertTrue(e.getMessage().startsWith("parse error in config: x.conf:"), e.getMessage());
         assertTrue(e.getMessage().contains(where), e.getMessage());
@@ -160,7 +160,7 @@ class TotemReaderTest {
         transport: knet | nodeid: 1/name: a/ring0_addr: 127.0.0.1/ring1_addr: 127.0.0.2 | nodeid: 2/name: b/ring0_addr: 127.0.0.9 | same number of links
         transport: knet | nodeid: 1/name: a/ring0_addr: 127.0.0.1/ring1_addr: 127.0.0.2 | nodeid: 2/ring0_addr: 127.0.0.9 | every node needs a name
         """)
-    void shouldRefuseNodelistThatCannotWork(final String totem, final String first, final String second,
+    void shouldRejectInvalidNodelist(final String totem, final String first, final String second,
     final String problem) {
         final ConfigurationException e = assertThrows(ConfigurationException.class,
             () -> reader(totem, nodes(first, second)).read());
@@ -168,24 +168,24 @@ class TotemReaderTest {
     }
 
     @Test
-    void shouldJudgeValuesThatAClientChanged() {
+    void shouldValidateValuesChangedByClient() {
         final ConfigMap map = new ConfigMap();
         map.put("totem.token", Value.ofU32(5000));
-        assertNull(TotemTunables.of(map, 3).refusal());
+        assertNull(TotemTunables.of(map, 3).validationError());
         assertEquals(5650, new TotemParameters(1, 1410, TotemTunables.of(map, 3), Map.of(), TieBreaker.NONE).token());
         map.put("totem.token", Value.ofU32(1));
-        assertEquals("totem.token: must be at least 30 ms, but is 1 ms", TotemTunables.of(map, 2).refusal());
+        assertEquals("totem.token: must be at least 30 ms, but is 1 ms", TotemTunables.of(map, 2).validationError());
     }
 
     @Test
-    void shouldRefuseConfigurationWithoutNodelist() {
+    void shouldRejectConfigurationWithoutNodelist() {
         assertThrows(ConfigurationException.class, () -> read("transport: udpu", ""));
         assertThrows(ConfigurationException.class,
             () -> read("transport: udpu/interface {/bindnetaddr: 127.0.0.1/}", ""));
     }
 
     @Test
-    void shouldMakeNodeIdsFromIpv4Addresses() throws ConfigurationException {
+    void shouldDeriveNodeIdsFromIpv4Addresses() throws ConfigurationException {
         final TotemReader reader = reader("transport: udpu/clear_node_high_bit: yes",
             nodes("ring0_addr: 127.0.0.1", "ring0_addr: 200.0.0.1"));
         final TotemSettings settings = reader.read();
@@ -194,11 +194,11 @@ class TotemReaderTest {
     }
 
     @Test
-    void shouldFillInKeysThatItMakes() throws ConfigurationException {
+    void shouldWriteDerivedKeysToMap() throws ConfigurationException {
         final ConfigFile file = ConfigFile.parse("x.conf",
             ("totem {\nversion: 2\ntransport: udp\ncluster_name: rich\n}\n"
             + nodes("ring0_addr: 127.0.0.9", "ring0_addr: 127.0.0.1"))
-                .getBytes(StandardCharsets.UTF_8), Accounts.ofSystem());
+                .getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem());
         final TotemSettings settings = new TotemReader(file, HOST).read();
         settings.publish(file.keys());
         assertEquals(Value.ofU32(1), file.keys().get("nodelist.local_node_pos"));
@@ -212,14 +212,14 @@ class TotemReaderTest {
     }
 
     @Test
-    void shouldMakeIpv6MulticastAddressOfClusterName() {
-        assertEquals("ff15::662", MulticastAddresses.make(Value.ofString("rich"), 0, FakeHost.literal("::1")));
-        assertEquals("239.192.6.105", MulticastAddresses.make(Value.ofString("rich"), 1, FakeHost.literal("10.0.0.1")));
+    void shouldDeriveMulticastAddressFromClusterName() {
+        assertEquals("ff15::662", MulticastAddresses.derive(Value.ofString("rich"), 0, FakeHost.literal("::1")));
+        assertEquals("239.192.6.105", MulticastAddresses.derive(Value.ofString("rich"), 1, FakeHost.literal("10.0.0.1")));
     }
 
     /** The hash must treat characters as signed bytes, as C does. */
     @Test
-    void shouldTakeTextThatIsNotUtf8AsItIs() {
+    void shouldPreserveStringsThatAreNotUtf8() {
         final byte[] bytes = new byte[ConfigMap.VALUE_LENGTH_MAX];
         Arrays.fill(bytes, (byte)0xff);
         final Value longest = Value.text(bytes);
@@ -228,12 +228,12 @@ class TotemReaderTest {
         TotemTunables.of(map, 2).publish(map);
         assertEquals(longest, map.get("runtime.config.totem.knet_compression_model"));
         assertEquals("ff15::ffe9",
-            MulticastAddresses.make(Value.text(new byte[] {(byte)0xe9}), 0, FakeHost.literal("::1")));
+            MulticastAddresses.derive(Value.text(new byte[] {(byte)0xe9}), 0, FakeHost.literal("::1")));
     }
 
     @ParameterizedTest
     @CsvSource({"'',5405,1", "mcastport: 5500,5500,1", "mcastport: 0,5405,1", "broadcast: yes,5405,1", "ttl: 7,5405,7"})
-    void shouldReadLinkOfUdp(final String line, final int port, final int ttl) throws ConfigurationException {
+    void shouldReadUdpLinkSettings(final String line, final int port, final int ttl) throws ConfigurationException {
         final LinkSettings link =
             read("transport: udp/cluster_name: x/interface {/bindnetaddr: 1.2.3.4/" + line + "/}", LOCAL)
             .links().getFirst();
@@ -247,18 +247,18 @@ class TotemReaderTest {
     @ParameterizedTest
     @CsvSource({"udpu,'',fd77::5", "udpu,ipv4,127.0.0.5", "udpu,ipv6,fd77::5",
         "udpu,ipv4-6,127.0.0.5", "udpu,ipv6-4,fd77::5"})
-    void shouldChooseFamilyOfIpVersion(final String transport, final String version, final String address)
+    void shouldChooseAddressFamilyByIpVersion(final String transport, final String version, final String address)
         throws ConfigurationException {
         final String line = version.isEmpty() ? "" : "/ip_version: " + version;
         final TotemSettings settings = new TotemReader(ConfigFile.parse("x.conf",
             ("totem {\nversion: 2\ntransport: " + transport + line.replace('/', '\n') + "\n}\n"
-                + nodes("ring0_addr: both/nodeid: 3")).getBytes(StandardCharsets.UTF_8), Accounts.ofSystem()),
+                + nodes("ring0_addr: both/nodeid: 3")).getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem()),
             new FakeHost("both").withName("both", "127.0.0.5", "fd77::5")).read();
         assertEquals(FakeHost.literal(address), settings.links().getFirst().bindAddress());
     }
 
     @Test
-    void shouldWarnOfKeysThatAreIgnored() throws ConfigurationException {
+    void shouldWarnAboutIgnoredKeys() throws ConfigurationException {
         final TotemReader reader =
             reader("transport: udpu/nodeid: 5/interface {/bindnetaddr: x/member {/memberaddr: y/}/}", LOCAL);
         reader.read();
@@ -266,14 +266,14 @@ class TotemReaderTest {
     }
 
     @Test
-    void shouldReadKeyFromFileBeforeInlineKey(@TempDir final Path directory)
+    void shouldPreferKeyFileOverInlineKey(@TempDir final Path directory)
         throws IOException, ConfigurationException {
         final byte[] key = new byte[5000];
         new Random(7).nextBytes(key);
         final Path file = Files.write(directory.resolve("key"), key);
         final ConfigFile conf =
             ConfigFile.parse("x.conf", ("totem {\nversion: 2\nsecauth: on\ncrypto_hash: sha512\nkey: " + "k".repeat(200)
-            + "\nkeyfile: " + file + "\n}\n" + LOCAL).getBytes(StandardCharsets.UTF_8), Accounts.ofSystem());
+            + "\nkeyfile: " + file + "\n}\n" + LOCAL).getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem());
         final CryptoSettings crypto = new TotemReader(conf, HOST).read().knet().crypto();
         assertEquals(List.of("nss", "aes256", "sha512"), List.of(crypto.model(), crypto.cipher(), crypto.hash()));
         assertArrayEquals(Arrays.copyOf(key, 4096), crypto.key());
@@ -281,7 +281,7 @@ class TotemReaderTest {
     }
 
     @Test
-    void shouldCountZeroByteOfInlineKey() throws ConfigurationException {
+    void shouldIncludeNulInInlineKey() throws ConfigurationException {
         final CryptoSettings crypto = read("crypto_hash: sha256/key: " + "k".repeat(127), LOCAL).knet().crypto();
         assertEquals(128, crypto.key().length);
         assertTrue(crypto.isEnabled());
@@ -289,7 +289,7 @@ class TotemReaderTest {
     }
 
     @Test
-    void shouldHaveNoKnetSettingsWhenTransportIsAnother() throws ConfigurationException {
+    void shouldHaveNoKnetSettingsForOtherTransports() throws ConfigurationException {
         assertNull(read("transport: udpu", LOCAL).knet());
         assertEquals("passive", read("", LOCAL).knet().linkMode());
     }

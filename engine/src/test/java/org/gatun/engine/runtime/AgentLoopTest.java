@@ -12,7 +12,7 @@ final class AgentLoopTest {
     private static final long SLEEP_NS = 11_000_000;
 
     /** Stops the loop after a number of cycles, the last of which takes as long as a sleep. */
-    private static final class Duty implements Agent {
+    private static final class StoppingAgent implements Agent {
         private AgentLoop loop;
         private int cycles;
 
@@ -32,15 +32,15 @@ final class AgentLoopTest {
     }
 
     @Test
-    void shouldMeasureTurnsWithoutTheirSleep() {
-        final TurnLengths turns = new TurnLengths();
-        final Duty duty = new Duty();
+    void shouldExcludeSleepFromCycleTime() {
+        final DutyCycleTracker tracker = new DutyCycleTracker();
+        final StoppingAgent agent = new StoppingAgent();
         try (Poller poller = new Poller()) {
-            duty.loop = new AgentLoop(poller, GatunSettings.Idle.BLOCK, new Doorbell(poller::wake), turns, duty);
-            duty.loop.run();
+            agent.loop = new AgentLoop(poller, GatunSettings.Idle.BLOCK, new Doorbell(poller::wake), tracker, agent);
+            agent.loop.run();
         }
         // A busy machine may make some cycles slow, but not all of them.
-        assertTrue(turns.longOnes() >= 1 && turns.longOnes() <= SLEEPS, () -> turns.longOnes() + " long turns");
-        assertTrue(turns.longestUs() >= SLEEP_NS / 1000, () -> turns.longestUs() + " us");
+        assertTrue(tracker.slowCycles() >= 1 && tracker.slowCycles() <= SLEEPS, () -> tracker.slowCycles() + " long turns");
+        assertTrue(tracker.maxCycleTimeUs() >= SLEEP_NS / 1000, () -> tracker.maxCycleTimeUs() + " us");
     }
 }

@@ -19,7 +19,7 @@ class BackgroundThreadTest {
     private final BackgroundThread background = new BackgroundThread("test", woken::release);
 
     @Test
-    void shouldRunWhatWorkReturnsWhereTheAgentRuns() {
+    void shouldRunCompletionOnAgentThread() {
         final List<Thread> ranOn = new ArrayList<>();
 
         background.execute(() -> {
@@ -38,11 +38,11 @@ class BackgroundThreadTest {
 
     /** With the priority inherited from the engine thread, the two would compete for time slices. */
     @Test
-    void shouldWorkBehindTheEngine() throws InterruptedException {
+    void shouldRunAtLowerPriorityThanEngine() throws InterruptedException {
         final List<String> priorities = new ArrayList<>();
-        final int[] refused = new int[1];
+        final int[] result = new int[1];
         final Thread engine = Thread.ofPlatform().start(() -> {
-            refused[0] = Processes.schedSetscheduler(0, Processes.SCHED_RR, 2);
+            result[0] = Processes.schedSetscheduler(0, Processes.SCHED_RR, 2);
             background.execute(() -> {
                 priorities.add(realTimePriority());
                 return () -> { };
@@ -51,7 +51,7 @@ class BackgroundThreadTest {
         engine.join();
         woken.acquireUninterruptibly();
 
-        assumeTrue(refused[0] == 0, "needs root, and real-time priority");
+        assumeTrue(result[0] == 0, "needs root, and real-time priority");
         assertEquals(List.of("1"), priorities);
     }
 
@@ -65,7 +65,7 @@ class BackgroundThreadTest {
     }
 
     @Test
-    void shouldGoOnAfterWorkThatFails() {
+    void shouldContinueAfterTaskFails() {
         final List<String> results = new ArrayList<>();
 
         background.execute(() -> {

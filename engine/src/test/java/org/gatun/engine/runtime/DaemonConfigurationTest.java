@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.HostNames;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.TransportKind;
 import org.gatun.engine.config.Value;
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 class DaemonConfigurationTest {
-    private static final HostNames HOST = new HostNames() {
+    private static final HostResolver HOST = new HostResolver() {
         @Override
         public String nodeName() {
             return "host";
@@ -52,7 +52,7 @@ class DaemonConfigurationTest {
 
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     /** The messages written to the system log. */
-    private final List<String> told = new ArrayList<>();
+    private final List<String> systemLog = new ArrayList<>();
 
     private DaemonOptions options(final String transport, final String more) {
         final Path file = directory.resolve("corosync.conf");
@@ -68,8 +68,8 @@ class DaemonConfigurationTest {
         return DaemonOptions.parse(new String[] {"-c", file.toString()}, System.out, errors()).options();
     }
 
-    private StartErrors errors() {
-        return new StartErrors(new PrintStream(err, true, StandardCharsets.UTF_8), told::add);
+    private StartupErrorReporter errors() {
+        return new StartupErrorReporter(new PrintStream(err, true, StandardCharsets.UTF_8), systemLog::add);
     }
 
     private String log() throws IOException {
@@ -82,7 +82,7 @@ class DaemonConfigurationTest {
     }
 
     @Test
-    void shouldGiveEverythingCheckedAndKeysPublished() throws ConfigurationException {
+    void shouldLoadValidatedSettingsAndPublishKeys() throws ConfigurationException {
         final DaemonConfiguration daemon = DaemonConfiguration.load(options("udpu", ""), HOST, errors());
         daemon.logging().close();
         final EngineConfiguration configuration = daemon.engine();
@@ -93,23 +93,23 @@ class DaemonConfigurationTest {
     }
 
     @Test
-    void shouldTellParserErrorsBeforeThereIsALog() {
+    void shouldReportParserErrorsBeforeLoggingStarts() {
         assertEquals(8, DaemonConfiguration.check(options("udpu", "nonsense\n"), HOST, errors()));
         assertTrue(err.toString(StandardCharsets.UTF_8).matches("parser error: .*corosync\\.conf:20: .*\n"),
             err.toString());
-        assertEquals(err.toString(StandardCharsets.UTF_8), String.join("", told) + '\n');
+        assertEquals(err.toString(StandardCharsets.UTF_8), String.join("", systemLog) + '\n');
     }
 
     @Test
-    void shouldTellLoggingErrorsBeforeThereIsALog() {
+    void shouldReportLoggingErrorsBeforeLoggingStarts() {
         assertEquals(7, DaemonConfiguration.check(options("udpu", "logging {\ndebug: maybe\n}\n"), HOST, errors()));
         assertTrue(err.toString(StandardCharsets.UTF_8).contains("corosync.conf:21: logging.debug: "), err.toString());
-        assertEquals(err.toString(StandardCharsets.UTF_8), String.join("", told) + '\n');
+        assertEquals(err.toString(StandardCharsets.UTF_8), String.join("", systemLog) + '\n');
     }
 
     /** Log analysis tools detect an engine's start and exit by these messages. */
     @Test
-    void shouldLogWhatBegins() throws IOException {
+    void shouldLogStartAndExitMessages() throws IOException {
         DaemonConfiguration.check(options("udpu", "gatun {\nfoo: 1\n}\n"), HOST, errors());
         final List<String> lines = log().lines().toList();
         assertTrue(lines.getFirst().contains("notice  [MAIN  ] Corosync Cluster Engine (Gatun "
@@ -127,14 +127,14 @@ class DaemonConfigurationTest {
     }
 
     @Test
-    void shouldEndWithZeroWhenGood() throws IOException {
+    void shouldReturnZeroWhenConfigIsValid() throws IOException {
         assertEquals(0, DaemonConfiguration.check(options("udpu", ""), HOST, errors()));
         assertFalse(log().contains("exiting"), log());
     }
 
     /** A service manager starts the engine without a locale, and Java then throws on a non-ASCII path. */
     @Test
-    void shouldRefuseAPathThatTheLocaleCannotName() throws IOException, InterruptedException {
+    void shouldRejectPathThatLocaleCannotEncode() throws IOException, InterruptedException {
         final DaemonOptions options = options("udpu", "gatun {\npid_file: /run/\u00e4.pid\n}\n");
         final ProcessBuilder builder =
             new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),

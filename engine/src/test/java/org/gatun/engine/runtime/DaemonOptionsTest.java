@@ -18,12 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DaemonOptionsTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final List<String> told = new ArrayList<>();
+    private final List<String> systemLog = new ArrayList<>();
 
     private DaemonOptions.Parsed parse(final String line) {
         return DaemonOptions.parse(line.isEmpty() ? new String[0] : line.split(" "),
             new PrintStream(out, true, StandardCharsets.UTF_8),
-            new StartErrors(new PrintStream(err, true, StandardCharsets.UTF_8), told::add));
+            new StartupErrorReporter(new PrintStream(err, true, StandardCharsets.UTF_8), systemLog::add));
     }
 
     @ParameterizedTest
@@ -31,7 +31,7 @@ class DaemonOptionsTest {
         "-c x -t,false,true,x", "-tfcx,true,true,x", "-c x -c y -f -f,true,false,y", "-t -c -f,false,true,-f",
             "-t -- -f,false,true,/etc/corosync/corosync.conf", "- -t,false,true,/etc/corosync/corosync.conf",
             "extra -f words,true,false,/etc/corosync/corosync.conf"})
-    void shouldReadOptionsAsGetoptDoes(final String line, final boolean foreground, final boolean test,
+    void shouldParseOptionsLikeGetopt(final String line, final boolean foreground, final boolean test,
     final Path file) {
         final DaemonOptions.Parsed parsed = parse(line);
         assertEquals(DaemonOptions.Parsed.RUN, parsed.exitStatus());
@@ -46,12 +46,12 @@ class DaemonOptionsTest {
         assertEquals(1, parse(line).exitStatus());
         assertTrue(err.toString(StandardCharsets.UTF_8).contains("usage:\n"), err.toString(StandardCharsets.UTF_8));
         assertEquals("", out.toString(StandardCharsets.UTF_8));
-        assertTrue(told.size() == 1 && told.getFirst().matches("gatund: .*option.*"), told::toString);
+        assertTrue(systemLog.size() == 1 && systemLog.getFirst().matches("gatund: .*option.*"), systemLog::toString);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"-v", "-v extra", "-t -v -c /nonexistent", "-v -c", "-fvz"})
-    void shouldShowVersionAndEnd(final String line) {
+    void shouldPrintVersionAndExit(final String line) {
         assertEquals(0, parse(line).exitStatus());
         final String text = out.toString(StandardCharsets.UTF_8);
         assertTrue(text.startsWith("Corosync Cluster Engine, version '3.1.7' (Gatun '" + DaemonOptions.version()
@@ -59,7 +59,7 @@ class DaemonOptionsTest {
     }
 
     @Test
-    void shouldKnowItsVersion() {
+    void shouldReadVersionFromResources() {
         assertTrue(DaemonOptions.version().matches("\\d+\\.\\d+\\.\\d+.*"), DaemonOptions.version());
         assertFalse(DaemonOptions.version().contains("$"));
     }

@@ -106,7 +106,7 @@ class ExitNotifierTest {
     }
 
     @Test
-    void shouldDrawANewSecretForEachIncarnation() {
+    void shouldGenerateNewSecretForEachIncarnation() {
         final TotemSettings settings = KnetNode.settings(directory, 1, 2, 5410, "");
         assertNotEquals(new ExitNotifier(settings).notice().text(), new ExitNotifier(settings).notice().text());
     }

@@ -54,7 +54,7 @@ final class FileRingIdStoreTest {
     }
 
     @Test
-    void shouldBeginAboveAllThatWasReservedInEachLife() {
+    void shouldStartAboveAllReservedNumbersAfterRestart() {
         long sequence = 0;
         for (final long step : new long[] {4, 4, 1000, 0x1234_5678_9abcL, 4}) {
             final FileRingIdStore store = new FileRingIdStore(directory, -1);
@@ -68,7 +68,7 @@ final class FileRingIdStoreTest {
     }
 
     @Test
-    void shouldSkipNoNumbersAfterAnOrderlyEnd() {
+    void shouldSkipNoNumbersAfterCleanShutdown() {
         final FileRingIdStore store = new FileRingIdStore(directory, 5);
         awaitReserved(store, 1000);
         store.close();
@@ -76,7 +76,7 @@ final class FileRingIdStoreTest {
     }
 
     @Test
-    void shouldTreatAFileWithoutANumberAsNone() throws IOException {
+    void shouldStartAtZeroWhenFileIsCorrupt() throws IOException {
         Files.write(directory.resolve("ringid_3"), new byte[] {1, 2, 3});
         assertEquals(0, new FileRingIdStore(directory, 3).load());
         // Use another file, since the first store's thread may still write to its own.
@@ -85,7 +85,7 @@ final class FileRingIdStoreTest {
     }
 
     @Test
-    void shouldSayThatNothingIsReservedUntilTheDirectoryCanBeWritten() throws IOException {
+    void shouldNotReserveUntilDirectoryIsWritable() throws IOException {
         final Path missing = directory.resolve("missing");
         final FileRingIdStore store = new FileRingIdStore(missing, 4);
         assertEquals(0, store.load());

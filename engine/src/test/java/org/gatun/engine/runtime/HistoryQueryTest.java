@@ -26,7 +26,7 @@ class HistoryQueryTest {
     @Test
     void shouldPublishRepliesOnlyForTenSecondsAfterAQuery() {
         receive(2, "unrequested");
-        ask(1);
+        requestHistory(1);
         receive(3, "three");
         assertNull(published(2));
         assertEquals("three", published(3));
@@ -37,25 +37,25 @@ class HistoryQueryTest {
 
     @Test
     void shouldKeepRepliesWhenARequestIsRepeatedButNotForANewQuery() {
-        ask(1);
+        requestHistory(1);
         receive(2, "two");
-        ask(2);
+        requestHistory(2);
         assertEquals("two", published(2));
-        ask(1);
+        requestHistory(1);
         assertNull(published(2));
         assertEquals(3, requests);
     }
 
     @Test
     void shouldReplaceBytesThatAreNotPrintableAscii() {
-        ask(1);
+        requestHistory(1);
         receive(2, "a\u00ff\u0000b");
         assertEquals("a??b", published(2));
     }
 
-    private void ask(final int attempt) {
-        assertEquals(CsError.OK, config.setByClient(HistoryKeys.ASK_KEY, Value.ofU8(attempt)));
-        assertNull(config.get(HistoryKeys.ASK_KEY));
+    private void requestHistory(final int attempt) {
+        assertEquals(CsError.OK, config.setByClient(HistoryKeys.REQUEST_KEY, Value.ofU8(attempt)));
+        assertNull(config.get(HistoryKeys.REQUEST_KEY));
     }
 
     private void receive(final int nodeId, final String history) {

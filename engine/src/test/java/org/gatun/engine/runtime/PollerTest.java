@@ -10,7 +10,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Events;
+import org.gatun.natives.linux.EventFds;
 import org.gatun.natives.linux.Files;
 import org.gatun.natives.linux.Processes;
 import org.junit.jupiter.api.Test;
@@ -27,14 +27,14 @@ final class PollerTest {
     /** These are the errors from kernels before 5.11 and from container runtimes that block unknown system calls. */
     @ParameterizedTest
     @ValueSource(ints = {Errno.ENOSYS, Errno.EPERM})
-    void shouldWaitToTheMicrosecondWhereTheKernelLacksTheCallForIt(final int errno) throws InterruptedException {
-        withoutCall(SYS_EPOLL_PWAIT2, errno, () -> {
+    void shouldKeepMicrosecondTimeoutsWithoutEpollPwait2(final int errno) throws InterruptedException {
+        withFailingSyscall(SYS_EPOLL_PWAIT2, errno, () -> {
             try (Poller poller = new Poller(); Arena arena = Arena.ofConfined()) {
                 final MemorySegment counter = arena.allocate(Long.BYTES, Long.BYTES);
-                final int fd = Errno.check("eventfd", Events.eventfd(0, Events.EFD_NONBLOCK));
+                final int fd = Errno.check("eventfd", EventFds.eventfd(0, EventFds.EFD_NONBLOCK));
                 final long[] seen = new long[1];
                 poller.owner(OWNER, (data, bits, nowNs) -> {
-                    Events.eventfdRead(fd, counter);
+                    EventFds.eventfdRead(fd, counter);
                     seen[0]++;
                 });
                 Epoll.epollCtl(poller.descriptor(), Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN,
@@ -45,7 +45,7 @@ final class PollerTest {
                 // A call with millisecond resolution would sleep for a millisecond or not at all.
                 assertTrue(shortest >= SHORT_NS && shortest < 3 * SHORT_NS, "shortest=" + shortest);
 
-                Events.eventfdWrite(fd, 1);
+                EventFds.eventfdWrite(fd, 1);
                 assertEquals(1, poller.poll(LONG_NS));
                 assertEquals(1, seen[0]);
                 poller.wake();
@@ -57,8 +57,8 @@ final class PollerTest {
     }
 
     @Test
-    void shouldPauseWhenItCannotWait() throws InterruptedException {
-        withoutCall(SYS_EPOLL_WAIT, Errno.ENOMEM, () -> {
+    void shouldBackOffWhenEpollWaitFails() throws InterruptedException {
+        withFailingSyscall(SYS_EPOLL_WAIT, Errno.ENOMEM, () -> {
             try (Poller poller = new Poller()) {
                 final long start = System.nanoTime();
                 assertEquals(0, poller.poll(0));
@@ -78,7 +78,7 @@ final class PollerTest {
     }
 
     /** Runs a check on a thread where seccomp makes the given system call fail. */
-    private static void withoutCall(final int number, final int errno, final Runnable check)
+    private static void withFailingSyscall(final int number, final int errno, final Runnable check)
         throws InterruptedException {
         final AtomicReference<Throwable> failure = new AtomicReference<>();
         final Thread thread = new Thread(() -> {

@@ -13,23 +13,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class QuitSignalTest {
-    private static final int SOMEBODY = 65_534;
+    private static final int OTHER_UID = 65_534;
 
     @TempDir
     Path directory;
 
     @Test
-    void shouldTakeNoFileOfAnotherUserForAToolThatAttaches() throws IOException {
+    void shouldIgnoreAttachFileOwnedByAnotherUser() throws IOException {
         final Path file = directory.resolve("file");
-        assertFalse(QuitSignal.isOfTool(file));
+        assertFalse(QuitSignal.isTrustedAttachFile(file));
         Files.createFile(file);
-        assertTrue(QuitSignal.isOfTool(file));
+        assertTrue(QuitSignal.isTrustedAttachFile(file));
 
         assumeTrue(Processes.geteuid() == 0, "only root can give files away");
         final Path link = Files.createSymbolicLink(directory.resolve("link"), file);
-        Files.setAttribute(link, "unix:uid", SOMEBODY, LinkOption.NOFOLLOW_LINKS);
-        assertFalse(QuitSignal.isOfTool(link));
-        Files.setAttribute(file, "unix:uid", SOMEBODY);
-        assertFalse(QuitSignal.isOfTool(file));
+        Files.setAttribute(link, "unix:uid", OTHER_UID, LinkOption.NOFOLLOW_LINKS);
+        assertFalse(QuitSignal.isTrustedAttachFile(link));
+        Files.setAttribute(file, "unix:uid", OTHER_UID);
+        assertFalse(QuitSignal.isTrustedAttachFile(file));
     }
 }

@@ -13,12 +13,12 @@ import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.Test;
 
 class RingHistoryTest {
-    private static final int[] NOBODY = {};
+    private static final int[] NO_NODES = {};
 
     @Test
-    void shouldKeepTheLatestConflictsBesideTheChanges() {
+    void shouldKeepLatestConflictsAlongsideChanges() {
         final RingHistory history = new RingHistory();
-        history.formed(new RingId(1, 4), new int[] {1}, new int[] {1}, NOBODY, NOBODY);
+        history.onRingFormed(new RingId(1, 4), new int[] {1}, new int[] {1}, NO_NODES, NO_NODES);
         for (int nodeId = 1; nodeId <= 10; nodeId++) {
             history.idConflict(IdConflict.TWO_SENDERS, nodeId);
             history.idConflict(IdConflict.TWO_SENDERS, nodeId);
@@ -29,13 +29,13 @@ class RingHistoryTest {
     }
 
     @Test
-    void shouldTellBySignHowNodesWent() {
+    void shouldRecordHowEachNodeLeft() {
         final RingHistory history = new RingHistory();
-        history.gathers(GatherReason.INTERFACE_CHANGE, 1000);
-        history.formed(new RingId(1, 4), new int[] {1, 2, 3, 4, -1}, new int[] {2, 3, 4, -1}, NOBODY, NOBODY);
-        history.gathers(GatherReason.TOKEN_LOST_IN_OPERATIONAL, 1000);
-        history.exited(3);
-        history.formed(new RingId(1, 8), new int[] {1}, NOBODY, new int[] {2, 3, 4, -1}, new int[] {3, -1});
+        history.onGather(GatherReason.INTERFACE_CHANGE, 1000);
+        history.onRingFormed(new RingId(1, 4), new int[] {1, 2, 3, 4, -1}, new int[] {2, 3, 4, -1}, NO_NODES, NO_NODES);
+        history.onGather(GatherReason.TOKEN_LOST_IN_OPERATIONAL, 1000);
+        history.onMemberExited(3);
+        history.onRingFormed(new RingId(1, 8), new int[] {1}, NO_NODES, new int[] {2, 3, 4, -1}, new int[] {3, -1});
         final List<RingChange> changes = RingChange.parseAll(history.text());
         assertEquals(List.of(1, 2, 3, 4, -1), changes.getFirst().members());
         assertEquals(new RingId(1, 4), changes.getLast().before());

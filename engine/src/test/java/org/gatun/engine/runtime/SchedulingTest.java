@@ -20,7 +20,7 @@ class SchedulingTest {
     private Path cgroups;
 
     @Test
-    void shouldMoveToTheRootOfTheControlGroups() throws IOException {
+    void shouldMoveToRootCgroup() throws IOException {
         assertFalse(Scheduling.moveToRootCgroup(cgroups));
         final Path version2 = Files.createFile(cgroups.resolve("cgroup.procs"));
         assertTrue(Scheduling.moveToRootCgroup(cgroups));
@@ -49,7 +49,7 @@ class SchedulingTest {
     }
 
     @Test
-    void shouldHaveAllCodeInMemory() throws IOException, InterruptedException {
+    void shouldLockAllCodeInMemory() throws IOException, InterruptedException {
         assumeTrue(Processes.geteuid() == 0, "needs root");
         final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"), Locking.class.getName(),
@@ -65,7 +65,7 @@ class SchedulingTest {
 
     /** In some containers, root may lock memory but not raise the limit. */
     @Test
-    void shouldLockNothingUnderALimit() throws IOException, InterruptedException {
+    void shouldNotLockMemoryWhenLimitCannotBeRaised() throws IOException, InterruptedException {
         assumeTrue(Processes.geteuid() == 0, "needs root");
         final Process process =
             new ProcessBuilder("prlimit", "--memlock=1048576", "setpriv", "--bounding-set", "-sys_resource",

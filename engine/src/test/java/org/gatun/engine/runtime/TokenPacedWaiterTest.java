@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Events;
+import org.gatun.natives.linux.EventFds;
 import org.gatun.natives.linux.Files;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,19 +19,19 @@ final class TokenPacedWaiterTest {
     private static final int RING = 1;
     private static final int CLIENTS = 2;
     private static final long LONG_NS = 2_000_000_000L;
-    private static final long REST_NS = 500_000;
+    private static final long DEFERRAL_NS = 500_000;
 
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment counter = arena.allocate(Long.BYTES, Long.BYTES);
     private final List<String> seen = new ArrayList<>();
-    private final int ringFd = Errno.check("eventfd", Events.eventfd(0, Events.EFD_NONBLOCK));
-    private final int clientFd = Errno.check("eventfd", Events.eventfd(0, Events.EFD_NONBLOCK));
-    private long restNs;
+    private final int ringFd = Errno.check("eventfd", EventFds.eventfd(0, EventFds.EFD_NONBLOCK));
+    private final int clientFd = Errno.check("eventfd", EventFds.eventfd(0, EventFds.EFD_NONBLOCK));
+    private long deferralNs;
     private final TokenPacedWaiter waiter = new TokenPacedWaiter();
 
     @BeforeEach
     void register() {
-        waiter.pace(nowNs -> restNs);
+        waiter.pace(nowNs -> deferralNs);
         waiter.ring().owner(RING, (data, bits, nowNs) -> take(ringFd, "ring"));
         waiter.clients().owner(CLIENTS, (data, bits, nowNs) -> take(clientFd, "clients"));
         watch(waiter.ring().descriptor(), ringFd, RING);
@@ -52,7 +52,7 @@ final class TokenPacedWaiterTest {
     }
 
     private void take(final int fd, final String what) {
-        Events.eventfdRead(fd, counter);
+        EventFds.eventfdRead(fd, counter);
         seen.add(what);
     }
 
@@ -63,48 +63,48 @@ final class TokenPacedWaiterTest {
     }
 
     @Test
-    void shouldServeClientsAtOnce() {
-        Events.eventfdWrite(clientFd, 1);
+    void shouldServeClientsImmediately() {
+        EventFds.eventfdWrite(clientFd, 1);
         waiter.poll(LONG_NS);
         assertEquals(List.of("clients"), seen);
     }
 
     @Test
     void shouldServeClientsBeforeTheRing() {
-        Events.eventfdWrite(ringFd, 1);
-        Events.eventfdWrite(clientFd, 1);
+        EventFds.eventfdWrite(ringFd, 1);
+        EventFds.eventfdWrite(clientFd, 1);
         waiter.poll(LONG_NS);
         assertEquals(List.of("clients", "ring"), seen);
     }
 
     @Test
-    void shouldLetClientsWaitForTheTokenButNotForLong() {
-        restNs = REST_NS;
-        Events.eventfdWrite(clientFd, 1);
-        assertTrue(timeOfPoll() >= REST_NS);
+    void shouldDeferClientsUntilTokenOrTimeout() {
+        deferralNs = DEFERRAL_NS;
+        EventFds.eventfdWrite(clientFd, 1);
+        assertTrue(timeOfPoll() >= DEFERRAL_NS);
         assertEquals(List.of("clients"), seen);
         seen.clear();
-        Events.eventfdWrite(clientFd, 1);
-        Events.eventfdWrite(ringFd, 1);
+        EventFds.eventfdWrite(clientFd, 1);
+        EventFds.eventfdWrite(ringFd, 1);
         waiter.poll(LONG_NS);
         assertEquals(List.of("clients", "ring"), seen);
     }
 
     @Test
-    void shouldServeClientsAtOnceAgainWhenNoTokenTravels() {
-        restNs = REST_NS;
+    void shouldServeClientsImmediatelyWhenDeferralEnds() {
+        deferralNs = DEFERRAL_NS;
         waiter.poll(LONG_NS);
-        restNs = 0;
-        Events.eventfdWrite(clientFd, 1);
+        deferralNs = 0;
+        EventFds.eventfdWrite(clientFd, 1);
         waiter.poll(LONG_NS);
         assertEquals(List.of("clients"), seen);
     }
 
     @Test
-    void shouldEndAWaitWhenWoken() {
+    void shouldReturnFromPollWhenWoken() {
         waiter.wake();
         assertTrue(timeOfPoll() < LONG_NS);
-        restNs = REST_NS;
+        deferralNs = DEFERRAL_NS;
         waiter.wake();
         assertTrue(timeOfPoll() < LONG_NS);
     }

@@ -29,7 +29,7 @@ class ClientKeysTest {
     /**
      * Keys that exist only once a client creates them. The last is so long that no sibling key can be derived from it.
      */
-    private static final List<String> MADE =
+    private static final List<String> CLIENT_CREATED_KEYS =
         List.of("runtime.members.new.status", "runtime.members.3.status", "runtime.members..status",
         "runtime.members.1.join_count", "quorum.expected_votes", "quorum.votes",
         "quorum.two_node", "quorum.device.model", "quorum.device.votes", "quorum.device.timeout",
@@ -54,18 +54,18 @@ class ClientKeysTest {
     }
 
     @Test
-    void shouldStandAnyValueOfAnyKey(@TempDir final Path state) {
+    void shouldTolerateAnyValueInAnyWritableKey(@TempDir final Path state) {
         final TestNode one = node(1, state);
         final TestNode two = node(2, state);
         ring.install(1, 2);
         ring.run();
-        final List<String> keys = new ArrayList<>(MADE);
+        final List<String> keys = new ArrayList<>(CLIENT_CREATED_KEYS);
         final KeyCursor cursor = one.config().iterate("");
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             keys.add(key);
         }
         keys.removeIf(one.config()::isReadOnly);
-        assertTrue(keys.size() > MADE.size());
+        assertTrue(keys.size() > CLIENT_CREATED_KEYS.size());
         long nowNs = 0;
         for (final Value value : VALUES) {
             for (final String key : keys) {

@@ -23,7 +23,7 @@ final class LibraryGatewayTest {
     private final TestNode node = new TestNode(ring, 1, new CpgService());
     private final LibraryGateway gateway = node.manager().gateway();
 
-    private void form() {
+    private void formRing() {
         ring.install(1);
         ring.run();
     }
@@ -34,17 +34,17 @@ final class LibraryGatewayTest {
         return request;
     }
 
-    private static void assertRefused(final CsError error, final MemorySegment answer) {
-        assertEquals(ResponseHeader.LENGTH, answer.byteSize());
-        assertEquals(0, ResponseHeader.id(answer, 0));
-        assertEquals(24, ResponseHeader.size(answer, 0));
-        assertEquals(error.code(), ResponseHeader.error(answer, 0));
+    private static void assertRejected(final CsError error, final MemorySegment response) {
+        assertEquals(ResponseHeader.LENGTH, response.byteSize());
+        assertEquals(0, ResponseHeader.id(response, 0));
+        assertEquals(24, ResponseHeader.size(response, 0));
+        assertEquals(error.code(), ResponseHeader.error(response, 0));
     }
 
     @Test
-    void shouldSayTryAgainUntilFirstSynchronisation() {
+    void shouldRejectConnectionsUntilFirstSynchronisation() {
         assertEquals(LibraryGateway.NOT_READY, gateway.accept(CPG, 0, 0));
-        form();
+        formRing();
         assertEquals(LibraryGateway.ACCEPTED, gateway.accept(CPG, 0, 0));
         ring.install(1);
         assertEquals(LibraryGateway.ACCEPTED, gateway.accept(CPG, 0, 0));
@@ -54,7 +54,7 @@ final class LibraryGatewayTest {
 
     @Test
     void shouldCheckUserAndGroupWhenClientConnects() {
-        form();
+        formRing();
         assertEquals(LibraryGateway.DENIED, gateway.accept(CPG, 500, 600));
         assertEquals(LibraryGateway.ACCEPTED, gateway.accept(CPG, 500, 0));
         node.config().put("uidgid.uid.500", Value.ofU8(1));
@@ -68,43 +68,43 @@ final class LibraryGatewayTest {
     }
 
     @Test
-    void shouldRefuseWhatIsInvalid() {
-        form();
+    void shouldRejectInvalidRequests() {
+        formRing();
         final TestSession session = node.connect(CPG, 100);
-        assertRefused(CsError.INVALID_PARAM, node.call(CPG, session, request(13, 16)));
-        assertRefused(CsError.INVALID_PARAM, node.call(CPG, session, request(-7, 16)));
-        assertRefused(CsError.INVALID_PARAM, node.call(CPG, session, request(CpgMessages.JOIN, 160)));
-        assertRefused(CsError.INVALID_PARAM, node.call(CPG, session, MemorySegment.ofArray(new byte[8])));
+        assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, request(13, 16)));
+        assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, request(-7, 16)));
+        assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, request(CpgMessages.JOIN, 160)));
+        assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, MemorySegment.ofArray(new byte[8])));
         assertEquals(4, node.statistics().get("stats.ipcs.service2.100.0x1.invalid_request").asLong());
         assertEquals(0, node.ring().reserved());
     }
 
     @Test
-    void shouldSayTryAgainWhenQueueIsFullOnlyToFlowControlledRequests() {
-        form();
+    void shouldReturnTryAgainOnlyForFlowControlledRequestsWhenQueueIsFull() {
+        formRing();
         final TestSession session = node.connect(CPG, 100);
         node.ring().capacity(0);
-        assertRefused(CsError.TRY_AGAIN, node.call(CPG, session, request(CpgMessages.JOIN, 168)));
+        assertRejected(CsError.TRY_AGAIN, node.call(CPG, session, request(CpgMessages.JOIN, 168)));
         assertEquals(CpgMessages.LOCAL_GET_RESPONSE,
             ResponseHeader.id(node.call(CPG, session, request(CpgMessages.LOCAL_GET, 16)), 0));
         assertEquals(1, node.statistics().get("stats.ipcs.service2.100.0x1.overload").asLong());
     }
 
     @Test
-    void shouldSayTryAgainWhenSynchronisationIsUnderWay() {
-        form();
+    void shouldReturnTryAgainDuringSynchronisation() {
+        formRing();
         final TestSession session = node.connect(CPG, 100);
         ring.install(1);
-        assertRefused(CsError.TRY_AGAIN, node.call(CPG, session, request(CpgMessages.JOIN, 168)));
+        assertRejected(CsError.TRY_AGAIN, node.call(CPG, session, request(CpgMessages.JOIN, 168)));
         assertEquals(0, node.ring().reserved());
     }
 
     @Test
-    void shouldKeepNothingReservedForRequestsThatFail() {
+    void shouldReleaseReservationWhenHandlerThrows() {
         final TestNode other = new TestNode(ring, 2, new Service(CPG, "failing", "a service that fails", "failing") {
             @Override
             public void start(final ServiceContext context) {
-                library(LibraryRequest.flowControlled(RequestHeader.LENGTH, (session, request, offset, length) -> {
+                registerLibraryRequests(LibraryRequest.flowControlled(RequestHeader.LENGTH, (session, request, offset, length) -> {
                     throw new IllegalStateException("a flaw");
                 }));
             }
@@ -117,8 +117,8 @@ final class LibraryGatewayTest {
     }
 
     @Test
-    void shouldNeverAnswerMulticast() {
-        form();
+    void shouldNeverRespondToMulticast() {
+        formRing();
         final TestSession session = node.connect(CPG, 100);
         node.request(CPG, session, request(CpgMessages.MULTICAST, 45));
         node.request(CPG, session, request(CpgMessages.MULTICAST, 20));
@@ -128,7 +128,7 @@ final class LibraryGatewayTest {
     }
 
     @Test
-    void shouldHoldClientsWhileSynchronisingOrQueueIsCritical() {
+    void shouldThrottleClientsWhileSynchronisingOrQueueIsCritical() {
         ring.install(1);
         assertEquals(Rate.OFF_2, node.sessions().rate(CPG));
         ring.run();
@@ -145,10 +145,10 @@ final class LibraryGatewayTest {
     }
 
     @Test
-    void shouldMakeKeysAndStopInOrder() {
+    void shouldCreateKeysAndStopGracefully() {
         assertEquals("corosync_cpg", node.config().getString("internal_configuration.service.2.name"));
         assertEquals(2, node.config().getU16("runtime.services.cpg.service_id", -1));
-        form();
+        formRing();
         assertEquals(1, node.config().getU64("runtime.services.cpg.5.tx", -1));
         assertEquals(1, node.config().getU64("runtime.services.cpg.5.rx", -1));
         assertEquals("joined", node.config().getString("runtime.members.1.status"));

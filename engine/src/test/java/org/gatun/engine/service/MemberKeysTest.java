@@ -10,7 +10,7 @@ class MemberKeysTest {
     @CsvSource({"runtime.members.7.status, 7", "runtime.members.4294967295.status, -1", "runtime.members.7.ip, 0",
         "runtime.members.status, 0", "runtime.members..status, 0", "runtime.members.seven.status, 0",
             "runtime.members.4294967296.status, 0", "runtime.services.7.status, 0"})
-    void shouldFindTheNodeWhoseStatusAKeyHas(final String key, final int nodeId) {
+    void shouldParseNodeIdFromStatusKey(final String key, final int nodeId) {
         assertEquals(nodeId, MemberKeys.nodeOfStatus(key));
     }
 }

@@ -27,7 +27,7 @@ final class RuntimeKeysTest {
     }
 
     @Test
-    void shouldGatherAndForgetTheWish() {
+    void shouldEnterGatherAndResetKeyWhenForceGatherIsSet() {
         set("runtime.force_gather", "no");
         assertEquals(0, node.ring().gathers());
         set("runtime.force_gather", "yes");

@@ -58,7 +58,7 @@ final class ServiceFuzzTest {
             nodes.add(node(id, options));
         }
         ring.install(1, NODES);
-        rest();
+        runUntilIdle();
         for (int i = 0; i < SERVICES.length; i++) {
             connect(i);
         }
@@ -66,7 +66,7 @@ final class ServiceFuzzTest {
             step(input);
         }
         ring.install(1, NODES);
-        rest();
+        runUntilIdle();
         assertEquals(0, nodes.get(0).ring().reserved());
         final TestSession late = nodes.get(0).connect(CpgService.ID, 1);
         final MemorySegment join = MemorySegment.ofArray(new byte[CpgMessages.JOIN_LENGTH]);
@@ -120,14 +120,14 @@ final class ServiceFuzzTest {
     }
 
     private void step(final FuzzInput input) {
-        final int what = input.u8();
-        final int index = (what >> 3 & 15) % SERVICES.length;
-        switch (what & 7) {
-            case 0 -> deliver(what, GroupName.SERVICES, input.u8(), ExecHeader.id(SERVICES[index], input.u8()),
+        final int opcode = input.u8();
+        final int index = (opcode >> 3 & 15) % SERVICES.length;
+        switch (opcode & 7) {
+            case 0 -> deliver(opcode, GroupName.SERVICES, input.u8(), ExecHeader.id(SERVICES[index], input.u8()),
                 input.block());
-            case 1 -> deliver(what, GroupName.SYNC, input.u8(), input.u8(), input.block());
+            case 1 -> deliver(opcode, GroupName.SYNC, input.u8(), input.u8(), input.block());
             case 2 -> request(index, input.u8(), input.block());
-            case 3 -> deliver(what, GroupName.SERVICES, input.u8(), input.i32(), input.block());
+            case 3 -> deliver(opcode, GroupName.SERVICES, input.u8(), input.i32(), input.block());
             case 4 -> ring.round();
             case 5 -> {
                 if (index == 0) {
@@ -157,7 +157,7 @@ final class ServiceFuzzTest {
      * Rotates the token and advances time until no node has anything to send. Time must pass because a node may be
      * waiting for a quorum device.
      */
-    private void rest() {
+    private void runUntilIdle() {
         int rounds = 0;
         while (ring.round()) {
             advance(UNIT_NS);
@@ -166,12 +166,12 @@ final class ServiceFuzzTest {
         }
     }
 
-    private void deliver(final int what, final GroupName group, final int from, final int id, final byte[] body) {
+    private void deliver(final int opcode, final GroupName group, final int from, final int id, final byte[] body) {
         final byte[] message = new byte[RequestHeader.LENGTH + body.length];
         System.arraycopy(body, 0, message, RequestHeader.LENGTH, body.length);
         final MemorySegment segment = MemorySegment.ofArray(message);
         RequestHeader.put(segment, 0, id, message.length);
-        nodes.get(0).manager().onDeliver(group, from, segment, 0, message.length, (what & BIG) != 0);
+        nodes.get(0).manager().onDeliver(group, from, segment, 0, message.length, (opcode & BIG) != 0);
     }
 
     private void request(final int index, final int id, final byte[] body) {

@@ -107,7 +107,7 @@ public final class TestNode implements NodeDirectory, EngineControl {
     }
 
     @Override
-    public Background background(final String name) {
+    public BlockingTaskExecutor background(final String name) {
         return (work, whenFailed) -> work.get().run();
     }
 
@@ -144,7 +144,7 @@ public final class TestNode implements NodeDirectory, EngineControl {
     }
 
     /** Completes the oldest pending reload. */
-    public void endReload(final Reload result) {
+    public void completeReload(final Reload result) {
         reloads.remove().accept(result);
     }
 

@@ -11,7 +11,7 @@ final class TimersTest {
     private final List<String> fired = new ArrayList<>();
 
     @Test
-    void shouldFireWhatIsDueOnce() {
+    void shouldFireExpiredTimersOnce() {
         final Timers.Timer one = timers.create(() -> fired.add("one"));
         timers.create(() -> fired.add("two")).start(20);
         one.start(10);
@@ -25,7 +25,7 @@ final class TimersTest {
     }
 
     @Test
-    void shouldLetActionsMakeAndRemoveTimers() {
+    void shouldAllowActionsToCreateAndRemoveTimers() {
         final Timers.Timer[] first = new Timers.Timer[1];
         first[0] = timers.create(() -> {
             first[0].remove();

@@ -23,7 +23,7 @@ public final class CbcCipher {
     private static final CFunction UPDATE = Libcrypto.function("EVP_CipherUpdate");
 
     private final MemorySegment context;
-    private final MemorySegment done = Arena.ofAuto().allocate(ValueLayout.JAVA_INT);
+    private final MemorySegment outputLength = Arena.ofAuto().allocate(ValueLayout.JAVA_INT);
 
     /**
      * Creates a cipher.
@@ -34,13 +34,13 @@ public final class CbcCipher {
     public CbcCipher(final boolean encrypts, final byte[] key) throws GeneralSecurityException {
         final String name = "AES-" + key.length * Byte.SIZE + "-CBC";
         final MemorySegment cipher = Libcrypto.find(BY_NAME, name);
-        context = Libcrypto.make(name, NEW, FREE);
+        context = Libcrypto.create(name, NEW, FREE);
         try (Arena scratch = Arena.ofConfined()) {
-            final MemorySegment vector = scratch.allocate(BLOCK);
+            final MemorySegment iv = scratch.allocate(BLOCK);
             final MemorySegment copy = scratch.allocateFrom(ValueLayout.JAVA_BYTE, key);
             // Not a critical call: as in HmacHash, initialization may read a file.
             Libcrypto.check(name, (int)INIT.call(context.address(), cipher.address(), 0, copy.address(),
-                vector.address(), encrypts ? 1 : 0) == 1);
+                iv.address(), encrypts ? 1 : 0) == 1);
             Libcrypto.check(name, (int)SET_PADDING.call(context.address(), 0) == 1);
         }
         Reference.reachabilityFence(context);
@@ -52,9 +52,9 @@ public final class CbcCipher {
      * @param length the number of bytes, a multiple of {@link #BLOCK}
      */
     public void update(final MemorySegment from, final int length, final MemorySegment to) {
-        final int rc = (int)UPDATE.callOnArrays(context.address(), to, done.address(), from, length, 0);
+        final int rc = (int)UPDATE.callCritical(context.address(), to, outputLength.address(), from, length, 0);
         Reference.reachabilityFence(context);
-        if (rc != 1 || done.get(ValueLayout.JAVA_INT, 0) != length) {
+        if (rc != 1 || outputLength.get(ValueLayout.JAVA_INT, 0) != length) {
             throw new IllegalStateException("EVP_CipherUpdate: length=" + length + ", rc=" + rc);
         }
     }

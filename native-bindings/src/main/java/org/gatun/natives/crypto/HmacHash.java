@@ -34,7 +34,7 @@ public final class HmacHash {
      */
     public HmacHash(final String digest, final byte[] key) throws GeneralSecurityException {
         final MemorySegment method = Libcrypto.find(BY_NAME, digest);
-        context = Libcrypto.make(digest, NEW, FREE);
+        context = Libcrypto.create(digest, NEW, FREE);
         try (Arena scratch = Arena.ofConfined()) {
             // Not a critical call: the first use of an algorithm reads OpenSSL's configuration, and would stall JVM
             // safepoints on disk I/O.
@@ -67,9 +67,9 @@ public final class HmacHash {
     public void compute(final MemorySegment bytes, final int count, final MemorySegment hash) {
         final long hmac = context.address();
         // NULL arguments reuse the existing key and digest.
-        final int rc = (int)INIT.callOnArrays(hmac, MemorySegment.NULL, 0, MemorySegment.NULL, 0, 0)
-            & (int)UPDATE.callOnArrays(hmac, bytes, count, MemorySegment.NULL, 0, 0)
-            & (int)FINAL.callOnArrays(hmac, hash, 0, MemorySegment.NULL, 0, 0);
+        final int rc = (int)INIT.callCritical(hmac, MemorySegment.NULL, 0, MemorySegment.NULL, 0, 0)
+            & (int)UPDATE.callCritical(hmac, bytes, count, MemorySegment.NULL, 0, 0)
+            & (int)FINAL.callCritical(hmac, hash, 0, MemorySegment.NULL, 0, 0);
         Reference.reachabilityFence(context);
         if (rc != 1) {
             throw new IllegalStateException("HMAC_Update: count=" + count + ", rc=" + rc);

@@ -36,16 +36,16 @@ final class Libcrypto {
      * unreachable.
      */
     @SuppressWarnings("restricted")
-    static MemorySegment make(final String what, final CFunction function, final CFunction free)
+    static MemorySegment create(final String what, final CFunction function, final CFunction free)
         throws GeneralSecurityException {
-        final long made = function.call();
-        check(what, made != 0);
-        return MemorySegment.ofAddress(made).reinterpret(Arena.ofAuto(), segment -> free.call(segment.address()));
+        final long pointer = function.call();
+        check(what, pointer != 0);
+        return MemorySegment.ofAddress(pointer).reinterpret(Arena.ofAuto(), segment -> free.call(segment.address()));
     }
 
     /** @throws GeneralSecurityException with OpenSSL's error message if the call failed */
-    static void check(final String what, final boolean wentWell) throws GeneralSecurityException {
-        if (!wentWell) {
+    static void check(final String what, final boolean succeeded) throws GeneralSecurityException {
+        if (!succeeded) {
             try (Arena scratch = Arena.ofConfined()) {
                 final MemorySegment text = scratch.allocate(TEXT_MAX);
                 ERROR_STRING.call(GET_ERROR.call(), text.address(), TEXT_MAX);

@@ -287,10 +287,10 @@ public final class KnetHandle implements AutoCloseable {
         }
     }
 
-    /** Reads the handle statistics into a buffer from {@link KnetFigures#ofHandle} ({@code knet_handle_get_stats}). */
-    public int statistics(final KnetFigures figures) {
-        return call(state -> (int)GET_STATS.invokeExact(state, handle, figures.segment(),
-            figures.segment().byteSize()));
+    /** Reads the handle statistics into a buffer from {@link KnetStats#ofHandle} ({@code knet_handle_get_stats}). */
+    public int statistics(final KnetStats stats) {
+        return call(state -> (int)GET_STATS.invokeExact(state, handle, stats.segment(),
+            stats.segment().byteSize()));
     }
 
     /** Resets the handle and link statistics ({@code knet_handle_clear_stats}). */
@@ -380,12 +380,12 @@ public final class KnetHandle implements AutoCloseable {
     }
 
     /**
-     * Reads a link's status into a buffer from {@link KnetFigures#ofLink} ({@code knet_link_get_status}). Fails with
+     * Reads a link's status into a buffer from {@link KnetStats#ofLink} ({@code knet_link_get_status}). Fails with
      * EINVAL for an unknown link.
      */
-    public int linkStatus(final int hostId, final int link, final KnetFigures figures) {
-        return call(state -> (int)LINK_STATUS.invokeExact(state, handle, (short)hostId, (byte)link, figures.segment(),
-            figures.segment().byteSize()));
+    public int linkStatus(final int hostId, final int link, final KnetStats stats) {
+        return call(state -> (int)LINK_STATUS.invokeExact(state, handle, (short)hostId, (byte)link, stats.segment(),
+            stats.segment().byteSize()));
     }
 
     /**

@@ -9,9 +9,9 @@ import java.lang.foreign.MemorySegment;
  */
 public interface KnetListener {
     /** Result of {@link #destination} that selects all hosts. */
-    int EVERYBODY = -1;
+    int ALL_NODES = -1;
     /** Result of {@link #destination} that drops the message. */
-    int NOBODY = -2;
+    int NO_NODE = -2;
 
     /**
      * Returns the destination of a message. It routes outgoing messages and filters incoming ones. Called for every
@@ -20,7 +20,7 @@ public interface KnetListener {
      * @param memory the segment that holds the message at {@code address}
      * @param length the message length in bytes
      * @param channel 0 to 31
-     * @return a host id, {@link #EVERYBODY} or {@link #NOBODY}
+     * @return a host id, {@link #ALL_NODES} or {@link #NO_NODE}
      */
     int destination(MemorySegment memory, long address, long length, int channel);
 

@@ -72,10 +72,10 @@ final class KnetUpcalls {
     MemorySegment socket(final Arena arena) {
         return knet_handle_enable_sock_notify$sock_notify_fn.allocate((data, fd, channel, direction, result, errno) -> {
             try {
-                endByItself();
+                disableCancellation();
                 listener.onSocket(fd, channel, direction == LibKnet.KNET_NOTIFY_TX(), result, errno);
             } catch (final Throwable t) {
-                keep(t);
+                recordFailure(t);
             }
         }, arena);
     }
@@ -84,10 +84,10 @@ final class KnetUpcalls {
         return knet_host_enable_status_change_notify$host_status_change_notify_fn.allocate((data, host, reachable,
             remote, external) -> {
             try {
-                endByItself();
+                disableCancellation();
                 listener.onHost(Short.toUnsignedInt(host), reachable != 0);
             } catch (final Throwable t) {
-                keep(t);
+                recordFailure(t);
             }
         }, arena);
     }
@@ -95,10 +95,10 @@ final class KnetUpcalls {
     MemorySegment mtu(final Arena arena) {
         return knet_handle_enable_pmtud_notify$pmtud_notify_fn.allocate((data, mtu) -> {
             try {
-                endByItself();
+                disableCancellation();
                 listener.onMtu(mtu);
             } catch (final Throwable t) {
-                keep(t);
+                recordFailure(t);
             }
         }, arena);
     }
@@ -106,29 +106,29 @@ final class KnetUpcalls {
     private int onFilter(final long data, final long message, final long length, final byte direction, final short self,
         final short source, final long channel, final long hosts, final long hostCount) {
         try {
-            endByItself();
+            disableCancellation();
             final int destination =
                 listener.destination(MEMORY, message, length, MEMORY.get(ValueLayout.JAVA_BYTE, channel));
-            if (destination == KnetListener.EVERYBODY) {
+            if (destination == KnetListener.ALL_NODES) {
                 return BROADCAST;
             }
-            if (destination == KnetListener.NOBODY) {
+            if (destination == KnetListener.NO_NODE) {
                 return DROP;
             }
             MEMORY.set(ValueLayout.JAVA_SHORT, hosts, (short)destination);
             MEMORY.set(ValueLayout.JAVA_LONG, hostCount, 1);
             return UNICAST;
         } catch (final Throwable t) {
-            keep(t);
+            recordFailure(t);
             return DROP;
         }
     }
 
-    private static void endByItself() throws Throwable {
+    private static void disableCancellation() throws Throwable {
         final int ignored = (int)SET_CANCEL_STATE.invokeExact(PTHREAD_CANCEL_DISABLE, MemorySegment.NULL);
     }
 
-    private void keep(final Throwable t) {
+    private void recordFailure(final Throwable t) {
         failure.compareAndSet(null, t);
     }
 

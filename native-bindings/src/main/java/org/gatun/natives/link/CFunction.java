@@ -31,7 +31,7 @@ public final class CFunction {
     private final MethodHandle interceptor;
 
     /** Lazy holder of the downcall handle for critical calls, linked on first use. */
-    private static final class OnArrays {
+    private static final class CriticalHandle {
         static final MethodHandle CALL = Downcalls.link(
             FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG),
             Linker.Option.critical(true));
@@ -94,10 +94,10 @@ public final class CFunction {
      * Makes a critical call, whose segments may be heap arrays. The function must be short and must not block, because
      * the JVM cannot reach a safepoint during the call. errno is not captured.
      */
-    public long callOnArrays(final long a, final MemorySegment b, final long c, final MemorySegment d, final long e,
+    public long callCritical(final long a, final MemorySegment b, final long c, final MemorySegment d, final long e,
         final long f) {
         try {
-            return (long)OnArrays.CALL.invokeExact(address, a, b, c, d, e, f);
+            return (long)CriticalHandle.CALL.invokeExact(address, a, b, c, d, e, f);
         } catch (final Throwable t) {
             throw ErrnoCapture.misuse(name, t);
         }

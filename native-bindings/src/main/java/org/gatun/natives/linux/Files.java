@@ -78,7 +78,7 @@ public final class Files {
      * @return a file descriptor, or -errno (ENOENT, EACCES, EEXIST, EMFILE and others)
      */
     public static int open(final String path, final int flags, final int mode) {
-        return onPath(OPEN, path, flags, mode);
+        return callWithPath(OPEN, path, flags, mode);
     }
 
     /**
@@ -129,17 +129,17 @@ public final class Files {
 
     /** Calls {@code unlink(2)}. Returns 0 or -errno (ENOENT, EACCES, EISDIR). */
     public static int unlink(final String path) {
-        return onPath(UNLINK, path, 0, 0);
+        return callWithPath(UNLINK, path, 0, 0);
     }
 
     /** Calls {@code rmdir(2)}. Returns 0 or -errno (ENOENT, ENOTEMPTY, ENOTDIR). */
     public static int rmdir(final String path) {
-        return onPath(RMDIR, path, 0, 0);
+        return callWithPath(RMDIR, path, 0, 0);
     }
 
     /** Calls {@code mkdir(2)}. The umask applies. Returns 0 or -errno (EEXIST, ENOENT, EACCES). */
     public static int mkdir(final String path, final int mode) {
-        return onPath(MKDIR, path, mode, 0);
+        return callWithPath(MKDIR, path, mode, 0);
     }
 
     /**
@@ -155,12 +155,12 @@ public final class Files {
 
     /** Calls {@code chmod(2)}. Returns 0 or -errno (ENOENT, EPERM). */
     public static int chmod(final String path, final int mode) {
-        return onPath(CHMOD, path, mode, 0);
+        return callWithPath(CHMOD, path, mode, 0);
     }
 
     /** Calls {@code chown(2)}. An id of -1 is left unchanged. Returns 0 or -errno (ENOENT, EPERM). */
     public static int chown(final String path, final int user, final int group) {
-        return onPath(CHOWN, path, user, group);
+        return callWithPath(CHOWN, path, user, group);
     }
 
     /** Calls {@code fchmod(2)}. Returns 0 or -errno (EBADF, EPERM). */
@@ -271,7 +271,7 @@ public final class Files {
     /**
      * Calls a C function that takes a path and up to two integers. A function with fewer parameters ignores the rest.
      */
-    private static int onPath(final CFunction function, final String path, final int a, final int b) {
+    private static int callWithPath(final CFunction function, final String path, final int a, final int b) {
         try (Arena arena = Arena.ofConfined()) {
             return Libc.result((int) function.call(Libc.address(arena.allocateFrom(path)), a, b));
         }

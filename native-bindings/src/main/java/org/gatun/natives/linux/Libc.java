@@ -30,15 +30,15 @@ final class Libc {
     }
 
     /** Same as {@link #result(int)}, and keeps the segment that was passed to the call reachable until now. */
-    static int result(final int value, final MemorySegment given) {
-        Reference.reachabilityFence(given);
+    static int result(final int value, final MemorySegment argument) {
+        Reference.reachabilityFence(argument);
         return result(value);
     }
 
     /** Same as {@link #result(int, MemorySegment)}, for two segments. */
-    static int result(final int value, final MemorySegment given, final MemorySegment alsoGiven) {
-        Reference.reachabilityFence(given);
-        return result(value, alsoGiven);
+    static int result(final int value, final MemorySegment argument, final MemorySegment secondArgument) {
+        Reference.reachabilityFence(argument);
+        return result(value, secondArgument);
     }
 
     /** Same as {@link #result(int)}, for a {@code long} result. */
@@ -47,15 +47,15 @@ final class Libc {
     }
 
     /** Same as {@link #result(int, MemorySegment)}, for a {@code long} result. */
-    static long result(final long value, final MemorySegment given) {
-        Reference.reachabilityFence(given);
+    static long result(final long value, final MemorySegment argument) {
+        Reference.reachabilityFence(argument);
         return result(value);
     }
 
     /** Same as {@link #result(int, MemorySegment)}, for a {@code long} result and two segments. */
-    static long result(final long value, final MemorySegment given, final MemorySegment alsoGiven) {
-        Reference.reachabilityFence(given);
-        return result(value, alsoGiven);
+    static long result(final long value, final MemorySegment argument, final MemorySegment secondArgument) {
+        Reference.reachabilityFence(argument);
+        return result(value, secondArgument);
     }
 
     /** Returns the errno of this thread's last native call. */

@@ -132,7 +132,7 @@ public final class Signals {
             if (!Path.of("/proc/self/fd/" + SIGQUIT).toRealPath().equals(Path.of("/dev/null"))) {
                 return -Errno.EBUSY;
             }
-            final int events = Events.eventfd(0, Events.EFD_NONBLOCK | Events.EFD_CLOEXEC);
+            final int events = EventFds.eventfd(0, EventFds.EFD_NONBLOCK | EventFds.EFD_CLOEXEC);
             if (events < 0) {
                 return events;
             }

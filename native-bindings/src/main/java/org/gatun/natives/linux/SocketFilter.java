@@ -75,13 +75,13 @@ public final class SocketFilter {
     }
 
     /**
-     * Builds a BPF program. A message is accepted at the first {@link #take} that it reaches, and dropped if it fails a
+     * Builds a BPF program. A message is accepted at the first {@link #accept} that it reaches, and dropped if it fails a
      * check or reaches none. Comparisons are {@code BPF_JEQ}, {@code BPF_JGT} and {@code BPF_JGE}, unsigned, on the
      * accumulator. Not thread-safe.
      */
-    public static final class Checks {
+    public static final class ProgramBuilder {
         private static final int NEXT = 0;
-        private static final int REFUSED = -1;
+        private static final int DROP = -1;
 
         private record Instruction(int code, int operand, int ifTrue, int ifFalse) {
         }
@@ -89,68 +89,68 @@ public final class SocketFilter {
         private final List<Instruction> instructions = new ArrayList<>();
 
         /** Creates an empty program, which drops every message. */
-        public Checks() {
+        public ProgramBuilder() {
             // Starts without instructions.
         }
 
         /** Loads the length of the message. */
-        public Checks loadLength() {
+        public ProgramBuilder loadLength() {
             return add(BPF_LD | BPF_W | BPF_LEN, 0);
         }
 
         /** Loads the message byte at {@code offset}. A message that is too short is dropped. */
-        public Checks loadByte(final int offset) {
+        public ProgramBuilder loadByte(final int offset) {
             return add(BPF_LD | BPF_B | BPF_ABS, offset);
         }
 
         /** Loads two bytes in network byte order. A message that is too short is dropped. */
-        public Checks loadHalf(final int offset) {
+        public ProgramBuilder loadHalf(final int offset) {
             return add(BPF_LD | BPF_H | BPF_ABS, offset);
         }
 
         /** Loads four bytes in network byte order. A message that is too short is dropped. */
-        public Checks loadWord(final int offset) {
+        public ProgramBuilder loadWord(final int offset) {
             return add(BPF_LD | BPF_W | BPF_ABS, offset);
         }
 
-        public Checks subtract(final int operand) {
+        public ProgramBuilder subtract(final int operand) {
             return add(BPF_ALU | BPF_SUB | BPF_K, operand);
         }
 
         /** Copies the accumulator to the X register. */
-        public Checks keep() {
+        public ProgramBuilder copyToX() {
             return add(BPF_MISC | BPF_TAX, 0);
         }
 
         /** Multiplies the accumulator by the X register. */
-        public Checks multiplyByKept() {
+        public ProgramBuilder multiplyByX() {
             return add(BPF_ALU | BPF_MUL | BPF_X, 0);
         }
 
         /** Drops the message unless the comparison with the operand is true. */
-        public Checks require(final int comparison, final int operand) {
-            return jump(comparison | BPF_K, operand, NEXT, REFUSED);
+        public ProgramBuilder require(final int comparison, final int operand) {
+            return jump(comparison | BPF_K, operand, NEXT, DROP);
         }
 
         /** Drops the message unless the comparison with the X register is true. */
-        public Checks requireKept(final int comparison) {
-            return jump(comparison | BPF_X, 0, NEXT, REFUSED);
+        public ProgramBuilder requireX(final int comparison) {
+            return jump(comparison | BPF_X, 0, NEXT, DROP);
         }
 
         /** Drops the message if the comparison with the operand is true. */
-        public Checks refuse(final int comparison, final int operand) {
-            return jump(comparison | BPF_K, operand, REFUSED, NEXT);
+        public ProgramBuilder dropIf(final int comparison, final int operand) {
+            return jump(comparison | BPF_K, operand, DROP, NEXT);
         }
 
         /** If the comparison is true, runs the given checks and accepts the message if it passes them. */
-        public Checks when(final int comparison, final int operand, final Checks checks) {
+        public ProgramBuilder when(final int comparison, final int operand, final ProgramBuilder checks) {
             jump(comparison | BPF_K, operand, NEXT, checks.instructions.size() + 1);
             instructions.addAll(checks.instructions);
-            return take();
+            return accept();
         }
 
         /** Accepts the message. */
-        public Checks take() {
+        public ProgramBuilder accept() {
             return add(BPF_RET | BPF_K, -1);
         }
 
@@ -160,19 +160,19 @@ public final class SocketFilter {
             final long[] program = new long[last + 1];
             for (int i = 0; i < last; i++) {
                 final Instruction it = instructions.get(i);
-                program[i] = SocketFilter.jump(it.code, it.operand, it.ifTrue == REFUSED ? last - i - 1 : it.ifTrue,
-                    it.ifFalse == REFUSED ? last - i - 1 : it.ifFalse);
+                program[i] = SocketFilter.jump(it.code, it.operand, it.ifTrue == DROP ? last - i - 1 : it.ifTrue,
+                    it.ifFalse == DROP ? last - i - 1 : it.ifFalse);
             }
             program[last] = statement(BPF_RET | BPF_K, 0);
             return program;
         }
 
-        private Checks add(final int code, final int operand) {
+        private ProgramBuilder add(final int code, final int operand) {
             instructions.add(new Instruction(code, operand, NEXT, NEXT));
             return this;
         }
 
-        private Checks jump(final int comparison, final int operand, final int ifTrue, final int ifFalse) {
+        private ProgramBuilder jump(final int comparison, final int operand, final int ifTrue, final int ifFalse) {
             instructions.add(new Instruction(BPF_JMP | comparison, operand, ifTrue, ifFalse));
             return this;
         }

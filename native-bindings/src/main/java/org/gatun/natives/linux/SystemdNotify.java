@@ -31,14 +31,14 @@ public final class SystemdNotify {
      * Parses the watchdog timeout. Returns 0 if it is unset or invalid, or if {@code WATCHDOG_PID} names another
      * process, from which the variables were inherited.
      */
-    static long watchdogNs(final String microseconds, final String meant, final int pid) {
-        final boolean isMeant = meant == null || meant.equals(Integer.toString(pid));
-        return isMeant && microseconds != null && microseconds.matches("[0-9]{1,15}")
+    static long watchdogNs(final String microseconds, final String watchdogPid, final int pid) {
+        final boolean isForThisProcess = watchdogPid == null || watchdogPid.equals(Integer.toString(pid));
+        return isForThisProcess && microseconds != null && microseconds.matches("[0-9]{1,15}")
             ? Long.parseLong(microseconds) * 1000 : 0;
     }
 
     /**
-     * Returns how long systemd waits for {@link #alive} before it kills the service, in nanoseconds, or 0 if the
+     * Returns how long systemd waits for {@link #keepAlive} before it kills the service, in nanoseconds, or 0 if the
      * watchdog is disabled.
      */
     public long watchdogNs() {
@@ -49,7 +49,7 @@ public final class SystemdNotify {
      * Returns the value of {@code NOTIFY_SOCKET} if it is not a valid socket name, in which case nothing is sent.
      * Otherwise returns {@code null}.
      */
-    public String uselessName() {
+    public String invalidSocketName() {
         return socketName.isEmpty() || isUsable() ? null : socketName;
     }
 
@@ -68,12 +68,12 @@ public final class SystemdNotify {
     }
 
     /** Sends a watchdog keep-alive. */
-    public void alive() {
+    public void keepAlive() {
         send("WATCHDOG=1");
     }
 
     /** Reports that the service hangs. systemd 243 and later then act as if the watchdog had expired. */
-    public void hangs() {
+    public void triggerWatchdog() {
         send("WATCHDOG=trigger");
     }
 

@@ -20,7 +20,7 @@ public final class UserFiles {
     /** Size of {@code struct open_how}: u64 flags at 0, u64 mode at 8, u64 resolve at 16. */
     private static final int OPEN_HOW_SIZE = 24;
     private static final int RESOLVE = 16;
-    private static final int NOBODY = -1;
+    private static final int INVALID_ID = -1;
 
     private static final CFunction OPENAT2 = Libc.function("syscall");
     private static final CFunction UNLINKAT = Libc.function("unlinkat");
@@ -76,6 +76,6 @@ public final class UserFiles {
         final int before = (int) function.call(id);
         // The call returns the previous id whether or not it succeeded. Calling it with an invalid id reads the current
         // one.
-        return before == id || (int) function.call(NOBODY) == id;
+        return before == id || (int) function.call(INVALID_ID) == id;
     }
 }

@@ -62,16 +62,16 @@ public final class NozzleDevice implements AutoCloseable {
     /**
      * Creates a device with {@code nozzle_open}. It starts down and without addresses.
      *
-     * @param wantedName at most {@link #NAME_MAX} bytes, or empty to let the kernel choose
+     * @param requestedName at most {@link #NAME_MAX} bytes, or empty to let the kernel choose
      * @param scripts the absolute path of the script directory for {@link #runScript}, or {@code null} for none
      * @throws LinuxException with E2BIG if the name is too long, EBUSY if it is in use, EPERM without CAP_NET_ADMIN, or
      *     ENOENT if {@code /dev/net/tun} is missing
      */
-    public static NozzleDevice open(final String wantedName, final String scripts) {
+    public static NozzleDevice open(final String requestedName, final String scripts) {
         final MemorySegment state = ErrnoCapture.state();
         try (Arena scratch = Arena.ofConfined()) {
-            final MemorySegment wanted = scratch.allocateFrom(wantedName);
-            final MemorySegment text = scratch.allocate(Math.max(NAME_MAX + 1L, wanted.byteSize())).copyFrom(wanted);
+            final MemorySegment requested = scratch.allocateFrom(requestedName);
+            final MemorySegment text = scratch.allocate(Math.max(NAME_MAX + 1L, requested.byteSize())).copyFrom(requested);
             final MemorySegment path = scripts == null ? MemorySegment.NULL : scratch.allocateFrom(scripts);
             final MemorySegment handle = (MemorySegment)OPEN.invokeExact(state, text, text.byteSize(), path);
             if (handle.equals(MemorySegment.NULL)) {
@@ -144,26 +144,26 @@ public final class NozzleDevice implements AutoCloseable {
      * @param result 0, {@code -ENOENT} if there is no script, or {@link #SCRIPT_FAILED}
      * @param output the combined standard output and standard error
      */
-    public record Script(int result, Optional<String> output) {
+    public record ScriptResult(int result, Optional<String> output) {
     }
 
     /**
      * Runs the device's script for an action ({@link #PRE_UP} to {@link #POST_DOWN}) with {@code nozzle_run_updown},
      * and waits for it to exit.
      */
-    public Script runScript(final int action) {
+    public ScriptResult runScript(final int action) {
         final MemorySegment state = ErrnoCapture.state();
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment output = scratch.allocate(ValueLayout.ADDRESS);
             final int rc = (int)RUN_UPDOWN.invokeExact(state, handle, (byte)action, output);
             final int errno = ErrnoCapture.errno(state);
             final MemorySegment text = output.get(ValueLayout.ADDRESS, 0);
-            Optional<String> said = Optional.empty();
+            Optional<String> outputText = Optional.empty();
             if (!text.equals(MemorySegment.NULL)) {
-                said = Optional.of(text.reinterpret(Long.MAX_VALUE).getString(0));
+                outputText = Optional.of(text.reinterpret(Long.MAX_VALUE).getString(0));
                 FREE.invokeExact(text);
             }
-            return new Script(rc == -1 ? -errno : rc == 0 ? 0 : SCRIPT_FAILED, said);
+            return new ScriptResult(rc == -1 ? -errno : rc == 0 ? 0 : SCRIPT_FAILED, outputText);
         } catch (final Throwable t) {
             throw ErrnoCapture.misuse("nozzle_run_updown", t);
         }

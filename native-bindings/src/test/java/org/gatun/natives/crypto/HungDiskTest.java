@@ -56,7 +56,7 @@ class HungDiskTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"hash", "cipher"})
-    void shouldCollectGarbageMeanwhile(final String first) throws IOException, InterruptedException {
+    void shouldCollectGarbageWhileOpensslBlocksOnConfiguration(final String first) throws IOException, InterruptedException {
         final String pipe = directory.resolve("openssl.cnf").toString();
         assertEquals(0, new ProcessBuilder("mkfifo", pipe).start().waitFor());
         final ProcessBuilder builder =

@@ -54,7 +54,7 @@ class KnetHandleTest {
      * knet_handle_pmtud_get and knet_handle_clear_stats.
      */
     @Test
-    void shouldCarryMessagesBetweenTwoNodes() {
+    void shouldDeliverMessagesBetweenTwoNodes() {
         final Node one = node(1, 2);
         final Node two = node(2, 1);
         await(() -> one.knet.reachable(2) == 1 && two.knet.reachable(1) == 1);
@@ -67,7 +67,7 @@ class KnetHandleTest {
         one.send("Xto nobody");
         one.send("Blast");
         assertEquals("Blast", two.receive());
-        final KnetFigures link = KnetFigures.ofLink(arena);
+        final KnetStats link = KnetStats.ofLink(arena);
         await(() -> one.knet.linkStatus(2, 0, link) == 0 && link.number("tx_data_packets") == 3);
         assertEquals("127.0.0.2", link.text("dst_ipaddr"));
         assertEquals(1, link.number("enabled"));
@@ -75,7 +75,7 @@ class KnetHandleTest {
         assertEquals(1, link.number("up_count"));
         assertThrows(IllegalArgumentException.class, () -> link.number("nothing"));
         assertEquals(-Errno.EINVAL, one.knet.linkStatus(2, 1, link));
-        final KnetFigures handle = KnetFigures.ofHandle(arena);
+        final KnetStats handle = KnetStats.ofHandle(arena);
         assertEquals(0, one.knet.statistics(handle));
         assertEquals(184, handle.number("size"));
         assertEquals(0, one.knet.clearStatistics());
@@ -106,7 +106,7 @@ class KnetHandleTest {
 
     /** Covers knet_handle_crypto_set_config, knet_handle_crypto_use_config and knet_handle_crypto_rx_clear_traffic. */
     @Test
-    void shouldSealPacketsAndChangeTheKey() {
+    void shouldEncryptPacketsAndRotateKey() {
         final Node one = node(1, 2);
         final Node two = node(2, 1);
         final byte[] next = KEY.clone();
@@ -142,7 +142,7 @@ class KnetHandleTest {
      * and knet_log_set_loglevel.
      */
     @Test
-    void shouldRefuseWhatLibknetRefuses() {
+    void shouldReturnErrnoForInvalidSettings() {
         final KnetHandle knet = node(1).knet;
         assertEquals(0, knet.setCompression("zlib", 200, 6));
         assertEquals(-Errno.EINVAL, knet.setCompression("zip", 200, 6));
@@ -159,7 +159,7 @@ class KnetHandleTest {
 
     /** Covers knet_handle_remove_datafd, knet_link_clear_config, knet_host_remove and knet_handle_free. */
     @Test
-    void shouldTakeDownInOrder() {
+    void shouldRequireTeardownInOrder() {
         final Node one = node(1, 2);
         assertEquals(-Errno.EEXIST, one.knet.addHost(2));
         assertEquals(-Errno.EBUSY, one.knet.clearLink(2, 0));
@@ -179,7 +179,7 @@ class KnetHandleTest {
      * Covers knet_handle_enable_pmtud_notify, knet_handle_enable_sock_notify and knet_host_enable_status_change_notify.
      */
     @Test
-    void shouldTellOfTheMtuAndOfABrokenDescriptor() throws Exception {
+    void shouldNotifyMtuChangeAndDescriptorFailure() throws Exception {
         final Node one = node(1, 2);
         node(2, 1);
         assertTrue(one.mtus.poll(20, TimeUnit.SECONDS) > 0);
@@ -195,7 +195,7 @@ class KnetHandleTest {
     }
 
     @Test
-    void shouldKeepWhatAListenerThrows() {
+    void shouldRecordListenerException() {
         final Node one = node(1, 2);
         node(2, 1);
         await(() -> one.knet.reachable(2) == 1);
@@ -311,8 +311,8 @@ class KnetHandleTest {
         public int destination(final MemorySegment memory, final long address, final long length, final int channel) {
             final byte first = memory.get(ValueLayout.JAVA_BYTE, address);
             return switch (first) {
-                case 'B' -> EVERYBODY;
-                case 'X' -> NOBODY;
+                case 'B' -> ALL_NODES;
+                case 'X' -> NO_NODE;
                 case '!' -> throw new IllegalStateException("as asked");
                 default -> first;
             };

@@ -12,7 +12,7 @@ class CFunctionTest {
     private static final NativeLibrary LIBC = NativeLibrary.load("libc.so.6", "libc6", "2.31");
 
     @Test
-    void shouldPassAsManyArgumentsAsThereAreVariableOnesToo() {
+    void shouldPassAllArgumentsToVariadicFunction() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment text = arena.allocate(64);
             final MemorySegment format = arena.allocateFrom("%d %ld %s %u");
@@ -23,17 +23,17 @@ class CFunctionTest {
     }
 
     @Test
-    void shouldKeepTheErrnoOfTheCall() {
+    void shouldCaptureErrno() {
         assertEquals(-1, (int)LIBC.function("close").call(-1));
         assertEquals(9, ErrnoCapture.errno(ErrnoCapture.state()));
     }
 
     @Test
-    void shouldWorkOnArraysOfTheHeap() {
+    void shouldAcceptHeapArrays() {
         final byte[] bytes = {1, 2, 3, 4};
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment copy = arena.allocate(4);
-            LIBC.function("memcpy").callOnArrays(copy.address(), MemorySegment.ofArray(bytes),
+            LIBC.function("memcpy").callCritical(copy.address(), MemorySegment.ofArray(bytes),
                 3, MemorySegment.NULL, 0, 0);
             assertArrayEquals(new byte[] {1, 2, 3, 0}, copy.toArray(ValueLayout.JAVA_BYTE));
         }

@@ -31,12 +31,12 @@ class GeneratedBindingsTest {
     Path directory;
 
     @Test
-    void shouldHaveEverythingOfKnetAsTheHeaderHasIt() throws Exception {
+    void shouldMatchLibknetHeader() throws Exception {
         assertTrue(compare(LibKnet.class, "libknet.h") > 200);
     }
 
     @Test
-    void shouldHaveEverythingOfNozzleAsTheHeaderHasIt() throws Exception {
+    void shouldMatchLibnozzleHeader() throws Exception {
         assertTrue(compare(LibNozzle.class, "libnozzle.h") > 8);
     }
 
@@ -65,7 +65,7 @@ class GeneratedBindingsTest {
                 }
             }
         }
-        assertEquals(java, new TreeMap<>(CProbe.ask(directory, probe.append("    return 0;\n}\n").toString())));
+        assertEquals(java, new TreeMap<>(CProbe.run(directory, probe.append("    return 0;\n}\n").toString())));
         return java.size();
     }
 

@@ -24,12 +24,12 @@ public final class CProbe {
     }
 
     /** Compiles and runs the given C source. Returns its {@code name number} output lines as a map. */
-    public static Map<String, Long> ask(final Path dir, final String text) throws IOException, InterruptedException {
-        return ask(compile(Files.writeString(dir.resolve("probe.c"), text)));
+    public static Map<String, Long> run(final Path dir, final String text) throws IOException, InterruptedException {
+        return run(compile(Files.writeString(dir.resolve("probe.c"), text)));
     }
 
     /** Runs a program and returns its {@code name number} output lines as a map. */
-    static Map<String, Long> ask(final Path binary) throws IOException, InterruptedException {
+    static Map<String, Long> run(final Path binary) throws IOException, InterruptedException {
         final Process probe = new ProcessBuilder(binary.toString()).start();
         final Map<String, Long> numbers = new HashMap<>();
         for (final String line : new String(probe.getInputStream().readAllBytes(), StandardCharsets.UTF_8)

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ClockTest {
     @Test
-    void shouldTellTheTime() {
+    void shouldReadClockAndConvertTimespec() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment time = arena.allocate(Clock.TIMESPEC_SIZE, 8);
             final long before = System.currentTimeMillis();

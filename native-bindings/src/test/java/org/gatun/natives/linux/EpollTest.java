@@ -12,8 +12,8 @@ class EpollTest {
     void shouldReportReadyDescriptorsWithTheirData() {
         final int epoll = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
         assertEquals(-Errno.EINVAL, Epoll.epollCreate1(1));
-        final int first = Events.eventfd(0, Events.EFD_NONBLOCK);
-        final int second = Events.eventfd(1, Events.EFD_NONBLOCK);
+        final int first = EventFds.eventfd(0, EventFds.EFD_NONBLOCK);
+        final int second = EventFds.eventfd(1, EventFds.EFD_NONBLOCK);
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment events = Epoll.allocateEvents(arena, 4);
             final MemorySegment time = arena.allocate(Clock.TIMESPEC_SIZE, 8);
@@ -26,7 +26,7 @@ class EpollTest {
             assertEquals(0, Epoll.epollPwait2(epoll, events, time));
             assertTrue(System.nanoTime() - before >= 200_000);
             assertEquals(0, Epoll.epollCtl(epoll, Epoll.EPOLL_CTL_ADD, second, Epoll.EPOLLIN, -2));
-            Events.eventfdWrite(first, 1);
+            EventFds.eventfdWrite(first, 1);
             assertEquals(2, Epoll.epollPwait2(epoll, events, MemorySegment.NULL));
             assertEquals(2, Epoll.epollWait(epoll, events, -1));
             final int at = Epoll.data(events, 0) == data ? 0 : 1;

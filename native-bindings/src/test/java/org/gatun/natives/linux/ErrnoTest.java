@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ErrnoTest {
     @Test
-    void shouldGiveTheTextOfAnErrorNumber() {
+    void shouldReturnMessageForErrno() {
         assertEquals("Address already in use", Errno.strerror(Errno.EADDRINUSE));
         assertTrue(Errno.strerror(99_999).contains("99999"));
         assertEquals("bind: Address already in use (errno=98)", Errno.describe("bind", -98));
@@ -36,7 +36,7 @@ class ErrnoTest {
     }
 
     @Test
-    void shouldRefuseRangesOutsideOfTheSegmentAndHeapSegments() {
+    void shouldRejectOutOfBoundsRangesAndHeapSegments() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment buffer = arena.allocate(16);
             assertThrows(IndexOutOfBoundsException.class, () -> Files.read(0, buffer, 8, 9));

@@ -58,7 +58,7 @@ class FilesTest {
     }
 
     @Test
-    void shouldMakeChangeAndRemoveNames() throws IOException {
+    void shouldCreateModifyRenameAndRemovePaths() throws IOException {
         final String sub = dir.resolve("sub").toString();
         assertEquals(0, Files.mkdir(sub, 0700));
         assertEquals(-Errno.EEXIST, Files.mkdir(sub, 0700));
@@ -142,7 +142,7 @@ class FilesTest {
     }
 
     @Test
-    void shouldRefuseALockThatAnotherProcessHolds() throws Exception {
+    void shouldFailToLockWhenAnotherProcessHoldsLock() throws Exception {
         final Path path = dir.resolve("lock");
         final int fd = Files.open(path.toString(), Files.O_RDWR | Files.O_CREAT, 0600);
         assertEquals(0, Files.lock(fd, Files.F_SETLK, Files.F_WRLCK));

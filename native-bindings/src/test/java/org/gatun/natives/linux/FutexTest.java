@@ -43,7 +43,7 @@ class FutexTest {
     }
 
     @Test
-    void shouldAnswerAnErrorWhenTheFileBehindTheWordWasCut() {
+    void shouldReturnEfaultWhenBackingFileIsTruncated() {
         final int size = Memory.pageSize();
         final int fd = Files.open(dir.resolve("word").toString(), Files.O_RDWR | Files.O_CREAT, 0600);
         assertEquals(0, Files.ftruncate(fd, size));

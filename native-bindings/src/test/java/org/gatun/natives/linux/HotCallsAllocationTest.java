@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class HotCallsAllocationTest {
     private static final int WARM_UP = 20_000;
-    private static final long COMPILED_NS = 30_000_000_000L;
+    private static final long COMPILE_TIMEOUT_NS = 30_000_000_000L;
     private static final int ROUNDS = 5_000;
 
     /** One call or pair of calls that leaves the sockets in their original state. */
@@ -42,15 +42,15 @@ class HotCallsAllocationTest {
             MessageHeaders.setIovecs(vector, 0, iovec.address(), 1);
             final MemorySegment time = arena.allocate(Clock.TIMESPEC_SIZE, 8);
 
-            assertClean("send, recv", () -> Sockets.send(a, buffer, 8, 16, 0) == 16
+            assertAllocationFree("send, recv", () -> Sockets.send(a, buffer, 8, 16, 0) == 16
                 && Sockets.recv(b, buffer, 0, 64, 0) == 16);
-            assertClean("sendmsg, recvmsg", () -> Sockets.sendmsg(a, vector, 0) == 64
+            assertAllocationFree("sendmsg, recvmsg", () -> Sockets.sendmsg(a, vector, 0) == 64
                 && Sockets.recvmsg(b, vector, 0) == 64);
-            assertClean("sendmmsg, recvmmsg",
+            assertAllocationFree("sendmmsg, recvmmsg",
                 () -> Sockets.sendmmsg(a, vector, 0, 1, 0) == 1 && Sockets.recvmmsg(b, vector, 1, 0) == 1);
-            assertClean("write, read", () -> Files.write(a, buffer, 0, 8) == 8 && Files.read(b, buffer, 0, 64) == 8);
-            assertClean("epoll_wait", () -> Epoll.epollWait(epoll, events, -1) == 1);
-            assertClean("epoll_pwait2", () -> Epoll.epollPwait2(epoll, events, time) == 1);
+            assertAllocationFree("write, read", () -> Files.write(a, buffer, 0, 8) == 8 && Files.read(b, buffer, 0, 64) == 8);
+            assertAllocationFree("epoll_wait", () -> Epoll.epollWait(epoll, events, -1) == 1);
+            assertAllocationFree("epoll_pwait2", () -> Epoll.epollPwait2(epoll, events, time) == 1);
             Files.close(a);
             Files.close(b);
             Files.close(epoll);
@@ -61,10 +61,10 @@ class HotCallsAllocationTest {
      * Asserts that a round eventually stops allocating. The linker allocates a short-lived object per call that only
      * compiled code eliminates, and compilation can take long on a busy machine.
      */
-    private void assertClean(final String what, final Round round) {
+    private void assertAllocationFree(final String what, final Round round) {
         assertTrue(run(round, WARM_UP), what);
         long allocated = -1;
-        final long deadlineNs = System.nanoTime() + COMPILED_NS;
+        final long deadlineNs = System.nanoTime() + COMPILE_TIMEOUT_NS;
         while (allocated != 0 && System.nanoTime() - deadlineNs < 0) {
             final long before = threads.getCurrentThreadAllocatedBytes();
             final boolean ok = run(round, ROUNDS);

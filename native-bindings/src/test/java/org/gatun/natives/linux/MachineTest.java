@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class MachineTest {
     /** An invalid reboot command, which is harmless even in a privileged process. */
-    private static final int NO_COMMAND = 1;
+    private static final int INVALID_COMMAND = 1;
 
     @Test
     void shouldReadTheLoad() throws IOException {
@@ -19,7 +19,7 @@ class MachineTest {
     }
 
     @Test
-    void shouldRefuseAnUnknownCommand() {
-        assertEquals(Processes.geteuid() == 0 ? -Errno.EINVAL : -Errno.EPERM, Machine.reboot(NO_COMMAND));
+    void shouldRejectUnknownRebootCommand() {
+        assertEquals(Processes.geteuid() == 0 ? -Errno.EINVAL : -Errno.EPERM, Machine.reboot(INVALID_COMMAND));
     }
 }

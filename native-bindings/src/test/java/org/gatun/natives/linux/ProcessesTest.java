@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ProcessesTest {
     @Test
-    void shouldKnowItself() throws IOException {
+    void shouldReturnOwnProcessUserAndGroupIds() throws IOException {
         assertEquals(ProcessHandle.current().pid(), Processes.getpid());
         final String status = java.nio.file.Files.readString(Path.of("/proc/self/status"));
         assertTrue(status.contains("\nUid:\t" + Processes.getuid() + "\t" + Processes.geteuid() + "\t"));
@@ -19,7 +19,7 @@ class ProcessesTest {
     }
 
     @Test
-    void shouldAskWhetherAProcessExists() {
+    void shouldCheckProcessExistenceWithSignalZero() {
         assertEquals(0, Processes.kill(Processes.getpid(), 0));
         assertEquals(-Errno.ESRCH, Processes.kill(Integer.MAX_VALUE, 0));
         assertEquals(-Errno.EINVAL, Processes.kill(Processes.getpid(), 1000));
@@ -74,14 +74,14 @@ class ProcessesTest {
     }
 
     @Test
-    void shouldLeadOneSessionOnly() {
+    void shouldFailSecondSetsid() {
         final int session = Processes.setsid();
         assertTrue(session == Processes.getpid() || session == -Errno.EPERM, "session=" + session);
         assertEquals(-Errno.EPERM, Processes.setsid());
     }
 
     @Test
-    void shouldRaiseALimitIfItMay() throws IOException {
+    void shouldRaiseLimitWhenPermitted() throws IOException {
         final int rc = Processes.setrlimit(Processes.RLIMIT_MEMLOCK, Processes.RLIM_INFINITY);
         assertTrue(rc == 0 || rc == -Errno.EPERM, () -> Errno.describe("setrlimit", rc));
         assertTrue(rc < 0 || java.nio.file.Files.readString(Path.of("/proc/self/limits")).matches(

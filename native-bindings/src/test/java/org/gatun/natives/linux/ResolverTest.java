@@ -17,13 +17,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ResolverTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "10.77.0.3", "::1", "fd77::3"})
-    void shouldTakeAddressesInTextForm(final String text) {
+    void shouldResolveNumericAddresses(final String text) {
         assertEquals(List.of(InetAddress.ofLiteral(text)), Resolver.getaddrinfo(text));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "[::1]", "no name at all", "300.1.1.1", "fe80::1%nonsense"})
-    void shouldFindNothingForWhatIsNoName(final String text) {
+    void shouldReturnEmptyListForInvalidName(final String text) {
         assertEquals(List.of(), Resolver.getaddrinfo(text));
     }
 
@@ -34,15 +34,15 @@ class ResolverTest {
     }
 
     @Test
-    void shouldKnowTheNameOfTheLoopbackAddress() {
+    void shouldReverseResolveLoopbackAddress() {
         assertEquals(InetAddress.ofLiteral("127.0.0.1"),
             Resolver.getaddrinfo(Resolver.getnameinfo(InetAddress.ofLiteral("127.0.0.1"))).getFirst());
         assertNull(Resolver.getnameinfo(InetAddress.ofLiteral("0.0.0.1")));
     }
 
     @Test
-    void shouldReadTheStructureOfTheHeaders(@TempDir final Path dir) throws IOException, InterruptedException {
-        final Map<String, Long> asked = CProbe.ask(dir, """
+    void shouldMatchAddrinfoLayoutInHeaders(@TempDir final Path dir) throws IOException, InterruptedException {
+        final Map<String, Long> headerValues = CProbe.run(dir, """
             #include <netdb.h>
             #include <netinet/in.h>
             #include <stddef.h>
@@ -56,6 +56,6 @@ class ResolverTest {
             """);
         assertEquals(Map.of("size", (long) Resolver.ADDRINFO_SIZE, "udp", (long) Resolver.IPPROTO_UDP, "namereqd",
             (long) Resolver.NI_NAMEREQD, "ai_family", 4L, "ai_socktype", 8L, "ai_protocol", 12L, "ai_addrlen", 16L,
-            "ai_addr", 24L, "ai_next", 40L), asked);
+            "ai_addr", 24L, "ai_next", 40L), headerValues);
     }
 }

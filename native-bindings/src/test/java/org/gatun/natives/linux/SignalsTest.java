@@ -21,7 +21,7 @@ class SignalsTest {
     }
 
     @Test
-    void shouldGiveASignalBack() throws InterruptedException {
+    void shouldRestoreDefaultAction() throws InterruptedException {
         final BlockingQueue<Integer> seen = new ArrayBlockingQueue<>(4);
         Signals.handle("WINCH", seen::add);
         Signals.restoreDefault("WINCH");
@@ -33,7 +33,7 @@ class SignalsTest {
 
     /** A shell's background jobs start with INT ignored in the same way. */
     @Test
-    void shouldTakeAnIgnoredSignalOnlyWhenAskedTo() throws ReflectiveOperationException, InterruptedException {
+    void shouldHandleIgnoredSignalOnlyWhenForced() throws ReflectiveOperationException, InterruptedException {
         final Class<?> signal = Class.forName("sun.misc.Signal");
         final Class<?> handler = Class.forName("sun.misc.SignalHandler");
         signal.getMethod("handle", signal, handler).invoke(null, signal.getConstructor(String.class).newInstance("HUP"),
@@ -48,12 +48,12 @@ class SignalsTest {
 
     /** System tests cover the successful case in engines, whose launcher reserves descriptor 3. */
     @Test
-    void shouldLeaveQuitToTheVmThatHasAFileOfItsOwnForIt() {
+    void shouldNotHandleQuitWhenJvmUsesDescriptorThree() {
         assertEquals(-Errno.EBUSY, Signals.quitEvents());
     }
 
     @Test
-    void shouldRefuseSignalsThatTheVmKeeps() {
+    void shouldRejectReservedAndUnknownSignals() {
         assertThrows(IllegalArgumentException.class, () -> Signals.handle("SEGV", n -> { }));
         assertThrows(IllegalArgumentException.class, () -> Signals.handle("NONE", n -> { }));
     }

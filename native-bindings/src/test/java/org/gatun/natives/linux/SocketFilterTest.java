@@ -7,7 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.natives.linux.SocketFilter.Checks;
+import org.gatun.natives.linux.SocketFilter.ProgramBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,10 +39,10 @@ class SocketFilterTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Sockets.SOCK_SEQPACKET, Sockets.SOCK_DGRAM})
-    void shouldThrowAwayWhatTheProgramDoesNotTake(final int type) {
+    void shouldDropMessagesThatFilterRejects(final int type) {
         final int fd = open(type);
-        assertEquals(0, SocketFilter.attach(fd, new Checks().loadLength()
-            .when(SocketFilter.BPF_JGE, 6, new Checks().loadHalf(1).refuse(SocketFilter.BPF_JEQ, 0xB2C3)).take()
+        assertEquals(0, SocketFilter.attach(fd, new ProgramBuilder().loadLength()
+            .when(SocketFilter.BPF_JGE, 6, new ProgramBuilder().loadHalf(1).dropIf(SocketFilter.BPF_JEQ, 0xB2C3)).accept()
             .program()));
         send(0xA1B2C3D4E5F60718L, 8);
         assertEquals(-Errno.EAGAIN, receive(fd));
@@ -56,16 +56,16 @@ class SocketFilterTest {
     }
 
     @Test
-    void shouldTakeWhatPassesTheChecks() {
+    void shouldAcceptMessagesThatPassFilter() {
         final int fd = open(Sockets.SOCK_DGRAM);
-        final Checks product = new Checks().loadByte(1).require(SocketFilter.BPF_JGE, 2).keep().loadByte(2)
-            .requireKept(SocketFilter.BPF_JGE)
-            .loadLength().subtract(3).multiplyByKept().refuse(SocketFilter.BPF_JGT, 10);
-        assertEquals(0, SocketFilter.attach(fd, new Checks().loadByte(0).refuse(SocketFilter.BPF_JGE, 0xB0)
+        final ProgramBuilder product = new ProgramBuilder().loadByte(1).require(SocketFilter.BPF_JGE, 2).copyToX().loadByte(2)
+            .requireX(SocketFilter.BPF_JGE)
+            .loadLength().subtract(3).multiplyByX().dropIf(SocketFilter.BPF_JGT, 10);
+        assertEquals(0, SocketFilter.attach(fd, new ProgramBuilder().loadByte(0).dropIf(SocketFilter.BPF_JGE, 0xB0)
             .when(SocketFilter.BPF_JEQ, 0xA1, product).require(SocketFilter.BPF_JEQ, 0xA2).loadLength()
-            .require(SocketFilter.BPF_JEQ, 4).take()
+            .require(SocketFilter.BPF_JEQ, 4).accept()
             .program()));
-        final List<Integer> taken = new ArrayList<>();
+        final List<Integer> accepted = new ArrayList<>();
         final long[] messages =
             {0xA102_0200_0000_0000L, 0xA101_0200_0000_0000L, 0xA103_0200_0000_0000L, 0xA105_0500_0000_0000L,
             0xA106_0600_0000_0000L, 0xA200_0000_0000_0000L, 0xA300_0000_0000_0000L, 0xB000_0000_0000_0000L};
@@ -73,11 +73,11 @@ class SocketFilterTest {
             for (final int length : List.of(4, 5)) {
                 send(messages[i], length);
                 if (receive(fd) == length) {
-                    taken.add(10 * i + length);
+                    accepted.add(10 * i + length);
                 }
             }
         }
-        assertEquals(List.of(4, 5, 34, 35, 44, 54), taken);
+        assertEquals(List.of(4, 5, 34, 35, 44, 54), accepted);
         assertEquals(0, SocketFilter.detach(fd));
         send(messages[1], 4);
         assertEquals(4, receive(fd));
@@ -87,7 +87,7 @@ class SocketFilterTest {
     }
 
     @Test
-    void shouldSayWhatTheKernelSaysOfABadProgram() {
+    void shouldReturnEinvalForInvalidProgram() {
         final int fd = open(Sockets.SOCK_SEQPACKET);
         assertEquals(-Errno.EINVAL,
             SocketFilter.attach(fd,

@@ -64,7 +64,7 @@ class SocketsTest {
     }
 
     @Test
-    void shouldCarryCredentialsBesideTheBytes() {
+    void shouldPassCredentialsInControlMessage() {
         assertEquals(-Errno.EOPNOTSUPP, Sockets.socketpair(Sockets.AF_INET, Sockets.SOCK_STREAM, 0, buffer));
         assertEquals(0, Sockets.socketpair(Sockets.AF_UNIX, Sockets.SOCK_DGRAM, 0, buffer));
         final int a = buffer.get(INT, 0);

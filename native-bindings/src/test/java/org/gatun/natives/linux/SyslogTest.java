@@ -12,7 +12,7 @@ class SyslogTest {
     private static final int STDERR = 2;
 
     @Test
-    void shouldLogTheMessageAsItIs() {
+    void shouldNotInterpretFormatSpecifiersInMessage() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment pipe = arena.allocate(8, 4);
             assertEquals(0, Files.pipe2(pipe, Files.O_NONBLOCK));

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SystemdNotifyTest {
     /** Binds the name as systemd does, without a terminating NUL. */
     @Test
-    void shouldTellAnAbstractName() {
+    void shouldNotifyAbstractSocket() {
         final String name = "@gatun-notify-" + Processes.getpid();
         final int fd = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK, 0);
         try (Arena arena = Arena.ofConfined()) {
@@ -23,7 +23,7 @@ class SystemdNotifyTest {
             address.set(ValueLayout.JAVA_BYTE, 2, (byte) 0);
             assertEquals(0, Sockets.bind(fd, address, end));
             final SystemdNotify systemd = new SystemdNotify(name, 0);
-            assertNull(systemd.uselessName());
+            assertNull(systemd.invalidSocketName());
             assertEquals(0, systemd.ready());
             final MemorySegment buffer = arena.allocate(100);
             final int length = (int) Sockets.recv(fd, buffer, 0, 100, 0);
@@ -43,22 +43,22 @@ class SystemdNotifyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/", "@", "vsock:2:1", "relative"})
-    void shouldTellNobodyByANameOfNoSocket(final String start) {
+    void shouldSendNothingWhenSocketNameIsInvalid(final String start) {
         final String name = start + "x".repeat(107);
         final SystemdNotify systemd = new SystemdNotify(name, 0);
         assertEquals(0, systemd.ready());
-        assertEquals(name, systemd.uselessName());
+        assertEquals(name, systemd.invalidSocketName());
     }
 
     @Test
-    void shouldTellNobodyWithoutAName() {
+    void shouldSendNothingWhenSocketNameIsUnset() {
         final SystemdNotify systemd = new SystemdNotify(null, 0);
         systemd.stopping();
-        assertNull(systemd.uselessName());
+        assertNull(systemd.invalidSocketName());
     }
 
     @Test
-    void shouldKnowTheWatchdogOfItsOwnProcess() {
+    void shouldUseWatchdogTimeoutOnlyForOwnProcess() {
         assertEquals(3_000_000_000L, SystemdNotify.watchdogNs("3000000", "17", 17));
         assertEquals(3_000_000_000L, SystemdNotify.watchdogNs("3000000", null, 17));
         assertEquals(0, SystemdNotify.watchdogNs("3000000", "16", 17));

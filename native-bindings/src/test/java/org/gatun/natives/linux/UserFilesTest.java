@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class UserFilesTest {
-    private static final int SOMEBODY = 65_534;
-    private static final int ANYWHERE_BELOW =
+    private static final int UNPRIVILEGED_ID = 65_534;
+    private static final int BENEATH_ONLY =
         UserFiles.RESOLVE_BENEATH | UserFiles.RESOLVE_NO_SYMLINKS | UserFiles.RESOLVE_NO_XDEV
         | UserFiles.RESOLVE_NO_MAGICLINKS;
 
@@ -34,12 +34,12 @@ class UserFilesTest {
     }
 
     private int openBelow(final String path) {
-        final int fd = UserFiles.openat2(directory, path, Files.O_RDWR | Files.O_CLOEXEC, ANYWHERE_BELOW);
+        final int fd = UserFiles.openat2(directory, path, Files.O_RDWR | Files.O_CLOEXEC, BENEATH_ONLY);
         return fd < 0 ? fd : Files.close(fd);
     }
 
     @Test
-    void shouldOpenOnlyWhatLiesBelow() throws IOException {
+    void shouldOpenOnlyPathsBeneathDirectory() throws IOException {
         java.nio.file.Files.createFile(dir.resolve("file"));
         java.nio.file.Files.createSymbolicLink(dir.resolve("link"), Path.of("file"));
         assertEquals(0, openBelow("file"));
@@ -52,11 +52,11 @@ class UserFilesTest {
     }
 
     @Test
-    void shouldHaveAnotherUsersRightsForAWhile() throws IOException {
+    void shouldSwitchFileSystemIdsTemporarily() throws IOException {
         assumeTrue(Processes.getuid() == 0, "needs root");
         java.nio.file.Files.writeString(dir.resolve("file"), "root's");
-        assertTrue(UserFiles.setfsgid(SOMEBODY));
-        assertTrue(UserFiles.setfsuid(SOMEBODY));
+        assertTrue(UserFiles.setfsgid(UNPRIVILEGED_ID));
+        assertTrue(UserFiles.setfsuid(UNPRIVILEGED_ID));
         try {
             assertTrue(openBelow("file") < 0);
             assertTrue(UserFiles.unlinkat(directory, "file") < 0);

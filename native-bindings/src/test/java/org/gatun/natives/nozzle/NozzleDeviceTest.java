@@ -27,7 +27,7 @@ class NozzleDeviceTest {
      * nozzle_set_down and nozzle_close.
      */
     @Test
-    void shouldMakeAndRemoveADevice() throws Exception {
+    void shouldCreateConfigureAndRemoveDevice() throws Exception {
         try (NozzleDevice device = open(NAME)) {
             assertEquals(NAME, device.name());
             assertTrue(device.fd() > 0);
@@ -54,17 +54,17 @@ class NozzleDeviceTest {
         script("up.d", "echo hello $0");
         script("down.d", "exit 3");
         try (NozzleDevice device = open(NAME)) {
-            final NozzleDevice.Script up = device.runScript(NozzleDevice.UP);
+            final NozzleDevice.ScriptResult up = device.runScript(NozzleDevice.UP);
             assertEquals(0, up.result());
             assertTrue(up.output().orElse("").startsWith("hello "), () -> "output=" + up.output());
             assertEquals(NozzleDevice.SCRIPT_FAILED, device.runScript(NozzleDevice.DOWN).result());
-            assertEquals(new NozzleDevice.Script(-Errno.ENOENT, Optional.empty()),
+            assertEquals(new NozzleDevice.ScriptResult(-Errno.ENOENT, Optional.empty()),
                 device.runScript(NozzleDevice.PRE_UP));
         }
     }
 
     @Test
-    void shouldRefuseEverythingOnceClosed() {
+    void shouldReturnEinvalAfterClose() {
         final NozzleDevice device = open("");
         device.close();
         device.close();

@@ -11,7 +11,7 @@ import java.util.function.LongFunction;
  * All other classes come from the parent.
  */
 final class MutatedEngine extends ClassLoader {
-    private static final List<String> OWN = List.of("org.gatun.engine.", "org.gatun.test.sim.", "org.gatun.test.evs.");
+    private static final List<String> RELOADED_PACKAGES = List.of("org.gatun.engine.", "org.gatun.test.sim.", "org.gatun.test.evs.");
 
     private final Map<String, byte[]> replaced;
 
@@ -34,7 +34,7 @@ final class MutatedEngine extends ClassLoader {
 
     @Override
     protected Class<?> loadClass(final String name, final boolean resolve) throws ClassNotFoundException {
-        if (OWN.stream().noneMatch(name::startsWith)) {
+        if (RELOADED_PACKAGES.stream().noneMatch(name::startsWith)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

@@ -16,7 +16,7 @@ import java.util.concurrent.Future;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.gatun.test.sim.SafetySeedRun;
-import org.gatun.test.sim.SilentEngines;
+import org.gatun.test.sim.DisableLoggingExtension;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * seeds. Uses all CPUs.
  */
 @Tag("slow")
-@ExtendWith(SilentEngines.class)
+@ExtendWith(DisableLoggingExtension.class)
 @Isolated("takes all processors")
 class MutationTest {
     private static final int SEEDS = Integer.getInteger("gatun.mutation.seeds", 1500);
@@ -55,10 +55,10 @@ class MutationTest {
     @BeforeAll
     static void start() {
         pool = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
-        look(NONE, () -> firstFinding(NONE, Map.of(), CONTROL_SEEDS));
-        look(SAFETY + NONE, () -> firstFinding(SAFETY + NONE, Map.of(), SAFETY_SEEDS));
-        mutations().forEach(mutation -> look(mutation.id(),
-            () -> firstFinding(mutation.id(), Compiled.classes(mutation.className(), mutation.source()),
+        submitSearch(NONE, () -> firstFinding(NONE, Map.of(), CONTROL_SEEDS));
+        submitSearch(SAFETY + NONE, () -> firstFinding(SAFETY + NONE, Map.of(), SAFETY_SEEDS));
+        mutations().forEach(mutation -> submitSearch(mutation.id(),
+            () -> firstFinding(mutation.id(), InMemoryCompiler.classes(mutation.className(), mutation.source()),
                 seedsFor(mutation))));
     }
 
@@ -66,7 +66,7 @@ class MutationTest {
         return mutation.id().startsWith(SAFETY) ? SAFETY_SEEDS : SEEDS;
     }
 
-    private static void look(final String what, final Callable<String> search) {
+    private static void submitSearch(final String what, final Callable<String> search) {
         FINDINGS.put(what, pool.submit(search));
     }
 
@@ -80,13 +80,13 @@ class MutationTest {
 
     @ParameterizedTest
     @MethodSource("mutations")
-    void isFound(final Mutation mutation) throws InterruptedException {
+    void shouldDetectMutation(final Mutation mutation) throws InterruptedException {
         assertNotNull(finding(mutation.id()), () ->
             "nothing found in " + seedsFor(mutation) + " seeds: " + mutation.breaks());
     }
 
     @Test
-    void nothingIsFoundWithoutAFault() throws InterruptedException {
+    void shouldFindNothingInUnmodifiedEngine() throws InterruptedException {
         assertNull(finding(NONE));
         assertNull(finding(SAFETY + NONE));
     }

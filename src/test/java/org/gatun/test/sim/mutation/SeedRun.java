@@ -23,7 +23,7 @@ public final class SeedRun implements LongFunction<String> {
         final SimResult result =
             Simulation.run(new SimPlan(seed, Math.min(NODES_MAX, plan.nodes()), plan.steps(), plan.firstSeq(), false,
             false, plan.load(), plan.waitForAll(), plan.autoTieBreaker() && plan.nodes() <= NODES_MAX, plan.failRecv(),
-            plan.split(), 0, plan.watching(), plan.safe()));
+            plan.split(), 0, plan.allCapabilities(), plan.safe()));
         if (result.failure() == null) {
             return null;
         }

@@ -3,9 +3,9 @@ package org.gatun.tools.admin;
 import java.nio.file.Path;
 import java.util.List;
 import org.gatun.client.CsException;
-import org.gatun.engine.config.HostNames;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.runtime.DaemonOptions;
-import org.gatun.tools.check.Adoption;
+import org.gatun.tools.check.MigrationCheck;
 import org.gatun.tools.check.HostState;
 import org.gatun.tools.check.RunningEngine;
 import org.gatun.tools.text.Json;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     {"Checks whether this node can migrate from C corosync to Gatun now. Lists the differences in behaviour and "
         + "the commands to migrate and to roll back. Changes nothing.",
     "The exit status is 0 if the node is ready to migrate, otherwise 1."})
-public final class AdoptTool extends HelpfulTool {
+public final class AdoptTool extends ToolWithHelp {
     @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
@@ -32,30 +32,30 @@ public final class AdoptTool extends HelpfulTool {
 
     @Override
     int run() throws CsException {
-        final Adoption adoption =
-            Adoption.of(file, RunningEngine.ask(endpoint()), HostNames.ofSystem(), HostState.ask());
+        final MigrationCheck check =
+            MigrationCheck.of(file, RunningEngine.query(endpoint()), HostResolver.ofSystem(), HostState.inspect());
         final List<String> commands =
-            adoption.commands(Path.of(System.getenv().getOrDefault("GATUN_HOME", "/opt/gatun")));
+            check.commands(Path.of(System.getenv().getOrDefault("GATUN_HOME", "/opt/gatun")));
         if (isJson) {
-            final Json json = new Json().object().field("ready", adoption.isReady()).name("findings");
-            FindingText.print(json, adoption.findings());
+            final Json json = new Json().object().field("ready", check.isReady()).name("findings");
+            FindingPrinter.print(json, check.findings());
             print(json.name("commands"), commands);
-            print(json.name("back"), adoption.wayBack());
+            print(json.name("back"), check.rollbackCommands());
             output().line(json.endObject().toString());
         } else {
-            final String verdict = adoption.isGatun() ? "This node runs Gatun"
-                : adoption.isReady() ? "This node can migrate to Gatun" : "This node should not migrate to Gatun yet";
-            FindingText.print(output(), verdict, verdict + ':', adoption.findings());
-            if (adoption.isReady()) {
-                if (!adoption.isGatun()) {
+            final String summary = check.isGatun() ? "This node runs Gatun"
+                : check.isReady() ? "This node can migrate to Gatun" : "This node should not migrate to Gatun yet";
+            FindingPrinter.print(output(), summary, summary + ':', check.findings());
+            if (check.isReady()) {
+                if (!check.isGatun()) {
                     print("To migrate, run these commands. Wait until this node has rejoined the ring before you "
                         + "migrate the next:",
                         commands);
                 }
-                print("To roll back, run:", adoption.wayBack());
+                print("To roll back, run:", check.rollbackCommands());
             }
         }
-        return adoption.isReady() ? 0 : 1;
+        return check.isReady() ? 0 : 1;
     }
 
     private void print(final String title, final List<String> commands) {

@@ -16,23 +16,23 @@ import picocli.CommandLine.Option;
         + "exclude a failed node. Changes nothing.",
     "Pauses on other nodes are detected only during the measurement. Run it while they are under load, or run it "
         + "on each node."})
-public final class AdviseTool extends HelpfulTool {
-    private static final int LONGEST_S = 7 * 24 * 3600;
-    private static final int LONGEST_TOKEN_MS = 600_000;
+public final class AdviseTool extends ToolWithHelp {
+    private static final int MAX_SECONDS = 7 * 24 * 3600;
+    private static final int MAX_TOKEN_MS = 600_000;
 
     private long seconds = 10;
-    private long leastMs = TimerAdvice.LEAST_MS;
+    private long minTokenMs = TimerAdvice.MIN_TOKEN_MS;
 
     @Option(names = {"-s", "--seconds"}, paramLabel = "<seconds>", description = "Duration of the measurement. Default: 10.")
     private void seconds(final String text) {
-        seconds = number(text, 1, LONGEST_S, name() + ": --seconds must be between 1 and " + LONGEST_S);
+        seconds = number(text, 1, MAX_SECONDS, name() + ": --seconds must be between 1 and " + MAX_SECONDS);
     }
 
     @Option(names = {"-l", "--least"}, paramLabel = "<ms>",
         description = "Lower bound for the proposed token timeout, as a margin for rare pauses that the "
             + "measurement misses. Default: 1000.")
     private void least(final String text) {
-        leastMs = number(text, 1, LONGEST_TOKEN_MS, name() + ": --least must be between 1 and " + LONGEST_TOKEN_MS);
+        minTokenMs = number(text, 1, MAX_TOKEN_MS, name() + ": --least must be between 1 and " + MAX_TOKEN_MS);
     }
 
     @Option(names = "--json", description = "Print JSON.")
@@ -43,11 +43,11 @@ public final class AdviseTool extends HelpfulTool {
         if (!isJson) {
             output().line("Measuring for " + seconds + " s ...").flush();
         }
-        final RotationProbe.Rotations rotations = RotationProbe.measure(answeringEndpoint(), seconds);
+        final RotationProbe.Rotations rotations = RotationProbe.measure(responsiveEndpoint(), seconds);
         final RunningEngine engine =
-            RunningEngine.ask(endpoint()).orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));
-        final double pauseMs = Math.max(rotations.longestMs(), engine.longestPauseMs());
-        final TimerAdvice advice = TimerAdvice.of(engine.keys(), rotations.usualMs(), pauseMs, leastMs);
+            RunningEngine.query(endpoint()).orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));
+        final double pauseMs = Math.max(rotations.maxMs(), engine.longestPauseMs());
+        final TimerAdvice advice = TimerAdvice.of(engine.keys(), rotations.p99Ms(), pauseMs, minTokenMs);
         if (isJson) {
             output().line(json(rotations, engine, advice));
         } else {
@@ -59,12 +59,12 @@ public final class AdviseTool extends HelpfulTool {
     private void print(final RotationProbe.Rotations rotations, final RunningEngine engine, final TimerAdvice advice) {
         output().line(String.format(Locale.ROOT,
             "Ring:      median latency %.1f ms, p99 %.1f ms, max %.1f ms (%d messages, %d nodes)",
-            rotations.medianMs(), rotations.usualMs(), rotations.longestMs(),
+            rotations.medianMs(), rotations.p99Ms(), rotations.maxMs(),
             rotations.messages(), engine.memberCount()));
         output().line(String.format(Locale.ROOT,
             "This node: longest pause %.1f ms, %d tokens lost since startup",
             engine.longestPauseMs(), engine.lostTokens()));
-        if (rotations.isDisturbed()) {
+        if (rotations.membershipChanged()) {
             output().line("           The membership changed during the measurement. Run it again.");
         }
         output().line("Current:   " + advice.before());
@@ -87,9 +87,9 @@ public final class AdviseTool extends HelpfulTool {
     private static String json(final RotationProbe.Rotations rotations, final RunningEngine engine,
         final TimerAdvice advice) {
         final Json json = new Json().object().name("measured").object().field("messages", rotations.messages())
-            .name("median_ms").plain(rotations.medianMs()).name("p99_ms").plain(rotations.usualMs()).name("longest_ms")
-            .plain(rotations.longestMs())
-            .field("membership_changed", rotations.isDisturbed()).name("longest_pause_here_ms")
+            .name("median_ms").plain(rotations.medianMs()).name("p99_ms").plain(rotations.p99Ms()).name("longest_ms")
+            .plain(rotations.maxMs())
+            .field("membership_changed", rotations.membershipChanged()).name("longest_pause_here_ms")
             .plain(engine.longestPauseMs())
             .field("lost_tokens", engine.lostTokens()).endObject();
         json.name("in_force").object().field("token", advice.before().token()).field("consensus",

@@ -39,7 +39,7 @@ public final class BlackboxTool extends Tool {
     @Option(names = "-h", description = "Show this help.")
     private void help(final boolean isGiven) {
         if (isGiven) {
-            decide(this::usage, 0);
+            exitEarly(this::usage, 0);
         }
     }
 
@@ -77,12 +77,12 @@ public final class BlackboxTool extends Tool {
 
     private void print(final Path file) {
         try {
-            final FlightRecords records = FlightRecords.read(file);
+            final BlackboxReader records = BlackboxReader.read(file);
             if (isJson) {
                 printJson(records);
             } else {
                 output().line("Dumping the contents of " + file);
-                for (FlightRecords.Line line = records.next(); line != null; line = records.next()) {
+                for (BlackboxReader.Line line = records.next(); line != null; line = records.next()) {
                     print(line);
                 }
             }
@@ -91,9 +91,9 @@ public final class BlackboxTool extends Tool {
         }
     }
 
-    private void printJson(final FlightRecords records) throws IOException {
+    private void printJson(final BlackboxReader records) throws IOException {
         final Json json = new Json().array();
-        for (FlightRecords.Line line = records.next(); line != null; line = records.next()) {
+        for (BlackboxReader.Line line = records.next(); line != null; line = records.next()) {
             json.object().field("time", time(line).toString()).field("priority", priority(line))
                 .field("function", line.function())
                 .field("line", line.line()).field("message", line.message()).endObject();
@@ -101,17 +101,17 @@ public final class BlackboxTool extends Tool {
         output().line(json.endArray().toString());
     }
 
-    private void print(final FlightRecords.Line line) {
+    private void print(final BlackboxReader.Line line) {
         output().line(String.format("%-7s ", priority(line)) + TIME.format(time(line).atZone(ZoneId.systemDefault()))
             + ' ' + line.function()
             + '(' + line.line() + "):" + line.tags() + ": " + line.message());
     }
 
-    private static Instant time(final FlightRecords.Line line) {
+    private static Instant time(final BlackboxReader.Line line) {
         return Instant.ofEpochSecond(line.seconds(), line.nanos());
     }
 
-    private static String priority(final FlightRecords.Line line) {
+    private static String priority(final BlackboxReader.Line line) {
         return line.priority() < 0 || line.priority() >= PRIORITIES.size()
             ? "unknown" : PRIORITIES.get(line.priority());
     }

@@ -57,7 +57,7 @@ public final class CfgTool extends Tool {
     @Parameters(hidden = true, description = "Ignored.")
     private List<String> ignored;
 
-    private void act(final boolean isGiven, final Action next) {
+    private void selectAction(final boolean isGiven, final Action next) {
         if (isGiven) {
             action = next;
         }
@@ -65,22 +65,22 @@ public final class CfgTool extends Tool {
 
     @Option(names = {"-s", "--status"}, description = "Show the local links and the nodes connected over each.")
     private void status(final boolean isGiven) {
-        act(isGiven, Action.STATUS);
+        selectAction(isGiven, Action.STATUS);
     }
 
     @Option(names = {"-n", "--nodes"}, description = "Show the nodes that are reachable and the links to them.")
     private void nodes(final boolean isGiven) {
-        act(isGiven, Action.NODES);
+        selectAction(isGiven, Action.NODES);
     }
 
     @Option(names = {"-R", "--reload"}, description = "Reload the configuration on all nodes.")
     private void reload(final boolean isGiven) {
-        act(isGiven, Action.RELOAD);
+        selectAction(isGiven, Action.RELOAD);
     }
 
     @Option(names = {"-L", "--reopen"}, description = "Reopen the engine's log files.")
     private void reopen(final boolean isGiven) {
-        act(isGiven, Action.REOPEN);
+        selectAction(isGiven, Action.REOPEN);
     }
 
     @Option(names = {"-k", "--kill"}, paramLabel = "<nodeid>", description = "Terminate a node's engine immediately.")
@@ -95,12 +95,12 @@ public final class CfgTool extends Tool {
 
     @Option(names = {"-H", "--shutdown"}, description = "Shut down the local engine.")
     private void shutdown(final boolean isGiven) {
-        act(isGiven, Action.SHUTDOWN);
+        selectAction(isGiven, Action.SHUTDOWN);
     }
 
     private void node(final String node, final Action next) {
         if (node != null) {
-            act(true, next);
+            selectAction(true, next);
             nodeId = (int)number(node, 1, 0xffff_ffffL, WRONG_NODE);
         }
     }
@@ -120,13 +120,13 @@ public final class CfgTool extends Tool {
         return 0;
     }
 
-    private Cfg open(final boolean isNamed) {
+    private Cfg open(final boolean symbolicErrors) {
         try {
             return Cfg.open(endpoint(), (kind, error) -> { });
         } catch (final CsException e) {
-            final CsError error = ToolFailure.connection(e);
+            final CsError error = ToolFailure.connectionError(e);
             throw new ToolFailure("Could not initialize corosync configuration API error "
-                + (isNamed ? error.symbol() : error.code()), e);
+                + (symbolicErrors ? error.symbol() : error.code()), e);
         }
     }
 

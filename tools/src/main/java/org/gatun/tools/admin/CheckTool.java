@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.gatun.client.CsException;
-import org.gatun.engine.config.HostNames;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.runtime.DaemonOptions;
 import org.gatun.tools.check.ConfigurationCheck;
 import org.gatun.tools.check.RunningEngine;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     {"Compares the configuration files and authentication keys of several nodes. Shows what reloading the first "
         + "file would change in the local engine, and what that would disrupt. Changes nothing.",
     "The exit status is 0 if there are no errors or warnings, otherwise 1."})
-public final class CheckTool extends HelpfulTool {
+public final class CheckTool extends ToolWithHelp {
     @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
@@ -34,12 +34,12 @@ public final class CheckTool extends HelpfulTool {
 
     @Override
     int run() throws CsException {
-        final Optional<RunningEngine> engine = RunningEngine.ask(endpoint());
-        final ConfigurationCheck check = ConfigurationCheck.of(files, engine, HostNames.ofSystem());
+        final Optional<RunningEngine> engine = RunningEngine.query(endpoint());
+        final ConfigurationCheck check = ConfigurationCheck.of(files, engine, HostResolver.ofSystem());
         if (isJson) {
             final Json json = new Json().object().name("files");
-            FindingText.print(json, check.files());
-            check.reload().ifPresent(findings -> FindingText.print(json.name("reload"), findings));
+            FindingPrinter.print(json, check.files());
+            check.reload().ifPresent(findings -> FindingPrinter.print(json.name("reload"), findings));
             output().line(json.endObject().toString());
         } else {
             print(check);
@@ -49,10 +49,10 @@ public final class CheckTool extends HelpfulTool {
 
     private void print(final ConfigurationCheck check) {
         final String subject = files.size() == 1 ? files.getFirst().toString() : files.size() + " files";
-        FindingText.print(output(), subject + (files.size() == 1 ? " is valid" : " are valid and consistent"),
+        FindingPrinter.print(output(), subject + (files.size() == 1 ? " is valid" : " are valid and consistent"),
             subject + ':', check.files());
         if (check.reload().isPresent()) {
-            FindingText.print(output(), "A reload of " + files.getFirst() + " would change nothing on this node",
+            FindingPrinter.print(output(), "A reload of " + files.getFirst() + " would change nothing on this node",
                 "A reload of " + files.getFirst() + " on this node:", check.reload().get());
         } else {
             output().line("No engine is running on this host; skipping the reload preview");

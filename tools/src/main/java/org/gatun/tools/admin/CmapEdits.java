@@ -28,8 +28,8 @@ final class CmapEdits {
     void set(final String key, final String type, final String value) {
         final CmapValue parsed = CmapText.parse(type, value);
         // Like the C tool, which cannot mmap an empty file, rejects an empty binary value.
-        final boolean isNone = parsed.type() == CmapType.BINARY && parsed.bytes().length == 0;
-        final CsError error = isNone ? CsError.INVALID_PARAM : cmap.set(key, parsed);
+        final boolean isEmptyBinary = parsed.type() == CmapType.BINARY && parsed.bytes().length == 0;
+        final CsError error = isEmptyBinary ? CsError.INVALID_PARAM : cmap.set(key, parsed);
         if (error != CsError.OK) {
             throw new ToolFailure("Failed to set key " + key + ". Error " + error.symbol());
         }

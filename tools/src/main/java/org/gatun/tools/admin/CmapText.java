@@ -37,7 +37,7 @@ final class CmapText {
             }
         } else {
             if (!isQuiet) {
-                output.print(value.type().word()).print(") = ");
+                output.print(value.type().shortName()).print(") = ");
             }
             text(output, value);
         }
@@ -75,10 +75,10 @@ final class CmapText {
      *
      * @throws ToolFailure if the type is unknown or the text is invalid
      */
-    static CmapValue parse(final String typeWord, final String text) {
-        final CmapType type = CmapType.ofWord(typeWord);
+    static CmapValue parse(final String typeName, final String text) {
+        final CmapType type = CmapType.ofShortName(typeName);
         if (type == null) {
-            throw new ToolFailure("Unknown type " + typeWord);
+            throw new ToolFailure("Unknown type " + typeName);
         }
         return switch (type) {
             case STRING -> CmapValue.ofString(text);
@@ -100,7 +100,7 @@ final class CmapText {
     private static double real(final CmapType type, final String text) {
         final Matcher matcher = REAL.matcher(text);
         if (!matcher.matches()) {
-            throw new ToolFailure(text + " is not valid " + type.word() + " type value");
+            throw new ToolFailure(text + " is not valid " + type.shortName() + " type value");
         }
         final String digits = matcher.group(1).toLowerCase(Locale.ROOT);
         final double sign = digits.startsWith("-") ? -1 : 1;
@@ -120,7 +120,7 @@ final class CmapText {
     private static long integer(final CmapType type, final String text) {
         final Matcher matcher = INTEGER.matcher(text);
         if (!matcher.matches()) {
-            throw new ToolFailure(text + " is not valid " + type.word() + " type value");
+            throw new ToolFailure(text + " is not valid " + type.shortName() + " type value");
         }
         final BigInteger number = new BigInteger(matcher.group(1).replace("+", ""));
         final int bits = 8 * type.length();
@@ -134,7 +134,7 @@ final class CmapText {
             return number.min(max).max(min).longValue();
         }
         if (number.compareTo(min) < 0 || number.compareTo(max) > 0) {
-            throw new ToolFailure(text + " is not valid " + type.word() + " integer");
+            throw new ToolFailure(text + " is not valid " + type.shortName() + " integer");
         }
         return number.longValue();
     }

@@ -49,7 +49,7 @@ public final class CmapTool extends Tool {
     @Parameters(paramLabel = "<word>", description = "Keys, prefixes, or the arguments of -s.")
     private List<String> words = List.of();
 
-    private void act(final boolean isGiven, final Action next) {
+    private void selectAction(final boolean isGiven, final Action next) {
         if (isGiven) {
             action = next;
         }
@@ -58,7 +58,7 @@ public final class CmapTool extends Tool {
     @Option(names = "-h", description = "Show this help.")
     private void help(final boolean isGiven) {
         if (isGiven) {
-            decide(this::usage, 0);
+            exitEarly(this::usage, 0);
         }
     }
 
@@ -66,32 +66,32 @@ public final class CmapTool extends Tool {
         description = "Set a key. Arguments: key, type (i8, u8, ... u64, flt, dbl, str, bin) and value. For bin, "
             + "the value is a file name.")
     private void set(final boolean isGiven) {
-        act(isGiven, Action.SET);
+        selectAction(isGiven, Action.SET);
     }
 
     @Option(names = "-d", description = "Delete keys.")
     private void delete(final boolean isGiven) {
-        act(isGiven, Action.DELETE);
+        selectAction(isGiven, Action.DELETE);
     }
 
     @Option(names = "-D", description = "Delete all keys with the given prefixes.")
     private void deletePrefix(final boolean isGiven) {
-        act(isGiven, Action.DELETE_PREFIX);
+        selectAction(isGiven, Action.DELETE_PREFIX);
     }
 
     @Option(names = "-g", description = "Show keys.")
     private void get(final boolean isGiven) {
-        act(isGiven, Action.GET);
+        selectAction(isGiven, Action.GET);
     }
 
     @Option(names = "-t", description = "Track changes to keys.")
     private void track(final boolean isGiven) {
-        act(isGiven, Action.TRACK);
+        selectAction(isGiven, Action.TRACK);
     }
 
     @Option(names = "-T", description = "Track changes to all keys with the given prefixes.")
     private void trackPrefix(final boolean isGiven) {
-        act(isGiven, Action.TRACK_PREFIX);
+        selectAction(isGiven, Action.TRACK_PREFIX);
     }
 
     @Option(names = "-p", paramLabel = "<file>",
@@ -112,7 +112,7 @@ public final class CmapTool extends Tool {
             counters = what;
             map = CmapMap.STATS;
             if (!COUNTERS.contains(what)) {
-                decide("argument to -C should be 'knet', 'totem', 'ipc', 'schedmiss' or 'all'");
+                exitEarly("argument to -C should be 'knet', 'totem', 'ipc', 'schedmiss' or 'all'");
             }
         }
     }
@@ -125,7 +125,7 @@ public final class CmapTool extends Tool {
         switch (name) {
             case "icmap", "default" -> map = CmapMap.ICMAP;
             case "stats" -> map = CmapMap.STATS;
-            default -> decide("invalid map name, must be 'default', 'icmap' or 'stats'");
+            default -> exitEarly("invalid map name, must be 'default', 'icmap' or 'stats'");
         }
     }
 
@@ -143,7 +143,7 @@ public final class CmapTool extends Tool {
         try {
             return retry(() -> Cmap.open(endpoint(), map));
         } catch (final CsException e) {
-            throw new ToolFailure("Failed to initialize the cmap API. Error " + ToolFailure.connection(e).symbol(), e);
+            throw new ToolFailure("Failed to initialize the cmap API. Error " + ToolFailure.connectionError(e).symbol(), e);
         }
     }
 
@@ -194,7 +194,7 @@ public final class CmapTool extends Tool {
             }
             show(key, value, json);
         }
-        end(json);
+        printJson(json);
     }
 
     private int list(final Cmap cmap) throws CsException {
@@ -210,7 +210,7 @@ public final class CmapTool extends Tool {
                 }
             }
         }
-        end(json);
+        printJson(json);
         return isEmpty ? 1 : 0;
     }
 
@@ -219,7 +219,7 @@ public final class CmapTool extends Tool {
             CmapText.print(output(), key, value, isQuiet, isBinary);
             return;
         }
-        json.object().field("key", key).field("type", value.type().word()).name("value");
+        json.object().field("key", key).field("type", value.type().shortName()).name("value");
         switch (value.type()) {
             case STRING, BINARY -> json.value(value.toString());
             // JSON cannot represent NaN or infinity as a number.
@@ -235,7 +235,7 @@ public final class CmapTool extends Tool {
         json.endObject();
     }
 
-    private void end(final Json json) {
+    private void printJson(final Json json) {
         if (isJson) {
             output().line(json.endArray().toString());
         }

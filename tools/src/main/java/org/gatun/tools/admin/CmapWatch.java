@@ -44,13 +44,13 @@ final class CmapWatch {
         final Thread dispatcher = new Thread(this::dispatch, "dispatcher");
         dispatcher.setDaemon(true);
         dispatcher.start();
-        awaitEnd();
+        awaitQuit();
         // The dispatcher thread is still using the connection, so exit without closing it.
         output.flush();
         Runtime.getRuntime().halt(0);
     }
 
-    private static void awaitEnd() {
+    private static void awaitQuit() {
         final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         try {
             String line = in.readLine();

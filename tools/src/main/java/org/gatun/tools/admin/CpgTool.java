@@ -31,7 +31,7 @@ public final class CpgTool extends Tool {
     @Option(names = "-h", description = "Show this help.")
     private void help(final boolean isGiven) {
         if (isGiven) {
-            decide(this::usage, 0);
+            exitEarly(this::usage, 0);
         }
     }
 
@@ -62,7 +62,7 @@ public final class CpgTool extends Tool {
         try {
             return Cpg.open(endpoint(), (nodeId, pid, message, offset, length) -> { }, false);
         } catch (final CsException e) {
-            throw new ToolFailure("Could not initialize corosync cpg API error " + ToolFailure.connection(e).code(), e);
+            throw new ToolFailure("Could not initialize corosync cpg API error " + ToolFailure.connectionError(e).code(), e);
         }
     }
 

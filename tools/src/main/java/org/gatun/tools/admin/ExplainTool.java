@@ -10,9 +10,9 @@ import picocli.CommandLine.Parameters;
     description =
     {"Explains a Gatun or corosync log message and what to do about it. Without an argument, prints all messages "
         + "as Markdown."})
-public final class ExplainTool extends HelpfulTool {
+public final class ExplainTool extends ToolWithHelp {
     /** Matches the prefix of a log line, up to and including the subsystem name. */
-    private static final String HEAD = "^.*?\\[[A-Z]+ *] ";
+    private static final String LINE_PREFIX = "^.*?\\[[A-Z]+ *] ";
 
     @Parameters(paramLabel = "<line>", arity = "0..*",
         description = "A log line, with or without its prefix, or a message id.")
@@ -28,7 +28,7 @@ public final class ExplainTool extends HelpfulTool {
                 text.append("\n## ").append(part).append('\n');
             }
             text.append("\n### ").append(message.id()).append("\n\n");
-            message.forms().forEach(form -> text.append("    ").append(form.text().replace("#", "")).append('\n'));
+            message.templates().forEach(form -> text.append("    ").append(form.text().replace("#", "")).append('\n'));
             text.append('\n').append(message.help()).append('\n');
         }
         return text.substring(1);
@@ -51,7 +51,7 @@ public final class ExplainTool extends HelpfulTool {
 
     /** Returns the message that matches a log line or a message id, or {@code null} if there is none. */
     static LogMessage find(final String line) {
-        final LogMessage.Found found = LogMessage.find(line.replaceFirst(HEAD, "").strip());
+        final LogMessage.Match found = LogMessage.find(line.replaceFirst(LINE_PREFIX, "").strip());
         return found != null ? found.message()
             : LogMessage.all().stream().filter(message -> message.id().equals(line)).findFirst().orElse(null);
     }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * Parsing stops at the first error.
  */
 final class Getopt {
-    private static final String ADDED = "--json";
+    private static final String GATUN_ONLY_OPTION = "--json";
 
     private final CommandSpec spec;
     private final List<String> options = new ArrayList<>();
@@ -26,7 +26,7 @@ final class Getopt {
         final Getopt getopt = new Getopt(spec);
         int i = 0;
         while (i < args.length && getopt.error == null && !"--".equals(args[i])) {
-            i += getopt.take(args[i], i + 1 < args.length ? args[i + 1] : null);
+            i += getopt.consume(args[i], i + 1 < args.length ? args[i + 1] : null);
         }
         for (i++; i < args.length; i++) {
             getopt.operands.add(args[i]);
@@ -52,18 +52,18 @@ final class Getopt {
      *
      * @return the number of arguments consumed
      */
-    private int take(final String argument, final String next) {
+    private int consume(final String argument, final String next) {
         if (argument.startsWith("--")) {
-            return takeLong(argument, next);
+            return consumeLong(argument, next);
         }
         if (argument.length() > 1 && argument.startsWith("-")) {
-            return takeShort(argument, next);
+            return consumeShort(argument, next);
         }
         operands.add(argument);
         return 1;
     }
 
-    private int takeShort(final String argument, final String next) {
+    private int consumeShort(final String argument, final String next) {
         for (int i = 1; i < argument.length(); i++) {
             final OptionSpec option = spec.findOption("-" + argument.charAt(i));
             if (option == null || argument.charAt(i) == '-') {
@@ -85,7 +85,7 @@ final class Getopt {
         return 1;
     }
 
-    private int takeLong(final String argument, final String next) {
+    private int consumeLong(final String argument, final String next) {
         final int equals = argument.indexOf('=');
         final String name = equals < 0 ? argument : argument.substring(0, equals);
         final OptionSpec option = find(name);
@@ -113,7 +113,7 @@ final class Getopt {
         boolean hasLongNames = false;
         for (final OptionSpec option : spec.options()) {
             final String full = option.longestName();
-            hasLongNames |= full.startsWith("--") && !ADDED.equals(full);
+            hasLongNames |= full.startsWith("--") && !GATUN_ONLY_OPTION.equals(full);
             if (full.equals(name)) {
                 return option;
             }

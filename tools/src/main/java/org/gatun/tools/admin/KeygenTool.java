@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 /** The {@code corosync-keygen} command, which generates the cluster's shared key. */
 @Command(name = "keygen", aliases = "corosync-keygen", description = "Generates an authentication key.")
-public final class KeygenTool extends HelpfulTool {
+public final class KeygenTool extends ToolWithHelp {
     private static final int SIZE_MIN = 128;
     private static final int SIZE_MAX = 4096;
     private static final int SIZE_DEFAULT = 256;
@@ -49,8 +49,8 @@ public final class KeygenTool extends HelpfulTool {
     private List<String> ignored;
 
     @Override
-    void refuse(final String message) {
-        super.refuse(message);
+    void reportUsageError(final String message) {
+        super.reportUsageError(message);
         output().line("Error parsing command line options.");
     }
 

@@ -39,7 +39,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
             return new LinkStatus(local, transport, linkTransports, nodes);
         } catch (final CsException e) {
             throw new ToolFailure("Could not initialize corosync configuration API error "
-                + ToolFailure.connection(e).code(), e);
+                + ToolFailure.connectionError(e).code(), e);
         }
     }
 
@@ -66,7 +66,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
      * Returns the node whose entries are used to describe the local links: the last remote node, or the local node if
      * it is the only one.
      */
-    private CfgNodeStatus representative() {
+    private CfgNodeStatus referenceNode() {
         CfgNodeStatus found = nodes.getFirst();
         for (final CfgNodeStatus node : nodes) {
             if (!isLocal(node)) {
@@ -82,7 +82,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
             return;
         }
         output.line("Local node ID " + Output.unsigned(localNodeId) + ", transport " + transport);
-        final List<CfgNodeStatus.Link> links = nodes.isEmpty() ? List.of() : representative().links();
+        final List<CfgNodeStatus.Link> links = nodes.isEmpty() ? List.of() : referenceNode().links();
         for (int i = 0; i < links.size(); i++) {
             if (links.get(i).isEnabled()) {
                 output.line("LINK ID " + i + " " + linkTransports.get(i));

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
     {"Exports the metrics of the local Gatun or corosync engine for Prometheus at http://ADDRESS:PORT/metrics, "
         + "and serves a status page at http://ADDRESS:PORT/. Runs until it is stopped, and reconnects when the "
         + "engine restarts."})
-public final class MetricsTool extends HelpfulTool {
+public final class MetricsTool extends ToolWithHelp {
     /** The default port. It is unregistered, and its last digits are those of corosync's port 5405. */
     private static final int PORT = 19405;
     private static final int PORT_MAX = 65_535;
@@ -42,7 +42,7 @@ public final class MetricsTool extends HelpfulTool {
             address = new InetSocketAddress(InetAddress.ofLiteral(text.substring(0, Math.max(0, colon))
                 .replaceAll("[\\[\\]]", "")), (int)port);
         } catch (final IllegalArgumentException e) {
-            decide(name() + ": --listen expects ADDRESS:PORT: " + text);
+            exitEarly(name() + ": --listen expects ADDRESS:PORT: " + text);
         }
     }
 
@@ -57,15 +57,15 @@ public final class MetricsTool extends HelpfulTool {
             output().print(MetricsList.markdown());
             return 0;
         }
-        final CountDownLatch end = new CountDownLatch(1);
+        final CountDownLatch stopRequested = new CountDownLatch(1);
         for (final String signal : new String[] {"TERM", "INT"}) {
-            Signals.handle(signal, number -> end.countDown());
+            Signals.handle(signal, number -> stopRequested.countDown());
         }
         try (MetricsServer server = new MetricsServer(address, new EngineReader(endpoint(), TIMEOUT, false),
             this::log)) {
             log("serving http:/" + server.address() + "/");
             SystemdNotify.fromEnvironment().ready();
-            end.await();
+            stopRequested.await();
             return 0;
         } catch (final IOException e) {
             throw new ToolFailure(name() + ": cannot listen on " + address + ": " + ToolFailure.reason(e));

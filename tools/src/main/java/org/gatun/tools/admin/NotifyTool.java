@@ -19,9 +19,9 @@ import org.gatun.natives.linux.SystemdNotify;
 import org.gatun.natives.linux.Syslog;
 import org.gatun.tools.notify.ClusterEvent;
 import org.gatun.tools.notify.DbusSignals;
-import org.gatun.tools.notify.EngineWatch;
+import org.gatun.tools.notify.ClusterEventMonitor;
 import org.gatun.tools.notify.NodeNames;
-import org.gatun.tools.notify.Programs;
+import org.gatun.tools.notify.ExternalPrograms;
 import org.gatun.tools.notify.SnmpTraps;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -69,7 +69,7 @@ public final class NotifyTool extends Tool {
     private void help(final boolean isGiven) {
         if (isGiven) {
             // The C tool also exits with status 1.
-            decide(this::usage, 1);
+            exitEarly(this::usage, 1);
         }
     }
 
@@ -77,8 +77,8 @@ public final class NotifyTool extends Tool {
     private List<String> ignored;
 
     @Override
-    void refuse(final String message) {
-        super.refuse(message);
+    void reportUsageError(final String message) {
+        super.reportUsageError(message);
         usage();
     }
 
@@ -87,7 +87,7 @@ public final class NotifyTool extends Tool {
         Syslog.openlog("notifyd", Syslog.LOG_PID, Syslog.LOG_DAEMON);
         try {
             check();
-            return isForeground ? follow() : startInBackground();
+            return isForeground ? runInForeground() : startInBackground();
         } catch (final ToolFailure e) {
             error(e.getMessage());
             return e.status();
@@ -116,7 +116,7 @@ public final class NotifyTool extends Tool {
     }
 
     private static void require(final String program, final String option, final String debianPackage) {
-        if (!Programs.isInstalled(program)) {
+        if (!ExternalPrograms.isInstalled(program)) {
             throw new ToolFailure(option + " needs the program " + program
                 + ", which is not installed (Debian: package "
                 + debianPackage + "), exiting");
@@ -151,7 +151,7 @@ public final class NotifyTool extends Tool {
         return 0;
     }
 
-    private int follow() {
+    private int runInForeground() {
         for (final String signal : List.of("TERM", "INT")) {
             Signals.handle(signal, number -> Runtime.getRuntime().halt(0));
         }
@@ -159,8 +159,8 @@ public final class NotifyTool extends Tool {
             () -> Cmap.open(endpoint(), CmapMap.ICMAP));
             Cmap statistics = connect("Failed to initialize the cmap stats API. Error ",
                 () -> Cmap.open(endpoint(), CmapMap.STATS))) {
-            final EngineWatch watch =
-                new EngineWatch(settings, statistics, hostName(), localNodeId(), !isNumeric, this::tell);
+            final ClusterEventMonitor watch =
+                new ClusterEventMonitor(settings, statistics, hostName(), localNodeId(), !isNumeric, this::report);
             try {
                 watch.track();
             } catch (final CsException e) {
@@ -179,7 +179,7 @@ public final class NotifyTool extends Tool {
         try {
             return retry(attempt);
         } catch (final CsException e) {
-            throw new ToolFailure(failure + ToolFailure.connection(e).code(), e);
+            throw new ToolFailure(failure + ToolFailure.connectionError(e).code(), e);
         }
     }
 
@@ -199,12 +199,12 @@ public final class NotifyTool extends Tool {
         }
     }
 
-    private void tell(final ClusterEvent event) {
+    private void report(final ClusterEvent event) {
         if (isLogged) {
             log(Syslog.LOG_NOTICE, "[notice] " + event.text());
         }
         for (final Function<ClusterEvent, Optional<List<String>>> program : programs) {
-            program.apply(event).flatMap(Programs::run).ifPresent(this::error);
+            program.apply(event).flatMap(ExternalPrograms::run).ifPresent(this::error);
         }
     }
 

@@ -33,7 +33,7 @@ final class QuorumSource implements AutoCloseable, QuorumListener {
     private boolean isQuorate;
     private RingId ringId = RingId.NONE;
     private int[] members = new int[0];
-    private boolean isTold;
+    private boolean isNotified;
 
     private QuorumSource(final Cmap cmap, final IpcEndpoint endpoint) throws CsException {
         this.cmap = cmap;
@@ -103,16 +103,16 @@ final class QuorumSource implements AutoCloseable, QuorumListener {
 
     /** Requests the current quorum state, unless a notification has already provided it. */
     void refresh() {
-        if (!isTold) {
+        if (!isNotified) {
             track(Tracking.CURRENT);
-            awaitNotice();
+            awaitNotification();
         }
     }
 
     /** Subscribes to quorum changes and waits for the current state. */
     void trackChanges() {
         track(Tracking.CHANGES);
-        awaitNotice();
+        awaitNotification();
     }
 
     private void track(final Tracking tracking) {
@@ -122,8 +122,8 @@ final class QuorumSource implements AutoCloseable, QuorumListener {
         }
     }
 
-    private void awaitNotice() {
-        while (!isTold) {
+    private void awaitNotification() {
+        while (!isNotified) {
             final int rc = quorum.dispatch(1, WAIT_MS);
             if (rc <= 0) {
                 final CsError error = rc == 0 ? CsError.TIMEOUT : CsError.of(-rc);
@@ -134,12 +134,12 @@ final class QuorumSource implements AutoCloseable, QuorumListener {
 
     /** Blocks until the next quorum change or an error. */
     CsError awaitChange() {
-        isTold = false;
+        isNotified = false;
         int rc = 0;
-        while (rc >= 0 && !isTold) {
+        while (rc >= 0 && !isNotified) {
             rc = quorum.dispatch(Integer.MAX_VALUE, -1);
         }
-        return isTold ? CsError.OK : CsError.of(-rc);
+        return isNotified ? CsError.OK : CsError.of(-rc);
     }
 
     @Override
@@ -147,7 +147,7 @@ final class QuorumSource implements AutoCloseable, QuorumListener {
         isQuorate = quorate;
         ringId = ring;
         members = nodes;
-        isTold = true;
+        isNotified = true;
     }
 
     boolean isQuorate() {

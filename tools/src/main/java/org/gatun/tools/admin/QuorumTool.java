@@ -51,7 +51,7 @@ public final class QuorumTool extends Tool {
     @Parameters(hidden = true, description = "Ignored.")
     private List<String> ignored;
 
-    private void act(final boolean isGiven, final Action next) {
+    private void selectAction(final boolean isGiven, final Action next) {
         if (isGiven) {
             action = next;
         }
@@ -59,42 +59,42 @@ public final class QuorumTool extends Tool {
 
     @Option(names = "-s", description = "Show the status (default); exit status 2 = not quorate.")
     private void status(final boolean isGiven) {
-        act(isGiven, Action.STATUS);
+        selectAction(isGiven, Action.STATUS);
     }
 
     @Option(names = "-m", description = "Show the status after each change.")
     private void monitor(final boolean isGiven) {
-        act(isGiven, Action.MONITOR);
+        selectAction(isGiven, Action.MONITOR);
     }
 
     @Option(names = "-l", description = "List the members.")
     private void list(final boolean isGiven) {
-        act(isGiven, Action.LIST);
+        selectAction(isGiven, Action.LIST);
     }
 
     @Option(names = "-f", description = "Unregister the quorum device (needs votequorum).")
     private void unregister(final boolean isGiven) {
-        act(isGiven, Action.UNREGISTER);
+        selectAction(isGiven, Action.UNREGISTER);
     }
 
     @Option(names = "-V", description = "Show the version.")
     private void version(final boolean isGiven) {
         if (isGiven) {
-            decide(() -> output().line(name() + " version: 3.1.7"), 0);
+            exitEarly(() -> output().line(name() + " version: 3.1.7"), 0);
         }
     }
 
     @Option(names = "-h", description = "Show this help.")
     private void help(final boolean isGiven) {
         if (isGiven) {
-            decide(this::usage, 0);
+            exitEarly(this::usage, 0);
         }
     }
 
     @Option(names = "-v", paramLabel = "<votes>", description = "Set the votes of a node (needs votequorum).")
     private void votes(final String number) {
         if (number != null) {
-            act(true, Action.VOTES);
+            selectAction(true, Action.VOTES);
             votes = (int)number(number, 0, Integer.MAX_VALUE, WRONG_VOTES);
         }
     }
@@ -103,7 +103,7 @@ public final class QuorumTool extends Tool {
         description = "Set the expected votes (needs votequorum).")
     private void expected(final String number) {
         if (number != null) {
-            act(true, Action.EXPECTED);
+            selectAction(true, Action.EXPECTED);
             votes = (int)number(number, 1, Integer.MAX_VALUE, WRONG_EXPECTED);
         }
     }
@@ -122,14 +122,14 @@ public final class QuorumTool extends Tool {
                 case "a" -> order = QuorumView.Order.ADDRESS;
                 case "n" -> order = QuorumView.Order.NAME;
                 case "i" -> order = QuorumView.Order.NODE_ID;
-                default -> decide(WRONG_ORDER);
+                default -> exitEarly(WRONG_ORDER);
             }
         }
     }
 
     @Override
-    void refuse(final String message) {
-        super.refuse(message);
+    void reportUsageError(final String message) {
+        super.reportUsageError(message);
         usage();
     }
 

@@ -26,9 +26,9 @@ public abstract class Tool implements Callable<Integer> {
     private CommandSpec spec;
 
     private final Output output = Output.standard();
-    private String mistake;
-    private Runnable decision;
-    private int decidedStatus;
+    private String parseError;
+    private Runnable earlyExitAction;
+    private int earlyExitStatus;
 
     final Output output() {
         return output;
@@ -56,19 +56,19 @@ public abstract class Tool implements Callable<Integer> {
     @Override
     public final Integer call() {
         try {
-            if (mistake != null) {
-                decide(() -> refuse(name() + ": " + mistake), 1);
+            if (parseError != null) {
+                exitEarly(() -> reportUsageError(name() + ": " + parseError), 1);
             }
-            if (decision != null) {
-                decision.run();
-                return decidedStatus;
+            if (earlyExitAction != null) {
+                earlyExitAction.run();
+                return earlyExitStatus;
             }
             return run();
         } catch (final ToolFailure e) {
             output.error(e.getMessage());
             return e.status();
         } catch (final CsException e) {
-            output.error(name() + ": " + explain(e));
+            output.error(name() + ": " + errorMessage(e));
             return 1;
         } finally {
             output.flush();
@@ -76,7 +76,7 @@ public abstract class Tool implements Callable<Integer> {
     }
 
     /** Returns the error message for a failed call to the engine. */
-    String explain(final CsException e) {
+    String errorMessage(final CsException e) {
         return e.getMessage();
     }
 
@@ -121,12 +121,12 @@ public abstract class Tool implements Callable<Integer> {
         } catch (final NumberFormatException e) {
             // Handled like a number that is out of range.
         }
-        decide(message);
+        exitEarly(message);
         return min;
     }
 
     /** Reports an invalid command line. */
-    void refuse(final String message) {
+    void reportUsageError(final String message) {
         output.error(message);
     }
 
@@ -134,16 +134,16 @@ public abstract class Tool implements Callable<Integer> {
      * Schedules an action and an exit status that replace the normal run, regardless of the other arguments. Only the
      * first call has an effect.
      */
-    final void decide(final Runnable next, final int status) {
-        if (decision == null) {
-            decision = next;
-            decidedStatus = status;
+    final void exitEarly(final Runnable next, final int status) {
+        if (earlyExitAction == null) {
+            earlyExitAction = next;
+            earlyExitStatus = status;
         }
     }
 
-    /** Schedules an exit with an error message and status 1. See {@link #decide(Runnable, int)}. */
-    final void decide(final String message) {
-        decide(() -> output.error(message), 1);
+    /** Schedules an exit with an error message and status 1. See {@link #exitEarly(Runnable, int)}. */
+    final void exitEarly(final String message) {
+        exitEarly(() -> output.error(message), 1);
     }
 
     /**
@@ -154,7 +154,7 @@ public abstract class Tool implements Callable<Integer> {
     public final int execute(final String name, final String... args) {
         final CommandLine line = commandLine(name);
         final Getopt getopt = Getopt.parse(line.getCommandSpec(), args);
-        mistake = getopt.error();
+        parseError = getopt.error();
         return line.execute(getopt.arguments());
     }
 

@@ -11,8 +11,8 @@ import org.gatun.ipc.message.CsError;
 /** Terminates a tool with a message on standard error and an exit status. */
 final class ToolFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    /** The advice that is printed when {@link #isWithoutEngine} is true. */
-    static final String WITHOUT_ENGINE = "cannot connect to the engine on this host. Check its log: journalctl "
+    /** The advice that is printed when {@link #isEngineDown} is true. */
+    static final String NO_ENGINE_ADVICE = "cannot connect to the engine on this host. Check its log: journalctl "
         + "-u corosync";
 
     private final int status;
@@ -32,11 +32,11 @@ final class ToolFailure extends RuntimeException {
      * engine is running.
      */
     ToolFailure(final String message, final CsException e) {
-        this(isWithoutEngine(e) ? message + '\n' + WITHOUT_ENGINE : message);
+        this(isEngineDown(e) ? message + '\n' + NO_ENGINE_ADVICE : message);
     }
 
-    static boolean isWithoutEngine(final CsException e) {
-        return connection(e) == CsError.LIBRARY;
+    static boolean isEngineDown(final CsException e) {
+        return connectionError(e) == CsError.LIBRARY;
     }
 
     int status() {
@@ -60,7 +60,7 @@ final class ToolFailure extends RuntimeException {
     /**
      * Returns the error of a failed connection as the C libraries report it, which is LIBRARY if no engine is running.
      */
-    static CsError connection(final CsException e) {
+    static CsError connectionError(final CsException e) {
         return e.error() == CsError.NOT_EXIST ? CsError.LIBRARY : e.error();
     }
 }

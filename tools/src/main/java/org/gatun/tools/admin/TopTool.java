@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
     description =
     "Shows a live view of the local engine and its ring: members, link latency and loss, token rotation, "
         + "traffic, pauses and process groups. Press q to quit.")
-public final class TopTool extends HelpfulTool {
-    private static final int LONGEST_S = 3600;
+public final class TopTool extends ToolWithHelp {
+    private static final int MAX_SECONDS = 3600;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private long seconds = 2;
@@ -24,7 +24,7 @@ public final class TopTool extends HelpfulTool {
     @Option(names = {"-s", "--seconds"}, paramLabel = "<seconds>",
         description = "Refresh interval. Default: 2.")
     private void seconds(final String text) {
-        seconds = number(text, 1, LONGEST_S, name() + ": --seconds must be between 1 and " + LONGEST_S);
+        seconds = number(text, 1, MAX_SECONDS, name() + ": --seconds must be between 1 and " + MAX_SECONDS);
     }
 
     @Option(names = "--once", description = "Print one snapshot as plain text and exit.")
@@ -38,12 +38,12 @@ public final class TopTool extends HelpfulTool {
                 top.once().forEach(line -> output().line(line.stripTrailing()));
                 return 0;
             }
-            if (!Screen.isThere()) {
+            if (!Screen.isTerminal()) {
                 throw new ToolFailure(name() + ": not a terminal; use --once to print a snapshot");
             }
             // Installed before the terminal mode is changed, so that the mode is always restored.
             for (final String signal : new String[] {"TERM", "INT", "HUP"}) {
-                Signals.handle(signal, number -> top.end());
+                Signals.handle(signal, number -> top.stop());
             }
             try (Screen screen = new Screen(output().out())) {
                 top.run(screen);

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         + "latency after each change.",
     "Changes last until the next reboot. They may increase power consumption and CPU usage. Use --undo to "
         + "restore the previous values."})
-public final class TuneTool extends HelpfulTool {
+public final class TuneTool extends ToolWithHelp {
     private static final int MEASURED_S = 2;
 
     @Option(names = "--apply", description = "Apply the settings that are not yet set.")
@@ -49,10 +49,10 @@ public final class TuneTool extends HelpfulTool {
     }
 
     private void show(final Tunable tunable) {
-        output().line(String.format("%-8s %-10s  %s", tunable.byHand() != null ? "manual" : tunable.isSet() ? "set"
+        output().line(String.format("%-8s %-10s  %s", tunable.manualSteps() != null ? "manual" : tunable.isSet() ? "set"
             : "not set", tunable.name(), tunable.benefit()));
-        if (tunable.byHand() != null) {
-            output().line(" ".repeat(21) + "To enable this, " + tunable.byHand() + '.');
+        if (tunable.manualSteps() != null) {
+            output().line(" ".repeat(21) + "To enable this, " + tunable.manualSteps() + '.');
         }
     }
 
@@ -78,9 +78,9 @@ public final class TuneTool extends HelpfulTool {
     }
 
     private void undo(final KernelFiles files) throws IOException {
-        final KernelFiles.Undone undone = files.undo();
+        final KernelFiles.UndoResult undone = files.undo();
         output().line("Settings restored: " + undone.restored().size());
-        undone.setSince().forEach(file -> output().line("Not restored, modified since --apply: " + file));
+        undone.modifiedSince().forEach(file -> output().line("Not restored, modified since --apply: " + file));
         if (!undone.refused().isEmpty()) {
             throw new ToolFailure(name() + ": the kernel rejected the previous value of "
                 + String.join(", ", undone.refused()));
@@ -89,11 +89,11 @@ public final class TuneTool extends HelpfulTool {
 
     private String latency() throws CsException {
         try {
-            final RotationProbe.Rotations ring = RotationProbe.measure(answeringEndpoint(), MEASURED_S);
+            final RotationProbe.Rotations ring = RotationProbe.measure(responsiveEndpoint(), MEASURED_S);
             return String.format(Locale.ROOT, "median latency %.3f ms, p99 %.3f ms.", ring.medianMs(),
-                ring.usualMs());
+                ring.p99Ms());
         } catch (final CsException e) {
-            if (ToolFailure.isWithoutEngine(e)) {
+            if (ToolFailure.isEngineDown(e)) {
                 return "not measured, no engine is running.";
             }
             throw e;

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import org.gatun.client.CsException;
 import org.gatun.tools.text.Json;
-import org.gatun.tools.why.Chapter;
-import org.gatun.tools.why.Chronicle;
-import org.gatun.tools.why.MemberRecords;
-import org.gatun.tools.why.Nodes;
+import org.gatun.tools.why.TimelineEntry;
+import org.gatun.tools.why.MembershipTimeline;
+import org.gatun.tools.why.MemberHistories;
+import org.gatun.tools.why.NodeIdFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     {"Explains recent membership changes, oldest first, using the history that each member has recorded since it "
         + "started.",
     "Changes are ordered by ring id. Each timestamp comes from one member's clock, which may be inaccurate."})
-public final class WhyTool extends HelpfulTool {
+public final class WhyTool extends ToolWithHelp {
     private static final long NODE_ID_MAX = 0xffff_ffffL;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT)
         .withZone(ZoneId.systemDefault());
@@ -42,51 +42,51 @@ public final class WhyTool extends HelpfulTool {
 
     @Override
     int run() throws CsException {
-        final MemberRecords records = MemberRecords.ask(answeringEndpoint()).orElseThrow(() ->
+        final MemberHistories records = MemberHistories.collect(responsiveEndpoint()).orElseThrow(() ->
             new ToolFailure(name()
             + ": the local engine records no membership history (C corosync does not); run this command on a "
                 + "Gatun node"));
-        final List<Chapter> chapters = Chronicle.of(records.changes()).stream()
-            .filter(chapter -> node == 0 || chapter.concerned().contains(node)).toList();
+        final List<TimelineEntry> entries = MembershipTimeline.of(records.changes()).stream()
+            .filter(entry -> node == 0 || entry.involvedNodes().contains(node)).toList();
         final List<String> conflicts = new ArrayList<>();
         records.conflicts().forEach((observer, observed) -> observed.stream()
             .filter(conflict -> node == 0 || conflict.nodeId() == node)
             .forEach(conflict -> conflicts.add(TIME.format(Instant.ofEpochMilli(conflict.atMs())) + ' '
-                + Nodes.named(List.of(observer)) + ' ' + conflict.describe())));
+                + NodeIdFormat.named(List.of(observer)) + ' ' + conflict.describe())));
         if (isJson) {
-            output().line(json(chapters, conflicts, records.silent()));
+            output().line(json(entries, conflicts, records.unresponsive()));
         } else {
-            print(chapters, conflicts, records.silent());
+            print(entries, conflicts, records.unresponsive());
         }
         return 0;
     }
 
-    private void print(final List<Chapter> chapters, final List<String> conflicts, final List<Integer> silent) {
-        chapters.forEach(chapter ->
-            output().line(TIME.format(chapter.at()) + " ring " + chapter.ring() + ": " + chapter.text()));
-        if (chapters.isEmpty()) {
-            output().line("No member has recorded a change involving " + Nodes.named(List.of(node)) + '.');
+    private void print(final List<TimelineEntry> entries, final List<String> conflicts, final List<Integer> unresponsive) {
+        entries.forEach(entry ->
+            output().line(TIME.format(entry.at()) + " ring " + entry.ring() + ": " + entry.text()));
+        if (entries.isEmpty()) {
+            output().line("No member has recorded a change involving " + NodeIdFormat.named(List.of(node)) + '.');
         }
         conflicts.forEach(output()::line);
-        if (!silent.isEmpty()) {
-            output().line("No history from " + Nodes.named(silent)
+        if (!unresponsive.isEmpty()) {
+            output().line("No history from " + NodeIdFormat.named(unresponsive)
                 + ": the request timed out. C corosync nodes never respond to it.");
         }
     }
 
-    private static String json(final List<Chapter> chapters, final List<String> conflicts,
-        final List<Integer> silent) {
+    private static String json(final List<TimelineEntry> entries, final List<String> conflicts,
+        final List<Integer> unresponsive) {
         final Json json = new Json().object().name("changes").array();
-        for (final Chapter chapter : chapters) {
-            json.object().field("ring", chapter.ring().toString()).field("at", chapter.at().toString()).name("nodes")
+        for (final TimelineEntry entry : entries) {
+            json.object().field("ring", entry.ring().toString()).field("at", entry.at().toString()).name("nodes")
                 .array();
-            chapter.concerned().forEach(id -> json.plain(Integer.toUnsignedString(id)));
-            json.endArray().field("text", chapter.text()).endObject();
+            entry.involvedNodes().forEach(id -> json.plain(Integer.toUnsignedString(id)));
+            json.endArray().field("text", entry.text()).endObject();
         }
         json.endArray().name("conflicts").array();
         conflicts.forEach(json::value);
         json.endArray().name("silent").array();
-        silent.forEach(id -> json.plain(Integer.toUnsignedString(id)));
+        unresponsive.forEach(id -> json.plain(Integer.toUnsignedString(id)));
         return json.endArray().endObject().toString();
     }
 }

@@ -26,7 +26,7 @@ final class XmlConfiguration extends DefaultHandler {
 
     private final StringBuilder text;
     private int depth;
-    private boolean isTaken;
+    private boolean hasValidRoot;
 
     private XmlConfiguration(final String title) {
         text = new StringBuilder(title);
@@ -47,7 +47,7 @@ final class XmlConfiguration extends DefaultHandler {
         } catch (final ParserConfigurationException e) {
             throw new SAXException(e);
         }
-        return configuration.isTaken ? configuration.text.append('\n').toString().getBytes(StandardCharsets.UTF_8)
+        return configuration.hasValidRoot ? configuration.text.append('\n').toString().getBytes(StandardCharsets.UTF_8)
             : new byte[0];
     }
 
@@ -60,7 +60,7 @@ final class XmlConfiguration extends DefaultHandler {
     public void startElement(final String uri, final String localName, final String name, final Attributes attributes) {
         if (depth == 0) {
             final String namespace = attributes.getValue(NAMESPACE);
-            isTaken = ROOT.equals(name) && (namespace == null || namespace.isEmpty());
+            hasValidRoot = ROOT.equals(name) && (namespace == null || namespace.isEmpty());
         } else {
             text.append("\n\n").append(INDENT.repeat(depth - 1)).append(name).append(" {");
         }

@@ -25,7 +25,7 @@ public final class XmlTool extends Tool {
     @Option(names = "-h", description = "Show this help.")
     private void help(final boolean isGiven) {
         if (isGiven) {
-            decide(this::usage, 0);
+            exitEarly(this::usage, 0);
         }
     }
 

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.HostNames;
+import org.gatun.engine.config.HostResolver;
 
 /**
  * The result of checking the configuration files of several nodes. The first file is the local node's.
@@ -23,17 +23,17 @@ public record ConfigurationCheck(List<Finding> files, Optional<List<Finding>> re
      * @param paths at least one path, each a configuration file or a directory that contains {@code corosync.conf}
      */
     public static ConfigurationCheck of(final List<Path> paths, final Optional<RunningEngine> engine,
-        final HostNames host) {
+        final HostResolver host) {
         final List<Finding> findings = new ArrayList<>();
-        final List<NodeFile> good = new ArrayList<>();
-        final NodeName names = NodeName.nobody(host);
+        final List<NodeFile> valid = new ArrayList<>();
+        final NodeHostNames names = NodeHostNames.unnamed(host);
         for (int i = 0; i < paths.size(); i++) {
             final Path path = file(paths.get(i));
             try {
                 final NodeFile file = NodeFile.read(path, i == 0, names);
-                good.add(file);
+                valid.add(file);
                 if (i == 0) {
-                    findings.addAll(file.hiddenNodes());
+                    findings.addAll(file.loopbackWarnings());
                 }
                 if (file.missingKey() != null) {
                     findings.add(Finding.warning(file.name(),
@@ -43,11 +43,11 @@ public record ConfigurationCheck(List<Finding> files, Optional<List<Finding>> re
                 findings.add(Finding.error(path.toString(), e.getMessage()));
             }
         }
-        findings.addAll(FileComparison.compare(good));
+        findings.addAll(FileComparison.compare(valid));
         return new ConfigurationCheck(findings, engine.map(running -> reload(running, file(paths.getFirst()), names)));
     }
 
-    private static List<Finding> reload(final RunningEngine engine, final Path file, final NodeName names) {
+    private static List<Finding> reload(final RunningEngine engine, final Path file, final NodeHostNames names) {
         try {
             return ReloadPreview.of(engine, file, names);
         } catch (final ConfigurationException e) {
@@ -61,7 +61,7 @@ public record ConfigurationCheck(List<Finding> files, Optional<List<Finding>> re
 
     /** Returns true if there are no errors or warnings. */
     public boolean isGood() {
-        return files.stream().allMatch(Finding::isGood)
-            && reload.stream().flatMap(List::stream).allMatch(Finding::isGood);
+        return files.stream().allMatch(Finding::isNote)
+            && reload.stream().flatMap(List::stream).allMatch(Finding::isNote);
     }
 }

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.KeyRule;
-import org.gatun.tools.check.Settings.Setting;
+import org.gatun.tools.check.ComparableSettings.Setting;
 
 /** Finds the differences between the configuration files of several nodes. Stateless. */
 final class FileComparison {
     /** Maximum number of locations listed for a value. Further ones are only counted. */
-    private static final int PLACES_SHOWN = 3;
+    private static final int MAX_LOCATIONS = 3;
 
     private FileComparison() {
     }
@@ -23,7 +23,7 @@ final class FileComparison {
         files.forEach(file -> names.addAll(file.settings().keySet()));
         final List<Finding> findings = new ArrayList<>();
         for (final String name : names) {
-            final Map<String, List<String>> places = new LinkedHashMap<>();
+            final Map<String, List<String>> locations = new LinkedHashMap<>();
             Setting any = null;
             boolean isSet = false;
             for (final NodeFile file : files) {
@@ -34,18 +34,18 @@ final class FileComparison {
                 }
                 isSet |= setting != null && file.sets(setting);
                 any = setting == null ? any : setting;
-                places.computeIfAbsent(setting == null ? "unset" : setting.text(), text -> new ArrayList<>())
+                locations.computeIfAbsent(setting == null ? "unset" : setting.text(), text -> new ArrayList<>())
                     .add(setting == null ? file.name() : file.where(setting));
             }
-            if (isSet && places.size() > 1) {
-                findings.add(difference(name, KeyRule.of(any.key()), places));
+            if (isSet && locations.size() > 1) {
+                findings.add(difference(name, KeyRule.of(any.key()), locations));
             }
         }
         return findings;
     }
 
-    private static Finding difference(final String name, final KeyRule rule, final Map<String, List<String>> places) {
-        final String values = places.entrySet().stream().map(entry -> entry.getKey() + " in " + shown(entry.getValue()))
+    private static Finding difference(final String name, final KeyRule rule, final Map<String, List<String>> locations) {
+        final String values = locations.entrySet().stream().map(entry -> entry.getKey() + " in " + shown(entry.getValue()))
             .collect(Collectors.joining("; "));
         return switch (rule.agreement()) {
             case NEEDED -> Finding.error(name, values + ": " + rule.whenNodesDiffer());
@@ -54,8 +54,8 @@ final class FileComparison {
         };
     }
 
-    private static String shown(final List<String> places) {
-        final String first = places.stream().limit(PLACES_SHOWN).collect(Collectors.joining(", "));
-        return places.size() <= PLACES_SHOWN ? first : first + " and " + (places.size() - PLACES_SHOWN) + " more";
+    private static String shown(final List<String> locations) {
+        final String first = locations.stream().limit(MAX_LOCATIONS).collect(Collectors.joining(", "));
+        return locations.size() <= MAX_LOCATIONS ? first : first + " and " + (locations.size() - MAX_LOCATIONS) + " more";
     }
 }

@@ -29,7 +29,7 @@ public record Finding(Level level, String key, String text) {
         return new Finding(Level.NOTE, key, text);
     }
 
-    boolean isGood() {
+    boolean isNote() {
         return level == Level.NOTE;
     }
 }

@@ -16,17 +16,17 @@ import java.util.stream.Stream;
  *
  * @param unit the systemd state of {@code corosync.service}, such as active or inactive; empty without systemd
  * @param isEnabled whether that unit starts at boot
- * @param needing the active units that require it and therefore stop with it
+ * @param dependentUnits the active units that require it and therefore stop with it
  * @param pacemaker pacemaker's state, or empty if it is not running
  * @param udpPorts the UDP ports in use
  * @param isDebian whether the host uses Debian packages
  */
-public record HostState(String unit, boolean isEnabled, List<String> needing, Optional<PacemakerState> pacemaker,
+public record HostState(String unit, boolean isEnabled, List<String> dependentUnits, Optional<PacemakerState> pacemaker,
     Set<Integer> udpPorts, boolean isDebian) {
     private static final int HEXADECIMAL = 16;
 
     /** Inspects the local host. */
-    public static HostState ask() {
+    public static HostState inspect() {
         final Set<Integer> ports = new HashSet<>();
         for (final String table : List.of("/proc/net/udp", "/proc/net/udp6")) {
             // "sl local_address:port …"

@@ -5,9 +5,9 @@ import java.util.regex.Pattern;
 /** The configuration keys that Gatun interprets differently from C corosync. */
 enum KeyDifference {
     /** The {@code gatun} section. */
-    OWN("gatun\\..*", "ignored by C corosync, but takes effect in Gatun"),
+    GATUN_SECTION("gatun\\..*", "ignored by C corosync, but takes effect in Gatun"),
     /** Packets from nodes that are not in the nodelist. */
-    STRANGERS("totem\\.block_unlisted_ips",
+    UNLISTED_IPS("totem\\.block_unlisted_ips",
         "over udp and udpu, Gatun always drops packets from nodes that are not in the nodelist, regardless of "
             + "this setting"),
     /** SCTP links, which Gatun's Java knet does not support. */
@@ -20,7 +20,7 @@ enum KeyDifference {
         "Gatun persists the expected votes when they increase; C corosync writes 0 once, and does not start "
             + "without that file"),
     /** The flow control limits for one token visit. */
-    VISIT("totem\\.(max_messages|window_size)",
+    FLOW_CONTROL("totem\\.(max_messages|window_size)",
         "over knet, Gatun also limits how many bytes a node sends per token visit");
 
     private final Pattern keys;

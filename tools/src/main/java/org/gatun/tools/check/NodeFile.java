@@ -20,7 +20,7 @@ import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.config.TotemTunables;
 import org.gatun.engine.config.Value;
-import org.gatun.tools.check.Settings.Setting;
+import org.gatun.tools.check.ComparableSettings.Setting;
 
 /**
  * A node's validated {@code corosync.conf} and authkey, for comparison with other nodes. It holds effective values, so
@@ -33,7 +33,7 @@ final class NodeFile {
     private static final String SECAUTH = "totem.secauth";
     private static final String KEY_FILE = "totem.keyfile";
     /** A placeholder for a missing authkey, long enough to pass validation. */
-    private static final String NO_KEY = "-".repeat(200);
+    private static final String PLACEHOLDER_KEY = "-".repeat(200);
 
     private final ConfigFile file;
     private final Path keyFile;
@@ -54,10 +54,10 @@ final class NodeFile {
      * Reads and validates a file from the perspective of the first node in its nodelist. The authkey is looked up in
      * the file's directory.
      *
-     * @param isInPlace true for this host's own file, whose authkey may also be at the configured path
+     * @param isLocal true for this host's own file, whose authkey may also be at the configured path
      * @throws ConfigurationException if the file is invalid; the message names the key, file and line
      */
-    static NodeFile read(final Path path, final boolean isInPlace, final NodeName names) throws ConfigurationException {
+    static NodeFile read(final Path path, final boolean isLocal, final NodeHostNames names) throws ConfigurationException {
         final ConfigFile file = ConfigFile.read(path);
         LoggingReader.read(file);
         GatunSettings.read(file);
@@ -65,34 +65,34 @@ final class NodeFile {
         Path keyFile = CryptoReader.keyFile(file);
         boolean lacksKey = false;
         if (keyFile != null) {
-            final Path beside = path.resolveSibling(keyFile.getFileName());
-            if (Files.exists(beside) || !isInPlace) {
-                keyFile = beside;
+            final Path sibling = path.resolveSibling(keyFile.getFileName());
+            if (Files.exists(sibling) || !isLocal) {
+                keyFile = sibling;
             }
             lacksKey = !Files.exists(keyFile);
             if (lacksKey) {
                 // Use a placeholder, so that everything else can still be checked.
                 keys.delete(KEY_FILE);
-                keys.put(KEY, Value.ofString(NO_KEY));
+                keys.put(KEY, Value.ofString(PLACEHOLDER_KEY));
             } else {
                 keys.put(KEY_FILE, Value.ofString(keyFile.toString()));
             }
         }
         final TotemSettings totem = new TotemReader(file, names.at(keys, 0)).read();
-        final boolean isSealed = totem.knet() != null && totem.knet().crypto().isEnabled();
-        putInForce(totem, keys, isSealed && !lacksKey);
-        return new NodeFile(file, keyFile, isSealed && lacksKey,
-            Settings.of(keys, key -> !key.startsWith(TotemTunables.IN_FORCE)), totem.nodes());
+        final boolean isEncrypted = totem.knet() != null && totem.knet().crypto().isEnabled();
+        putEffectiveValues(totem, keys, isEncrypted && !lacksKey);
+        return new NodeFile(file, keyFile, isEncrypted && lacksKey,
+            ComparableSettings.of(keys, key -> !key.startsWith(TotemTunables.EFFECTIVE_PREFIX)), totem.nodes());
     }
 
-    private static void putInForce(final TotemSettings totem, final ConfigMap keys, final boolean hasKey) {
+    private static void putEffectiveValues(final TotemSettings totem, final ConfigMap keys, final boolean hasKey) {
         // Computed for one node, so that the token timeout excludes token_coefficient.
         TotemTunables.of(keys, 1).publish(keys);
-        final KeyCursor cursor = keys.iterate(TotemTunables.IN_FORCE);
+        final KeyCursor cursor = keys.iterate(TotemTunables.EFFECTIVE_PREFIX);
         for (String key = cursor.next(); key != null; key = cursor.next()) {
-            keys.put("totem." + key.substring(TotemTunables.IN_FORCE.length()), keys.get(key));
+            keys.put("totem." + key.substring(TotemTunables.EFFECTIVE_PREFIX.length()), keys.get(key));
         }
-        keys.put("totem.transport", Value.ofString(totem.transport().word()));
+        keys.put("totem.transport", Value.ofString(totem.transport().configValue()));
         for (final LinkSettings link : totem.links()) {
             final String prefix = "totem.interface." + link.link() + '.';
             keys.put(prefix + "mcastport", Value.ofU16(link.port()));
@@ -141,7 +141,7 @@ final class NodeFile {
      * Returns a warning for each node whose address resolves to loopback here while others on the same link do not,
      * which makes it unreachable. OS installers often map the host's own name to loopback in {@code /etc/hosts}.
      */
-    List<Finding> hiddenNodes() {
+    List<Finding> loopbackWarnings() {
         final List<Finding> findings = new ArrayList<>();
         for (final NodeEntry node : nodes) {
             for (int link = 0; link < node.addresses().size(); link++) {

@@ -16,14 +16,14 @@ import org.gatun.engine.config.KeyCursor;
 import org.gatun.engine.config.KeyRule;
 import org.gatun.engine.config.KnetSettings;
 import org.gatun.engine.config.NodeEntry;
-import org.gatun.engine.config.SettingsInForce;
+import org.gatun.engine.config.EffectiveConfig;
 import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.config.TotemTunables;
 import org.gatun.engine.config.TransportKind;
 import org.gatun.engine.config.Value;
 import org.gatun.engine.service.votequorum.VoteForecast;
-import org.gatun.tools.check.Settings.Setting;
+import org.gatun.tools.check.ComparableSettings.Setting;
 
 /**
  * Predicts the effect of reloading a file on the local engine, by running the engine's own reload logic on a copy of
@@ -40,13 +40,13 @@ final class ReloadPreview {
     private final ConfigMap keys;
     private final List<Finding> findings = new ArrayList<>();
 
-    private ReloadPreview(final RunningEngine engine, final Path path, final NodeName names)
+    private ReloadPreview(final RunningEngine engine, final Path path, final NodeHostNames names)
         throws ConfigurationException {
         this.engine = engine;
         file = ConfigFile.read(path);
         final ConfigFile running = ConfigFile.of("the running engine", engine.keys().copy());
         before = new TotemReader(running, names.at(running.keys(), engine.localPosition())).read();
-        reload = ConfigReload.prepare(ConfigFile.read(path), new SettingsInForce(engine.keys(), before), names);
+        reload = ConfigReload.prepare(ConfigFile.read(path), new EffectiveConfig(engine.keys(), before), names);
         keys = engine.keys().copy();
         reload.commit(keys);
     }
@@ -57,12 +57,12 @@ final class ReloadPreview {
      *
      * @throws ConfigurationException if the engine would reject the file
      */
-    static List<Finding> of(final RunningEngine engine, final Path path, final NodeName names)
+    static List<Finding> of(final RunningEngine engine, final Path path, final NodeHostNames names)
         throws ConfigurationException {
         final ReloadPreview preview = new ReloadPreview(engine, path, names);
         preview.changes();
         preview.key();
-        preview.inForce();
+        preview.effectiveTimers();
         preview.restarts();
         if (!preview.findings.isEmpty()) {
             preview.version();
@@ -75,8 +75,8 @@ final class ReloadPreview {
     private void changes() {
         final Predicate<String> isConfigured = key -> !key.startsWith("runtime.")
             && !key.equals(RunningEngine.LOCAL_POSITION) && !key.endsWith(".bindnetaddr");
-        final SortedMap<String, Setting> old = Settings.of(engine.keys(), isConfigured);
-        final SortedMap<String, Setting> now = Settings.of(keys, isConfigured);
+        final SortedMap<String, Setting> old = ComparableSettings.of(engine.keys(), isConfigured);
+        final SortedMap<String, Setting> now = ComparableSettings.of(keys, isConfigured);
         final Set<String> names = new TreeSet<>(old.keySet());
         names.addAll(now.keySet());
         for (final String name : names) {
@@ -97,7 +97,7 @@ final class ReloadPreview {
 
     /** Detects a changed authkey. Its path or content may have changed since the engine read it. */
     private void key() {
-        final KnetSettings knet = reload.inForce().totem().knet();
+        final KnetSettings knet = reload.effective().totem().knet();
         final String old = engine.keyFingerprint();
         if (knet != null && old != null && !old.equals(knet.crypto().fingerprint()) && !old.isEmpty()
             && knet.crypto().isEnabled()) {
@@ -107,13 +107,13 @@ final class ReloadPreview {
     }
 
     /** Reports changes of the effective timers, including derived ones. */
-    private void inForce() {
+    private void effectiveTimers() {
         final List<String> changes = new ArrayList<>();
-        final KeyCursor cursor = keys.iterate(TotemTunables.IN_FORCE);
+        final KeyCursor cursor = keys.iterate(TotemTunables.EFFECTIVE_PREFIX);
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             final Value old = engine.keys().get(key);
             if (!Objects.equals(old, keys.get(key))) {
-                changes.add(key.substring(TotemTunables.IN_FORCE.length()) + ' '
+                changes.add(key.substring(TotemTunables.EFFECTIVE_PREFIX.length()) + ' '
                     + (old == null ? "unset" : old.plain()) + " -> " + keys.get(key).plain());
             }
         }
@@ -154,7 +154,7 @@ final class ReloadPreview {
 
     /** Reports current members that would be cut off. */
     private void members() {
-        final TotemSettings after = reload.inForce().totem();
+        final TotemSettings after = reload.effective().totem();
         for (final int id : engine.members()) {
             final String name = "node " + Integer.toUnsignedString(id);
             final NodeEntry node =

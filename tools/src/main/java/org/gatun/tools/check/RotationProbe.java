@@ -18,9 +18,9 @@ import org.gatun.ipc.message.CsError;
  */
 public final class RotationProbe implements CpgListener {
     private static final String GROUP = "gatun-advise";
-    private static final long PACE_NS = 10_000_000;
+    private static final long INTERVAL_NS = 10_000_000;
     /** Delivery timeout, longer than any realistic token timeout. */
-    private static final int LOST_MS = 60_000;
+    private static final int DELIVERY_TIMEOUT_MS = 60_000;
     private static final int DIGITS = 3;
 
     private final Histogram histogram = new Histogram(DIGITS);
@@ -35,10 +35,10 @@ public final class RotationProbe implements CpgListener {
      * The result of a measurement.
      *
      * @param messages the number of messages measured
-     * @param usualMs the 99th percentile of the latency
-     * @param isDisturbed whether the membership changed during the measurement
+     * @param p99Ms the 99th percentile of the latency
+     * @param membershipChanged whether the membership changed during the measurement
      */
-    public record Rotations(long messages, double medianMs, double usualMs, double longestMs, boolean isDisturbed) {
+    public record Rotations(long messages, double medianMs, double p99Ms, double maxMs, boolean membershipChanged) {
     }
 
     /**
@@ -62,7 +62,7 @@ public final class RotationProbe implements CpgListener {
     private void join(final Cpg cpg) throws CsException {
         CsError error = cpg.join(GROUP);
         while (error == CsError.TRY_AGAIN) {
-            LockSupport.parkNanos(PACE_NS);
+            LockSupport.parkNanos(INTERVAL_NS);
             error = cpg.join(GROUP);
         }
         if (error != CsError.OK) {
@@ -78,7 +78,7 @@ public final class RotationProbe implements CpgListener {
             final long sentNs = System.nanoTime();
             send(cpg, message, number);
             histogram.recordValue(System.nanoTime() - sentNs);
-            LockSupport.parkNanos(sentNs + PACE_NS - System.nanoTime());
+            LockSupport.parkNanos(sentNs + INTERVAL_NS - System.nanoTime());
         }
     }
 
@@ -90,7 +90,7 @@ public final class RotationProbe implements CpgListener {
             error = cpg.multicast(message, 0, Long.BYTES);
         }
         while (error == CsError.OK && delivered != number) {
-            if (cpg.dispatch(Integer.MAX_VALUE, LOST_MS) <= 0) {
+            if (cpg.dispatch(Integer.MAX_VALUE, DELIVERY_TIMEOUT_MS) <= 0) {
                 error = CsError.LIBRARY;
             }
         }

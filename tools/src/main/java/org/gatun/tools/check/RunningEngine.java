@@ -41,13 +41,13 @@ public record RunningEngine(ConfigMap keys, ConfigMap statistics, boolean device
      * @return the snapshot, or empty if no engine is running
      * @throws CsException if the engine is still starting or denies access, or with TIMEOUT if it is hung
      */
-    public static Optional<RunningEngine> ask(final IpcEndpoint endpoint) throws CsException {
-        final FutureTask<Optional<RunningEngine>> answer = new FutureTask<>(() -> askAndWait(endpoint));
-        Thread.ofPlatform().daemon().name("engine").start(answer);
-        return EngineReader.await(answer, TIMEOUT);
+    public static Optional<RunningEngine> query(final IpcEndpoint endpoint) throws CsException {
+        final FutureTask<Optional<RunningEngine>> result = new FutureTask<>(() -> queryBlocking(endpoint));
+        Thread.ofPlatform().daemon().name("engine").start(result);
+        return EngineReader.await(result, TIMEOUT);
     }
 
-    private static Optional<RunningEngine> askAndWait(final IpcEndpoint endpoint) throws CsException {
+    private static Optional<RunningEngine> queryBlocking(final IpcEndpoint endpoint) throws CsException {
         try (Cmap config = Cmap.open(endpoint, CmapMap.ICMAP); Cmap statistics = Cmap.open(endpoint, CmapMap.STATS)) {
             return Optional.of(new RunningEngine(read(config, ""),
                 read(statistics, "stats.knet.", "stats.engine.", "stats.srp.", "stats.schedmiss."),
@@ -96,7 +96,7 @@ public record RunningEngine(ConfigMap keys, ConfigMap statistics, boolean device
     }
 
     /** Returns the local node id, or 0 if there is no nodelist. */
-    int ownId() {
+    int localNodeId() {
         return (int)keys.getU32("nodelist.node." + localPosition() + ".nodeid", 0);
     }
 

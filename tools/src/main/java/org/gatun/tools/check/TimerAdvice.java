@@ -19,7 +19,7 @@ public record TimerAdvice(Timers before, Timers after, String reason, List<Strin
      * Default lower bound of the recommended token timeout, in milliseconds. A short measurement misses rare stalls
      * such as backups or VM migrations. This was corosync's default for many years, so its limits are well known.
      */
-    public static final long LEAST_MS = 1000;
+    public static final long MIN_TOKEN_MS = 1000;
 
     private static final List<String> DERIVED = List.of("consensus", "hold", "token_retransmit");
     private static final int STEP_MS = 100;
@@ -28,17 +28,17 @@ public record TimerAdvice(Timers before, Timers after, String reason, List<Strin
      * Computes the recommended timeouts.
      *
      * @param keys the keys of the running engine
-     * @param usualMs the 99th percentile of the rotation time
+     * @param p99Ms the 99th percentile of the rotation time
      * @param pauseMs the longest observed pause of a node
-     * @param leastMs the lower bound of the recommended token timeout
+     * @param minTokenMs the lower bound of the recommended token timeout
      */
-    public static TimerAdvice of(final ConfigMap keys, final double usualMs, final double pauseMs, final long leastMs) {
+    public static TimerAdvice of(final ConfigMap keys, final double p99Ms, final double pauseMs, final long minTokenMs) {
         // The retransmit timeout is a fraction of the token timeout, and should exceed a normal rotation.
         final double forRotations =
-            usualMs * (keys.getU32(TotemTunables.IN_FORCE + "token_retransmits_before_loss_const", 0) + 1);
+            p99Ms * (keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "token_retransmits_before_loss_const", 0) + 1);
         // Two nodes may pause during one rotation.
         final double forPauses = 2 * pauseMs;
-        final double needed = Math.max(leastMs, Math.max(forRotations, forPauses));
+        final double needed = Math.max(minTokenMs, Math.max(forRotations, forPauses));
         final ConfigMap changed = keys.copy();
         changed.put("totem.token", Value.ofU32((long)Math.ceil(needed / STEP_MS) * STEP_MS));
         changed.put("totem.token_coefficient", Value.ofU32(0));

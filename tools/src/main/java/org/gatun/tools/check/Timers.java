@@ -13,8 +13,8 @@ import org.gatun.engine.config.TotemTunables;
 public record Timers(long token, long consensus) {
     /** Returns the effective timeouts from an engine's keys. */
     static Timers of(final ConfigMap keys) {
-        return new Timers(keys.getU32(TotemTunables.IN_FORCE + "token", 0),
-            keys.getU32(TotemTunables.IN_FORCE + "consensus", 0));
+        return new Timers(keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "token", 0),
+            keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "consensus", 0));
     }
 
     /**

@@ -39,7 +39,7 @@ public final class Demo implements Callable<Integer> {
         description = "Duration of each latency measurement. Default: ${DEFAULT-VALUE}.")
     private double latencySeconds;
 
-    private final Story story = new Story();
+    private final DemoConsole console = new DemoConsole();
     private final Map<Integer, DemoNode> nodes = new TreeMap<>();
     private final Map<Integer, GroupMember> members = new TreeMap<>();
 
@@ -55,10 +55,10 @@ public final class Demo implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(cleanUp);
         try {
             play(gatund, directory);
-            story.say("the demo completed successfully");
+            console.print("the demo completed successfully");
             return 0;
-        } catch (final Story.FailedException | CsException e) {
-            story.say("FAILED: %s", e.getMessage());
+        } catch (final DemoConsole.FailedException | CsException e) {
+            console.print("FAILED: %s", e.getMessage());
             for (final DemoNode node : nodes.values()) {
                 System.out.println("---- last log lines of node " + node.id() + "\n" + node.lastLogLines(25));
             }
@@ -73,41 +73,41 @@ public final class Demo implements Callable<Integer> {
     }
 
     private void play(final Path gatund, final Path directory)
-        throws IOException, InterruptedException, Story.FailedException, CsException {
+        throws IOException, InterruptedException, DemoConsole.FailedException, CsException {
         final int port = freePort();
-        story.say("three nodes on %s to %s, udpu, port %d", DemoNode.address(1), DemoNode.address(NODES), port);
+        console.print("three nodes on %s to %s, udpu, port %d", DemoNode.address(1), DemoNode.address(NODES), port);
         for (int id = 1; id <= NODES; id++) {
             nodes.put(id, new DemoNode(id, gatund, directory, NODES, port));
             nodes.get(id).start();
         }
         for (int id = 1; id <= NODES; id++) {
-            members.put(id, GroupMember.join(nodes.get(id), story, FORMATION));
+            members.put(id, GroupMember.join(nodes.get(id), console, FORMATION));
         }
         awaitGroup();
 
-        story.say("all nodes send %d messages each, concurrently", MESSAGES);
+        console.print("all nodes send %d messages each, concurrently", MESSAGES);
         exchange(1);
 
-        story.say("killing node %d", VICTIM);
+        console.print("killing node %d", VICTIM);
         final long killedNs = System.nanoTime();
         nodes.get(VICTIM).kill();
         members.remove(VICTIM).close();
         awaitGroup();
-        story.say("the other nodes excluded it after %.2f s", Story.seconds(killedNs));
+        console.print("the other nodes excluded it after %.2f s", DemoConsole.seconds(killedNs));
         exchange(2);
 
-        story.say("restarting node %d", VICTIM);
+        console.print("restarting node %d", VICTIM);
         final long startedNs = System.nanoTime();
         nodes.get(VICTIM).start();
-        members.put(VICTIM, GroupMember.join(nodes.get(VICTIM), story, FORMATION));
+        members.put(VICTIM, GroupMember.join(nodes.get(VICTIM), console, FORMATION));
         awaitGroup();
-        story.say("it rejoined after %.2f s", Story.seconds(startedNs));
+        console.print("it rejoined after %.2f s", DemoConsole.seconds(startedNs));
         exchange(3);
 
-        story.say("measuring latency, one message at a time");
+        console.print("measuring latency, one message at a time");
         System.out.print(LatencyProbe.measure(nodes.get(1), nodes.get(2), latencySeconds));
 
-        story.say("stopping all nodes");
+        console.print("stopping all nodes");
         for (final GroupMember member : members.values()) {
             member.close();
         }
@@ -115,20 +115,20 @@ public final class Demo implements Callable<Integer> {
         for (final DemoNode node : nodes.values()) {
             final int status = node.stop();
             if (status != 0) {
-                throw new Story.FailedException("node " + node.id() + " exited with status " + status);
+                throw new DemoConsole.FailedException("node " + node.id() + " exited with status " + status);
             }
         }
     }
 
     /** Returns a port that is free on all node addresses, as is the port below it. */
-    private static int freePort() throws Story.FailedException {
+    private static int freePort() throws DemoConsole.FailedException {
         for (int attempt = 0; attempt < 100; attempt++) {
             final int port = ThreadLocalRandom.current().nextInt(20_001, 30_000);
             if (isFree(port) && isFree(port - 1)) {
                 return port;
             }
         }
-        throw new Story.FailedException("no port is free on the loopback addresses");
+        throw new DemoConsole.FailedException("no port is free on the loopback addresses");
     }
 
     private static boolean isFree(final int port) {
@@ -142,55 +142,55 @@ public final class Demo implements Callable<Integer> {
         return true;
     }
 
-    private void awaitGroup() throws Story.FailedException, InterruptedException {
+    private void awaitGroup() throws DemoConsole.FailedException, InterruptedException {
         final List<Integer> expected = List.copyOf(members.keySet());
-        Story.await("the group is " + expected + " on each of them", FORMATION,
+        DemoConsole.await("the group is " + expected + " on each of them", FORMATION,
             () -> members.values().stream().allMatch(member -> member.sees(expected)), () -> "some nodes have a different membership");
     }
 
     /** Sends from all members concurrently, and checks that all deliver the same sequence in per-sender FIFO order. */
-    private void exchange(final int act) throws Story.FailedException, InterruptedException {
+    private void exchange(final int round) throws DemoConsole.FailedException, InterruptedException {
         final long startNs = System.nanoTime();
         final List<Thread> senders = new ArrayList<>();
         final Map<Integer, CsError> errors = new ConcurrentHashMap<>();
         for (final GroupMember member : members.values()) {
             senders.add(Thread.ofPlatform().daemon()
-                .start(() -> errors.put(member.nodeId(), member.send(act, MESSAGES))));
+                .start(() -> errors.put(member.nodeId(), member.send(round, MESSAGES))));
         }
         for (final Thread sender : senders) {
             sender.join();
         }
         for (final Map.Entry<Integer, CsError> entry : errors.entrySet()) {
             if (entry.getValue() != CsError.OK) {
-                throw new Story.FailedException("node " + entry.getKey() + " failed to send: " + entry.getValue());
+                throw new DemoConsole.FailedException("node " + entry.getKey() + " failed to send: " + entry.getValue());
             }
         }
         final int total = MESSAGES * members.size();
-        Story.await("all " + total + " messages are delivered everywhere", DELIVERY,
-            () -> members.values().stream().allMatch(member -> member.delivered(act) == total),
-            () -> members.values().stream().map(m -> "node " + m.nodeId() + " has " + m.delivered(act)).toList()
+        DemoConsole.await("all " + total + " messages are delivered everywhere", DELIVERY,
+            () -> members.values().stream().allMatch(member -> member.delivered(round) == total),
+            () -> members.values().stream().map(m -> "node " + m.nodeId() + " has " + m.delivered(round)).toList()
             .toString());
-        final double seconds = Story.seconds(startNs);
+        final double seconds = DemoConsole.seconds(startNs);
         List<GroupMember.Delivery> first = null;
         for (final GroupMember member : members.values()) {
-            final List<GroupMember.Delivery> order = member.deliveries(act);
-            story.say("  node %d: %s ... %08x", member.nodeId(), order.subList(0, 12), order.hashCode());
+            final List<GroupMember.Delivery> order = member.deliveries(round);
+            console.print("  node %d: %s ... %08x", member.nodeId(), order.subList(0, 12), order.hashCode());
             checkSenders(member, order);
             if (first != null && !first.equals(order)) {
-                throw new Story.FailedException("node " + member.nodeId() + " delivered in a different order");
+                throw new DemoConsole.FailedException("node " + member.nodeId() + " delivered in a different order");
             }
             first = order;
         }
-        story.say("the same %d messages in the same order everywhere, in %.0f ms", total, seconds * 1000);
+        console.print("the same %d messages in the same order everywhere, in %.0f ms", total, seconds * 1000);
     }
 
     private void checkSenders(final GroupMember member, final List<GroupMember.Delivery> order)
-        throws Story.FailedException {
+        throws DemoConsole.FailedException {
         final Map<Integer, Integer> next = new TreeMap<>();
         for (final GroupMember.Delivery delivery : order) {
             final int expected = next.merge(delivery.fromNode(), 1, Integer::sum);
             if (delivery.number() != expected) {
-                throw new Story.FailedException("node " + member.nodeId() + " delivered message "
+                throw new DemoConsole.FailedException("node " + member.nodeId() + " delivered message "
                     + delivery + " where " + expected
                     + " was expected");
             }

@@ -28,7 +28,7 @@ final class GroupMember implements CpgListener, AutoCloseable {
     private static final int DISPATCH_MS = 100;
 
     private final int nodeId;
-    private final Story story;
+    private final DemoConsole console;
     private final Cpg cpg;
     private final Thread dispatcher;
     private final Arena arena = Arena.ofShared();
@@ -39,30 +39,30 @@ final class GroupMember implements CpgListener, AutoCloseable {
     private volatile boolean closing;
 
     /** A delivered message. */
-    record Delivery(int act, int fromNode, int number) {
+    record Delivery(int round, int fromNode, int number) {
         @Override
         public String toString() {
             return fromNode + "/" + number;
         }
     }
 
-    private GroupMember(final int nodeId, final IpcEndpoint endpoint, final Story story) throws CsException {
+    private GroupMember(final int nodeId, final IpcEndpoint endpoint, final DemoConsole console) throws CsException {
         this.nodeId = nodeId;
-        this.story = story;
+        this.console = console;
         cpg = Cpg.open(endpoint, this, true);
         dispatcher = new Thread(this::dispatch, "member-" + nodeId);
         dispatcher.setDaemon(true);
     }
 
     /** Connects to a node, retrying until it accepts clients, and joins the group. */
-    static GroupMember join(final DemoNode node, final Story story, final Duration timeout)
-        throws Story.FailedException, InterruptedException {
+    static GroupMember join(final DemoNode node, final DemoConsole console, final Duration timeout)
+        throws DemoConsole.FailedException, InterruptedException {
         final IpcEndpoint endpoint = IpcEndpoint.standard().withNames("", node.serviceSuffix());
         final GroupMember[] member = new GroupMember[1];
         final String[] last = {"not tried"};
-        Story.await("node " + node.id() + " accepts clients", timeout, () -> {
+        DemoConsole.await("node " + node.id() + " accepts clients", timeout, () -> {
             try {
-                member[0] = new GroupMember(node.id(), endpoint, story);
+                member[0] = new GroupMember(node.id(), endpoint, console);
                 return true;
             } catch (final CsException e) {
                 last[0] = e.getMessage();
@@ -70,20 +70,20 @@ final class GroupMember implements CpgListener, AutoCloseable {
             }
         }, () -> last[0]);
         if (member[0] == null) {
-            throw new Story.FailedException("node " + node.id() + " has exited");
+            throw new DemoConsole.FailedException("node " + node.id() + " has exited");
         }
         member[0].joinGroup(timeout);
         return member[0];
     }
 
-    private void joinGroup(final Duration timeout) throws Story.FailedException, InterruptedException {
+    private void joinGroup(final Duration timeout) throws DemoConsole.FailedException, InterruptedException {
         final CsError[] error = new CsError[1];
-        Story.await("node " + nodeId + " accepts the group join", timeout, () -> {
+        DemoConsole.await("node " + nodeId + " accepts the group join", timeout, () -> {
             error[0] = cpg.join(GROUP);
             return error[0] != CsError.TRY_AGAIN;
         }, () -> "last result: " + error[0]);
         if (error[0] != CsError.OK) {
-            throw new Story.FailedException("node " + nodeId + " rejected the group join: " + error[0]);
+            throw new DemoConsole.FailedException("node " + nodeId + " rejected the group join: " + error[0]);
         }
         dispatcher.start();
     }
@@ -104,10 +104,10 @@ final class GroupMember implements CpgListener, AutoCloseable {
         if (length != MESSAGE_BYTES) {
             return;
         }
-        final int act = message.get(ValueLayout.JAVA_INT_UNALIGNED, offset);
+        final int round = message.get(ValueLayout.JAVA_INT_UNALIGNED, offset);
         final int number = message.get(ValueLayout.JAVA_INT_UNALIGNED, offset + 4);
         synchronized (deliveries) {
-            deliveries.add(new Delivery(act, fromNode, number));
+            deliveries.add(new Delivery(round, fromNode, number));
         }
     }
 
@@ -118,7 +118,7 @@ final class GroupMember implements CpgListener, AutoCloseable {
         synchronized (deliveries) {
             groupNodes = nodes;
         }
-        story.say("  node %d: group is %s%s%s", nodeId, nodes, described(", joined ", joined),
+        console.print("  node %d: group is %s%s%s", nodeId, nodes, described(", joined ", joined),
             described(", left ", left));
     }
 
@@ -137,7 +137,7 @@ final class GroupMember implements CpgListener, AutoCloseable {
             }
             ringNodes = nodes;
         }
-        story.say("  node %d: ring %d.%x has nodes %s", nodeId, ringNodeId, ringSequence, nodes);
+        console.print("  node %d: ring %d.%x has nodes %s", nodeId, ringNodeId, ringSequence, nodes);
     }
 
     /** Returns true if exactly the given nodes have members in the group. */
@@ -148,14 +148,14 @@ final class GroupMember implements CpgListener, AutoCloseable {
     }
 
     /** Returns the number of delivered messages of a round. */
-    long delivered(final int act) {
-        return deliveries(act).size();
+    long delivered(final int round) {
+        return deliveries(round).size();
     }
 
     /** Returns the delivered messages of a round, in delivery order. */
-    List<Delivery> deliveries(final int act) {
+    List<Delivery> deliveries(final int round) {
         synchronized (deliveries) {
-            return deliveries.stream().filter(d -> d.act() == act).toList();
+            return deliveries.stream().filter(d -> d.round() == round).toList();
         }
     }
 
@@ -164,9 +164,9 @@ final class GroupMember implements CpgListener, AutoCloseable {
      *
      * @return OK, or the error that stopped the sending
      */
-    CsError send(final int act, final int count) {
+    CsError send(final int round, final int count) {
         for (int number = 1; number <= count; ) {
-            outgoing.set(ValueLayout.JAVA_INT, 0, act);
+            outgoing.set(ValueLayout.JAVA_INT, 0, round);
             outgoing.set(ValueLayout.JAVA_INT, 4, number);
             final CsError error = cpg.multicast(outgoing, 0, MESSAGE_BYTES);
             if (error == CsError.OK) {

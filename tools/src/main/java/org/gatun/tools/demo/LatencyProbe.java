@@ -29,7 +29,7 @@ final class LatencyProbe {
 
     /** Runs a warm-up and both measurements, each for the given time, and returns the results as a table. */
     static String measure(final DemoNode from, final DemoNode replying, final double seconds)
-        throws CsException, Story.FailedException, InterruptedException {
+        throws CsException, DemoConsole.FailedException, InterruptedException {
         try (Arena arena = Arena.ofShared();
             Party replier = new Party(arena, replying);
             Party sender = new Party(arena, from)) {
@@ -68,14 +68,14 @@ final class LatencyProbe {
         private int lastKind;
         private long lastNumber;
 
-        Party(final Arena arena, final DemoNode node) throws CsException, Story.FailedException {
+        Party(final Arena arena, final DemoNode node) throws CsException, DemoConsole.FailedException {
             message = arena.allocate(BYTES, 8);
             cpg = Cpg.open(IpcEndpoint.standard().withNames("", node.serviceSuffix()), this, false);
             nodeId = cpg.localNodeId();
             final CsError error = cpg.join(GROUP);
             if (error != CsError.OK) {
                 cpg.close();
-                throw new Story.FailedException("node " + node.id() + " rejected the group join: " + error);
+                throw new DemoConsole.FailedException("node " + node.id() + " rejected the group join: " + error);
             }
         }
 
@@ -113,7 +113,7 @@ final class LatencyProbe {
             }
         }
 
-        Histogram run(final int kind, final double seconds) throws Story.FailedException {
+        Histogram run(final int kind, final double seconds) throws DemoConsole.FailedException {
             final Histogram histogram = new Histogram(HIGHEST_NS, 3);
             final int awaited = kind == PLAIN ? PLAIN : REPLY;
             final long endNs = System.nanoTime() + (long)(seconds * 1e9);
@@ -125,7 +125,7 @@ final class LatencyProbe {
                 multicast(kind, number);
                 while (lastKind != awaited || lastNumber != number) {
                     if (cpg.dispatch(Integer.MAX_VALUE, TIMEOUT_MS) <= 0) {
-                        throw new Story.FailedException("a message was not delivered within " + TIMEOUT_MS + " ms");
+                        throw new DemoConsole.FailedException("a message was not delivered within " + TIMEOUT_MS + " ms");
                     }
                 }
                 now = System.nanoTime();

@@ -26,7 +26,7 @@ final class ClientTotals {
     }
 
     /** Ends a scrape and forgets the connections that it did not include. */
-    void endLook() {
+    void endScrape() {
         if (!now.isEmpty()) {
             last = now;
             now = new HashMap<>();

@@ -7,32 +7,32 @@ import java.util.Optional;
 import org.gatun.client.CmapValue;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.ipc.message.RingId;
-import org.gatun.tools.observe.Durations;
+import org.gatun.tools.observe.DurationHistogram;
 import org.gatun.tools.observe.EngineState;
 
 /**
- * Converts an engine's state to Prometheus metrics. It exports all statistics defined in {@link Figures}, and the ring
+ * Converts an engine's state to Prometheus metrics. It exports all statistics defined in {@link MetricDefinitions}, and the ring
  * and quorum state under the names used by ClusterLabs' ha_cluster_exporter. Not thread-safe.
  */
 final class EngineMetrics {
-    private static final Family UP = Family.gauge("corosync_up", "", "1 if the engine on this host responds");
-    private static final Family MEMBER =
-        Family.gauge("corosync_member", "", "1 if the node is a member of this node's ring", "node_id", "node");
-    private static final Family TOKEN_TIMEOUT =
-        Family.gauge("corosync_token_timeout_seconds", "seconds", "Effective token timeout");
-    private static final Family QUORATE =
-        Family.gauge("ha_cluster_corosync_quorate", "", "1 if this node's partition has quorum");
-    private static final Family VOTES = Family.gauge("ha_cluster_corosync_quorum_votes", "",
+    private static final MetricFamily UP = MetricFamily.gauge("corosync_up", "", "1 if the engine on this host responds");
+    private static final MetricFamily MEMBER =
+        MetricFamily.gauge("corosync_member", "", "1 if the node is a member of this node's ring", "node_id", "node");
+    private static final MetricFamily TOKEN_TIMEOUT =
+        MetricFamily.gauge("corosync_token_timeout_seconds", "seconds", "Effective token timeout");
+    private static final MetricFamily QUORATE =
+        MetricFamily.gauge("ha_cluster_corosync_quorate", "", "1 if this node's partition has quorum");
+    private static final MetricFamily VOTES = MetricFamily.gauge("ha_cluster_corosync_quorum_votes", "",
         "Expected votes, total votes present, and votes required for quorum", "type");
-    private static final Family MEMBER_VOTES =
-        Family.gauge("ha_cluster_corosync_member_votes", "", "Votes of each member", "node_id", "node", "local");
-    private static final Family RINGS = Family.gauge("ha_cluster_corosync_rings", "",
+    private static final MetricFamily MEMBER_VOTES =
+        MetricFamily.gauge("ha_cluster_corosync_member_votes", "", "Votes of each member", "node_id", "node", "local");
+    private static final MetricFamily RINGS = MetricFamily.gauge("ha_cluster_corosync_rings", "",
         "1 if all nodes are reachable over the link (formerly called a ring)", "ring_id", "node_id", "number", "address");
-    private static final Family RING_ERRORS =
-        Family.gauge("ha_cluster_corosync_ring_errors", "", "Links over which at least one node is unreachable");
+    private static final MetricFamily RING_ERRORS =
+        MetricFamily.gauge("ha_cluster_corosync_ring_errors", "", "Links over which at least one node is unreachable");
 
     /** The metrics that do not correspond to a single statistics key. */
-    static final List<Family> OWN =
+    static final List<MetricFamily> DERIVED =
         List.of(UP, MEMBER, TOKEN_TIMEOUT, QUORATE, VOTES, MEMBER_VOTES, RINGS, RING_ERRORS);
 
     /** The values of a minimum before its first sample: the maximum of the unsigned 32-bit or 64-bit type. */
@@ -43,13 +43,13 @@ final class EngineMetrics {
 
     /** Returns the metrics to export when the engine does not respond. */
     static MetricSnapshots none() {
-        final Families families = new Families();
+        final MetricCollector families = new MetricCollector();
         families.put(UP, 0);
         return families.snapshots();
     }
 
     MetricSnapshots of(final EngineState state) {
-        final Families families = new Families();
+        final MetricCollector families = new MetricCollector();
         families.put(UP, 1);
         families.put(TOKEN_TIMEOUT,
             EngineState.number(state.settings().get("runtime.config.totem.token")) / MILLIS_PER_S);
@@ -57,12 +57,12 @@ final class EngineMetrics {
         addLinks(families, state);
         state.statistics()
             .forEach((key, value) ->
-            Section.find(key).ifPresent(place -> addFigure(families, state, place, key, value)));
-        clients.endLook();
+            StatisticsSection.find(key).ifPresent(match -> addStatistic(families, state, match, key, value)));
+        clients.endScrape();
         return families.snapshots();
     }
 
-    private static void addQuorum(final Families families, final EngineState state) {
+    private static void addQuorum(final MetricCollector families, final EngineState state) {
         final Map<Integer, String> nodes = state.nodes();
         nodes.forEach((id, name) -> families.put(MEMBER, state.members().contains(id) ? 1 : 0,
             Integer.toUnsignedString(id), name));
@@ -79,10 +79,10 @@ final class EngineMetrics {
         }
     }
 
-    private static void addLinks(final Families families, final EngineState state) {
+    private static void addLinks(final MetricCollector families, final EngineState state) {
         final String ring = state.ring().map(RingId::toString).orElse("");
         int errors = 0;
-        for (final EngineState.OwnLink link : state.ownLinks()) {
+        for (final EngineState.LocalLink link : state.localLinks()) {
             errors += link.isFaulty() ? 1 : 0;
             families.put(RINGS, link.isFaulty() ? 0 : 1, ring, Integer.toUnsignedString(state.localNodeId()),
                 Integer.toString(link.number()), link.address());
@@ -90,28 +90,28 @@ final class EngineMetrics {
         families.put(RING_ERRORS, errors);
     }
 
-    private void addFigure(final Families families, final EngineState state, final Section.Place place,
+    private void addStatistic(final MetricCollector families, final EngineState state, final StatisticsSection.ParsedKey match,
         final String key, final CmapValue value) {
-        final Optional<Figure> described = Figures.find(place);
-        final Optional<Family> family = described.flatMap(Figure::family);
+        final Optional<MetricDefinition> described = MetricDefinitions.find(match);
+        final Optional<MetricFamily> family = described.flatMap(MetricDefinition::family);
         if (family.isEmpty()) {
             return;
         }
-        final Figure figure = described.get();
-        if (figure.type() == Figure.Type.HISTOGRAM) {
-            families.put(family.get(), Durations.parse(value));
+        final MetricDefinition definition = described.get();
+        if (definition.type() == MetricDefinition.Type.HISTOGRAM) {
+            families.put(family.get(), DurationHistogram.parse(value));
             return;
         }
         final double number = EngineState.number(value);
-        if (place.section() != Section.CONNECTION) {
-            if (!figure.name().endsWith("_min") || !NO_MINIMUM.contains(number)) {
-                families.put(family.get(), figure.scale().convert(number), place.parts());
+        if (match.section() != StatisticsSection.CONNECTION) {
+            if (!definition.name().endsWith("_min") || !NO_MINIMUM.contains(number)) {
+                families.put(family.get(), definition.scale().convert(number), match.parts());
             }
             return;
         }
-        final String service = state.service(place.parts().getFirst());
-        if (figure.type() == Figure.Type.COUNTER) {
-            families.put(family.get(), clients.add(figure.name() + ' ' + service, key, number), service);
+        final String service = state.service(match.parts().getFirst());
+        if (definition.type() == MetricDefinition.Type.COUNTER) {
+            families.put(family.get(), clients.add(definition.name() + ' ' + service, key, number), service);
         } else {
             families.add(family.get(), number, List.of(service));
         }

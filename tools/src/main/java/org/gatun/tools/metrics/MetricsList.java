@@ -12,21 +12,21 @@ public final class MetricsList {
     /** Returns a Markdown table of the metrics and the statistics keys that they come from. */
     public static String markdown() {
         final StringBuilder text = new StringBuilder("| metric | labels | key | what |\n|---|---|---|---|\n");
-        EngineMetrics.OWN.forEach(family -> row(text, Optional.of(family), "", family.help()));
-        Figures.ALL.forEach(figure -> row(text, figure.family(), '`' + figure.key() + '`', figure.help()));
+        EngineMetrics.DERIVED.forEach(family -> row(text, Optional.of(family), "", family.help()));
+        MetricDefinitions.ALL.forEach(definition -> row(text, definition.family(), '`' + definition.key() + '`', definition.help()));
         return text.toString();
     }
 
     /** Returns the description of each statistics key. Variable parts of a key are placeholders in braces. */
     public static Map<String, String> keys() {
         final Map<String, String> keys = new LinkedHashMap<>();
-        Figures.ALL.forEach(figure -> keys.put(figure.key(), figure.help()));
+        MetricDefinitions.ALL.forEach(definition -> keys.put(definition.key(), definition.help()));
         return keys;
     }
 
-    private static void row(final StringBuilder text, final Optional<Family> family, final String key,
+    private static void row(final StringBuilder text, final Optional<MetricFamily> family, final String key,
         final String help) {
-        text.append("| ").append(family.map(known -> '`' + known.shownName() + '`').orElse("")).append(" | ")
+        text.append("| ").append(family.map(known -> '`' + known.exportedName() + '`').orElse("")).append(" | ")
             .append(family.map(known -> String.join(", ", known.labels())).orElse("")).append(" | ").append(key)
             .append(" | ").append(help).append(" |\n");
     }

@@ -32,7 +32,7 @@ public final class MetricsServer implements AutoCloseable {
      * How long a reading of the engine is cached, in nanoseconds. This bounds the load that unauthenticated clients can
      * put on the engine.
      */
-    private static final long FRESH_NS = 1_000_000_000;
+    private static final long CACHE_NS = 1_000_000_000;
     /**
      * The Content-Security-Policy. The page loads no external resources and runs only its own script, even if a node
      * name contains markup.
@@ -53,7 +53,7 @@ public final class MetricsServer implements AutoCloseable {
     private final EngineMetrics metrics = new EngineMetrics();
     private final RingDocument ring = new RingDocument();
     private volatile EngineState latest;
-    private String lastTold = "";
+    private String lastLogged = "";
 
     static {
         // Timeouts for receiving a request and sending a response, in seconds.
@@ -77,7 +77,7 @@ public final class MetricsServer implements AutoCloseable {
         server = HttpServer.create(address, BACKLOG);
         server.setExecutor(threads);
         serve("/metrics", this::serveMetrics);
-        serve("/ring.json", exchange -> answer(exchange, "application/json", ring().getBytes(StandardCharsets.UTF_8)));
+        serve("/ring.json", exchange -> respond(exchange, "application/json", ring().getBytes(StandardCharsets.UTF_8)));
         serveFile("/", "page.html", "text/html; charset=utf-8");
         serveFile("/page.css", "page.css", "text/css; charset=utf-8");
         serveFile("/page.js", "page.js", "text/javascript; charset=utf-8");
@@ -92,7 +92,7 @@ public final class MetricsServer implements AutoCloseable {
     private void serveFile(final String path, final String name, final String type) throws IOException {
         try (InputStream file = MetricsServer.class.getResourceAsStream(name)) {
             final byte[] content = file.readAllBytes();
-            serve(path, exchange -> answer(exchange, type, content));
+            serve(path, exchange -> respond(exchange, type, content));
         }
     }
 
@@ -117,7 +117,7 @@ public final class MetricsServer implements AutoCloseable {
         });
     }
 
-    private static void answer(final HttpExchange exchange, final String type, final byte[] content)
+    private static void respond(final HttpExchange exchange, final String type, final byte[] content)
         throws IOException {
         exchange.getResponseHeaders().set("Content-Type", type);
         exchange.getResponseHeaders().set("Content-Security-Policy", POLICY);
@@ -138,7 +138,7 @@ public final class MetricsServer implements AutoCloseable {
             ? openMetrics : plain;
         final ByteArrayOutputStream text = new ByteArrayOutputStream();
         writer.write(text, metrics());
-        answer(exchange, writer.getContentType(), text.toByteArray());
+        respond(exchange, writer.getContentType(), text.toByteArray());
     }
 
     private MetricSnapshots metrics() {
@@ -149,27 +149,27 @@ public final class MetricsServer implements AutoCloseable {
         return read(state -> ring.of(state, Instant.now()), RingDocument::none);
     }
 
-    private <T> T read(final Function<EngineState, T> answer, final Function<String, T> without) {
+    private <T> T read(final Function<EngineState, T> respond, final Function<String, T> onEngineDown) {
         try {
             EngineState state = latest;
-            if (state == null || System.nanoTime() - state.atNs() > FRESH_NS) {
+            if (state == null || System.nanoTime() - state.atNs() > CACHE_NS) {
                 state = reader.read();
                 latest = state;
             }
             synchronized (this) {
-                tell("connected to the engine");
-                ring.note(state, Instant.now());
-                return answer.apply(state);
+                logOnChange("connected to the engine");
+                ring.observe(state, Instant.now());
+                return respond.apply(state);
             }
         } catch (final CsException e) {
-            tell("cannot connect to the engine: " + e.getMessage());
-            return without.apply(e.getMessage());
+            logOnChange("cannot connect to the engine: " + e.getMessage());
+            return onEngineDown.apply(e.getMessage());
         }
     }
 
-    private synchronized void tell(final String what) {
-        if (!what.equals(lastTold)) {
-            lastTold = what;
+    private synchronized void logOnChange(final String what) {
+        if (!what.equals(lastLogged)) {
+            lastLogged = what;
             log.accept(what);
         }
     }

@@ -13,12 +13,12 @@ import org.gatun.engine.service.history.RingChange;
 import org.gatun.ipc.message.RingId;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.Json;
-import org.gatun.tools.why.Chapter;
-import org.gatun.tools.why.Chronicle;
+import org.gatun.tools.why.TimelineEntry;
+import org.gatun.tools.why.MembershipTimeline;
 
 /**
  * Builds the JSON document for the ring status page. The membership history comes from the engine if it records one, as
- * Gatun does, and otherwise from the rings observed by {@link #note}. Not thread-safe.
+ * Gatun does, and otherwise from the rings observed by {@link #observe}. Not thread-safe.
  */
 final class RingDocument {
     private static final int CHANGES_MAX = 32;
@@ -31,7 +31,7 @@ final class RingDocument {
     private final Deque<Change> seen = new ArrayDeque<>();
 
     /** Records the current ring if it has changed. */
-    void note(final EngineState state, final Instant now) {
+    void observe(final EngineState state, final Instant now) {
         final String ring = state.ring().map(RingId::toString).orElse("");
         if (seen.isEmpty() || !seen.getLast().ring().equals(ring)) {
             seen.add(new Change(ring, now, state.members(), "members " + ids(state.members())));
@@ -52,7 +52,7 @@ final class RingDocument {
                 .field("member", state.members().contains(id)).name("links").array();
             for (final EngineState.Link link : state.links(id)) {
                 json.object().field("number", link.number()).field("up", link.isConnected())
-                    .name("ping_ms").plain(link.figure("latency_ave") / MICROS_PER_MS).endObject();
+                    .name("ping_ms").plain(link.statistic("latency_ave") / MICROS_PER_MS).endObject();
             }
             json.endArray().endObject();
         });
@@ -78,8 +78,8 @@ final class RingDocument {
             return seen;
         }
         final List<RingChange> changes = RingChange.parseAll(record.toString());
-        final Map<String, String> texts = Chronicle.of(Map.of(state.localNodeId(), changes)).stream()
-            .collect(Collectors.toMap(chapter -> chapter.ring().toString(), Chapter::text));
+        final Map<String, String> texts = MembershipTimeline.of(Map.of(state.localNodeId(), changes)).stream()
+            .collect(Collectors.toMap(entry -> entry.ring().toString(), TimelineEntry::text));
         return changes.stream()
             .map(change -> new Change(change.ring().toString(), Instant.ofEpochMilli(change.atMs()), change.members(),
             texts.getOrDefault(change.ring().toString(), "members " + ids(change.members())))).toList();

@@ -19,7 +19,7 @@ public sealed interface ClusterEvent {
     }
 
     /** The local partition gained or lost quorum. */
-    record Verdict(String host, int localNodeId, boolean isQuorate) implements ClusterEvent {
+    record QuorumChange(String host, int localNodeId, boolean isQuorate) implements ClusterEvent {
         @Override
         public String text() {
             return at(host, localNodeId) + (isQuorate ? " is now quorate" : " has lost quorum");

@@ -23,8 +23,8 @@ public final class DbusSignals {
         return Optional.of(switch (event) {
             case final ClusterEvent.Node node -> signal("NodeStateChange", text(node.name()), number(node.nodeId()),
                 text(node.address()), text(node.state()));
-            case final ClusterEvent.Verdict verdict -> signal("QuorumStateChange", text(verdict.host()),
-                number(verdict.localNodeId()), text(SnmpTraps.word(verdict)));
+            case final ClusterEvent.QuorumChange change -> signal("QuorumStateChange", text(change.host()),
+                number(change.localNodeId()), text(SnmpTraps.quorumText(change)));
             case final ClusterEvent.Connection connection -> signal("ConnectionStateChange", text(connection.host()),
                 number(connection.localNodeId()), text(connection.client()),
                 text(connection.isConnected() ? "connected" : "disconnected"));

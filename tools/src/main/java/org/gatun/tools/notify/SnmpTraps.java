@@ -42,8 +42,8 @@ public final class SnmpTraps {
             case final ClusterEvent.Node node -> Optional.of(trap(TRAP_NODE, text(OBJECT_NAME, node.name()),
                 number(OBJECT_NODE_ID, node.nodeId()), text(OBJECT_NODE_ADDRESS, node.address()),
                 text(OBJECT_NODE_STATUS, node.state())));
-            case final ClusterEvent.Verdict verdict -> Optional.of(trap(TRAP_QUORUM, text(OBJECT_NAME, verdict.host()),
-                number(OBJECT_NODE_ID, verdict.localNodeId()), text(OBJECT_QUORUM_STATUS, word(verdict))));
+            case final ClusterEvent.QuorumChange change -> Optional.of(trap(TRAP_QUORUM, text(OBJECT_NAME, change.host()),
+                number(OBJECT_NODE_ID, change.localNodeId()), text(OBJECT_QUORUM_STATUS, quorumText(change))));
             case final ClusterEvent.Link link -> Optional.of(trap(TRAP_LINK, text(OBJECT_NAME, link.host()),
                 number(OBJECT_LOCAL_NODE_ID, link.localNodeId()), number(OBJECT_NODE_ID, link.nodeId()),
                 object(OBJECT_LINK_NUMBER, "i", Integer.toString(link.link())),
@@ -53,8 +53,8 @@ public final class SnmpTraps {
     }
 
     /** Returns "quorate" or "not quorate". */
-    static String word(final ClusterEvent.Verdict verdict) {
-        return verdict.isQuorate() ? "quorate" : "not quorate";
+    static String quorumText(final ClusterEvent.QuorumChange change) {
+        return change.isQuorate() ? "quorate" : "not quorate";
     }
 
     @SafeVarargs

@@ -50,7 +50,7 @@ public final class EngineReader implements AutoCloseable {
      * the engine.
      */
     private static final int CLIENTS_MAX = 250;
-    private static final long BUSY_NS = 20_000_000;
+    private static final long RETRY_DELAY_NS = 20_000_000;
 
     private final IpcEndpoint endpoint;
     private final Duration timeout;
@@ -103,9 +103,9 @@ public final class EngineReader implements AutoCloseable {
      *
      * @throws CsException with the query's error, or with TIMEOUT if it does not complete in time
      */
-    public static <T> T await(final Future<T> answer, final Duration timeout) throws CsException {
+    public static <T> T await(final Future<T> future, final Duration timeout) throws CsException {
         try {
-            return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (final TimeoutException e) {
             throw new CsException("engine", CsError.TIMEOUT);
         } catch (final InterruptedException e) {
@@ -129,7 +129,7 @@ public final class EngineReader implements AutoCloseable {
                     throw e;
                 }
                 // The engine is starting, or its ring is changing.
-                LockSupport.parkNanos(BUSY_NS);
+                LockSupport.parkNanos(RETRY_DELAY_NS);
             }
         }
     }
@@ -213,13 +213,13 @@ public final class EngineReader implements AutoCloseable {
 
         EngineState read() throws CsException {
             final SortedMap<String, CmapValue> state = read(settings, SETTINGS);
-            final SortedMap<String, CmapValue> figures = read(statistics, STATISTICS);
-            if (EngineState.number(figures.get("stats.ipcs.global.active")) <= CLIENTS_MAX) {
-                figures.putAll(read(statistics, List.of(CLIENTS)));
+            final SortedMap<String, CmapValue> stats = read(statistics, STATISTICS);
+            if (EngineState.number(stats.get("stats.ipcs.global.active")) <= CLIENTS_MAX) {
+                stats.putAll(read(statistics, List.of(CLIENTS)));
             }
             final SortedSet<Integer> nodes = new TreeSet<>(Integer::compareUnsigned);
             if (quorum.hasProvider()) {
-                askQuorum();
+                queryQuorum();
                 Arrays.stream(members).forEach(nodes::add);
             } else {
                 isQuorate = quorum.isQuorate();
@@ -234,11 +234,11 @@ public final class EngineReader implements AutoCloseable {
                 }
                 local = votes.info(0).nodeId();
             }
-            return new EngineState(System.nanoTime(), state, figures, ring, isQuorate, nodes, local, infos,
+            return new EngineState(System.nanoTime(), state, stats, ring, isQuorate, nodes, local, infos,
                 groups == null ? List.of() : groups.processes());
         }
 
-        private void askQuorum() throws CsException {
+        private void queryQuorum() throws CsException {
             members = null;
             check(quorum.trackStart(Tracking.CURRENT));
             while (members == null) {

@@ -92,11 +92,11 @@ public record EngineState(long atNs, SortedMap<String, CmapValue> settings, Sort
         private static final int COUNT_MAX = 8;
 
         public boolean isConnected() {
-            return figure("connected") != 0;
+            return statistic("connected") != 0;
         }
 
         /** Returns one of the link's statistics by the last component of its key. */
-        public double figure(final String name) {
+        public double statistic(final String name) {
             return state.number(prefix + name);
         }
     }
@@ -106,16 +106,16 @@ public record EngineState(long atNs, SortedMap<String, CmapValue> settings, Sort
      *
      * @param isFaulty whether the transport reports any peer as disconnected on this link
      */
-    public record OwnLink(int number, String address, boolean isFaulty) {
+    public record LocalLink(int number, String address, boolean isFaulty) {
     }
 
     /** Returns the links for which this node has an address in the nodelist. */
-    public List<OwnLink> ownLinks() {
-        final List<OwnLink> own = new ArrayList<>();
+    public List<LocalLink> localLinks() {
+        final List<LocalLink> own = new ArrayList<>();
         for (int number = 0; number < Link.COUNT_MAX; number++) {
             final String address = text(NODES + text("nodelist.local_node_pos") + ".ring" + number + "_addr");
             if (!address.isEmpty()) {
-                own.add(new OwnLink(number, address, isFaulty(number)));
+                own.add(new LocalLink(number, address, isFaulty(number)));
             }
         }
         return own;

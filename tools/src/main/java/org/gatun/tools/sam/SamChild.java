@@ -10,7 +10,7 @@ import org.gatun.natives.linux.Signals;
 /** A supervised child process, which inherits the supervisor's standard streams. Thread-safe. */
 final class SamChild {
     /** The prefix under which {@code launch.sh} saves the environment variables that it overrides. */
-    private static final String PUT_AWAY = "GATUN_HOST_";
+    private static final String SAVED_PREFIX = "GATUN_HOST_";
 
     private final Process process;
 
@@ -31,9 +31,9 @@ final class SamChild {
      */
     static void restoreHostVariables(final Map<String, String> environment) {
         for (final String name : List.copyOf(environment.keySet())) {
-            if (name.startsWith(PUT_AWAY)) {
+            if (name.startsWith(SAVED_PREFIX)) {
                 final String value = environment.remove(name);
-                final String original = name.substring(PUT_AWAY.length());
+                final String original = name.substring(SAVED_PREFIX.length());
                 if (value.isEmpty()) {
                     environment.remove(original);
                 } else {

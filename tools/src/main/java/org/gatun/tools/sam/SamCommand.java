@@ -23,19 +23,19 @@ public final class SamCommand implements Callable<Integer> {
         description = "The command to run. Put -- before it if it has options.")
     private List<String> command;
 
-    private static void note(final String text) {
+    private static void log(final String text) {
         System.err.println("gatun sam: " + text);
     }
 
     @Override
     public Integer call() throws InterruptedException {
         try {
-            return new SamSupervisor(command, Tool.endpoint(), SamCommand::note).run();
+            return new SamSupervisor(command, Tool.endpoint(), SamCommand::log).run();
         } catch (final IpcException e) {
-            note(e.getMessage());
+            log(e.getMessage());
             return 1;
         } catch (final IOException e) {
-            note(e.getMessage());
+            log(e.getMessage());
             return CANNOT_START;
         }
     }

@@ -26,7 +26,7 @@ sealed interface SamEvent {
     }
 
     /** A quorum state reported by the engine. */
-    record Verdict(SamQuorum quorum, SamQuorum.State state) implements SamEvent {
+    record QuorumUpdate(SamQuorum quorum, SamQuorum.State state) implements SamEvent {
     }
 
     /** The supervisor received a termination signal. */

@@ -57,7 +57,7 @@ final class SamInstance {
     private final int number;
     private final IpcEndpoint endpoint;
     private final Consumer<SamEvent> events;
-    private final Consumer<String> notes;
+    private final Consumer<String> log;
     private byte[] data;
     private State state = State.FRESH;
     private SamChannel channel;
@@ -66,13 +66,13 @@ final class SamInstance {
     private int warnSignal;
     private SamKeys keys;
     private SamQuorum quorum;
-    private SamQuorum.State verdict = SamQuorum.State.NOT_QUORATE;
+    private SamQuorum.State quorumState = SamQuorum.State.NOT_QUORATE;
     private CompletableFuture<MemorySegment> waiting;
     private boolean isWarned;
     /** True if the program must exit by the deadline, so health checks no longer extend it. */
-    private boolean isDoomed;
+    private boolean mustExit;
     private boolean isFailed;
-    private boolean isEnding;
+    private boolean isShuttingDown;
     private boolean isExited;
     private boolean isHungUp;
     private boolean hasDeadline;
@@ -82,29 +82,29 @@ final class SamInstance {
      * Creates the state for a newly started process.
      *
      * @param number the 1-based run number
-     * @param legacy the state carried over from the previous run
+     * @param restartState the state carried over from the previous run
      * @param events receives the events from this instance's background threads
-     * @param notes receives messages for the user
+     * @param log receives messages for the user
      */
-    SamInstance(final SamChild child, final int number, final SamLegacy legacy, final IpcEndpoint endpoint,
-        final Consumer<SamEvent> events, final Consumer<String> notes) {
+    SamInstance(final SamChild child, final int number, final SamRestartState restartState, final IpcEndpoint endpoint,
+        final Consumer<SamEvent> events, final Consumer<String> log) {
         this.child = child;
         this.number = number;
-        data = legacy.data();
-        warnSignal = legacy.warnSignal();
-        keys = legacy.keys();
+        data = restartState.data();
+        warnSignal = restartState.warnSignal();
+        keys = restartState.keys();
         this.endpoint = endpoint;
         this.events = events;
-        this.notes = notes;
+        this.log = log;
     }
 
     /** Returns the state to carry over to the next run after {@link Outcome#RESTART}. */
-    SamLegacy legacy() {
-        return new SamLegacy(data, warnSignal, keys);
+    SamRestartState restartState() {
+        return new SamRestartState(data, warnSignal, keys);
     }
 
     /** Returns the nanoseconds until {@link #expire} is due, or a negative value if there is no deadline. */
-    long patienceNs() {
+    long timeoutNs() {
         return hasDeadline ? Math.max(0, deadlineNs - System.nanoTime()) : -1;
     }
 
@@ -113,52 +113,52 @@ final class SamInstance {
         deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(intervalMs);
     }
 
-    /** Handles the expiry of the deadline; see {@link #patienceNs}. */
+    /** Handles the expiry of the deadline; see {@link #timeoutNs}. */
     void expire() {
         hasDeadline = false;
-        if (isEnding) {
+        if (isShuttingDown) {
             kill("did not exit within " + intervalMs + " ms");
         } else {
-            punish("no health check for " + intervalMs + " ms");
+            warnOrKill("no health check for " + intervalMs + " ms");
         }
     }
 
-    private void punish(final String reason) {
+    private void warnOrKill(final String reason) {
         if (isWarned) {
             kill(reason);
         } else {
             isWarned = true;
-            notes.accept("process " + child.pid() + ": " + reason + ": sending signal " + warnSignal);
+            log.accept("process " + child.pid() + ": " + reason + ": sending signal " + warnSignal);
             child.signal(warnSignal);
             setDeadline();
         }
     }
 
     private void kill(final String reason) {
-        notes.accept("process " + child.pid() + ": " + reason + ": killing it");
+        log.accept("process " + child.pid() + ": " + reason + ": killing it");
         child.signal(Signals.SIGKILL);
         hasDeadline = false;
     }
 
     /** Starts a shutdown: forwards the signal to the program and allows it one interval to exit. */
-    void end(final int signal) {
-        isEnding = true;
-        isDoomed = true;
+    void shutDown(final int signal) {
+        isShuttingDown = true;
+        mustExit = true;
         child.signal(signal);
         setDeadline();
     }
 
     /** Handles a quorum state reported by the engine. */
-    void verdict(final SamEvent.Verdict event) {
+    void quorumState(final SamEvent.QuorumUpdate event) {
         if (event.quorum() != quorum) {
             return;
         }
-        verdict = event.state();
-        final boolean isQuorate = verdict == SamQuorum.State.QUORATE;
+        quorumState = event.state();
+        final boolean isQuorate = quorumState == SamQuorum.State.QUORATE;
         if (state == State.STARTED && !isQuorate) {
-            isDoomed = true;
-            punish("no quorum");
-        } else if (state == State.WAITING && verdict != SamQuorum.State.NOT_QUORATE) {
+            mustExit = true;
+            warnOrKill("no quorum");
+        } else if (state == State.WAITING && quorumState != SamQuorum.State.NOT_QUORATE) {
             waiting.complete(SamServer.response(SamMessages.START, isQuorate ? started() : backToRegistered()));
         }
     }
@@ -200,17 +200,17 @@ final class SamInstance {
 
     /** Determines the outcome of the finished run and sets the final state of its cmap keys. */
     Outcome finish() {
-        final boolean isFailure = isFailed || state == State.STARTED && !isEnding;
+        final boolean isFailure = isFailed || state == State.STARTED && !isShuttingDown;
         final Outcome outcome = !isFailure ? Outcome.END : policy.isRestart() && !isFailed
             ? Outcome.RESTART : Outcome.FAILURE;
         if (quorum != null) {
             quorum.close();
         }
         switch (outcome) {
-            case END -> legacy().discard();
-            case RESTART -> show(SamKeys.State.STOPPED);
+            case END -> restartState().discard();
+            case RESTART -> publishState(SamKeys.State.STOPPED);
             case FAILURE -> {
-                show(SamKeys.State.FAILED);
+                publishState(SamKeys.State.FAILED);
                 if (keys != null) {
                     keys.close();
                 }
@@ -231,24 +231,24 @@ final class SamInstance {
         if (keys != null && isRegistered() && id != SamMessages.DATA_SIZE && id != SamMessages.RESTORE) {
             keys.touch();
         }
-        if (id == SamMessages.HEALTH && hasDeadline && !isDoomed) {
+        if (id == SamMessages.HEALTH && hasDeadline && !mustExit) {
             setDeadline();
         }
         switch (id) {
-            case SamMessages.INITIALISE -> answer(request, id, initialise(request.channel(), message));
+            case SamMessages.INITIALISE -> respond(request, id, initialise(request.channel(), message));
             case SamMessages.REGISTER -> register(request);
             case SamMessages.START -> start(request);
-            case SamMessages.STOP -> answer(request, id, stop());
+            case SamMessages.STOP -> respond(request, id, stop());
             case SamMessages.HEALTH -> request.reply().complete(null);
-            case SamMessages.WARN_SIGNAL -> answer(request, id, setWarnSignal(message));
-            case SamMessages.STORE -> answer(request, id, store(message));
+            case SamMessages.WARN_SIGNAL -> respond(request, id, setWarnSignal(message));
+            case SamMessages.STORE -> respond(request, id, store(message));
             case SamMessages.DATA_SIZE -> number(request, id, data.length);
             case SamMessages.RESTORE -> restore(request);
             case SamMessages.MARK_FAILED -> {
                 markFailed();
                 request.reply().complete(null);
             }
-            default -> answer(request, id, CsError.INVALID_PARAM);
+            default -> respond(request, id, CsError.INVALID_PARAM);
         }
     }
 
@@ -256,7 +256,7 @@ final class SamInstance {
         return state != State.FRESH && state != State.INITIALISED;
     }
 
-    private static void answer(final SamEvent.Request request, final int id, final CsError error) {
+    private static void respond(final SamEvent.Request request, final int id, final CsError error) {
         request.reply().complete(SamServer.response(id, error));
     }
 
@@ -274,11 +274,11 @@ final class SamInstance {
             return CsError.INVALID_PARAM;
         }
         final int interval = Marshal.getInt(message, SamMessages.INTERVAL);
-        final SamPolicy wanted = SamPolicy.of(Marshal.getInt(message, SamMessages.POLICY));
-        if (interval < 0 || wanted == null) {
+        final SamPolicy requested = SamPolicy.of(Marshal.getInt(message, SamMessages.POLICY));
+        if (interval < 0 || requested == null) {
             return CsError.INVALID_PARAM;
         }
-        if (wanted.isQuorum()) {
+        if (requested.isQuorum()) {
             try {
                 quorum = SamQuorum.open(endpoint, events);
             } catch (final CsException e) {
@@ -286,19 +286,19 @@ final class SamInstance {
             }
         }
         intervalMs = interval;
-        policy = wanted;
+        policy = requested;
         channel = from;
         state = State.INITIALISED;
         return CsError.OK;
     }
 
     private void register(final SamEvent.Request request) {
-        final CsError error = state == State.INITIALISED ? makeKeys() : CsError.BAD_HANDLE;
+        final CsError error = state == State.INITIALISED ? createKeys() : CsError.BAD_HANDLE;
         if (error == CsError.OK) {
             state = State.REGISTERED;
             number(request, SamMessages.REGISTER, number);
         } else {
-            answer(request, SamMessages.REGISTER, error);
+            respond(request, SamMessages.REGISTER, error);
         }
     }
 
@@ -306,18 +306,18 @@ final class SamInstance {
      * Creates the cmap keys, replacing those of the previous run. Uses a new connection, because the engine may have
      * restarted.
      */
-    private CsError makeKeys() {
+    private CsError createKeys() {
         if (!policy.isReported()) {
-            legacy().discard();
+            restartState().discard();
             keys = null;
             return CsError.OK;
         }
         try {
-            final SamKeys made = SamKeys.create(endpoint, policy, intervalMs);
+            final SamKeys created = SamKeys.create(endpoint, policy, intervalMs);
             if (keys != null) {
                 keys.close();
             }
-            keys = made;
+            keys = created;
             return CsError.OK;
         } catch (final CsException e) {
             return e.error();
@@ -326,22 +326,22 @@ final class SamInstance {
 
     private void start(final SamEvent.Request request) {
         if (state != State.REGISTERED) {
-            answer(request, SamMessages.START, CsError.BAD_HANDLE);
-        } else if (!policy.isQuorum() || verdict == SamQuorum.State.QUORATE) {
-            answer(request, SamMessages.START, started());
-        } else if (verdict == SamQuorum.State.LOST) {
-            answer(request, SamMessages.START, CsError.LIBRARY);
+            respond(request, SamMessages.START, CsError.BAD_HANDLE);
+        } else if (!policy.isQuorum() || quorumState == SamQuorum.State.QUORATE) {
+            respond(request, SamMessages.START, started());
+        } else if (quorumState == SamQuorum.State.LOST) {
+            respond(request, SamMessages.START, CsError.LIBRARY);
         } else {
             state = State.WAITING;
             waiting = request.reply();
-            show(SamKeys.State.WAITING);
+            publishState(SamKeys.State.WAITING);
         }
     }
 
     private CsError started() {
-        final CsError error = show(SamKeys.State.RUNNING);
+        final CsError error = publishState(SamKeys.State.RUNNING);
         state = error == CsError.OK ? State.STARTED : State.REGISTERED;
-        if (error == CsError.OK && !isDoomed) {
+        if (error == CsError.OK && !mustExit) {
             setDeadline();
         }
         return error;
@@ -352,15 +352,15 @@ final class SamInstance {
             return CsError.BAD_HANDLE;
         }
         state = State.REGISTERED;
-        hasDeadline = hasDeadline && isEnding;
-        isDoomed = isEnding;
+        hasDeadline = hasDeadline && isShuttingDown;
+        mustExit = isShuttingDown;
         // The stop succeeds even if the engine is down and the state key cannot be updated.
-        show(SamKeys.State.STOPPED);
+        publishState(SamKeys.State.STOPPED);
         return CsError.OK;
     }
 
-    private CsError show(final SamKeys.State shown) {
-        return keys == null ? CsError.OK : keys.state(shown);
+    private CsError publishState(final SamKeys.State newState) {
+        return keys == null ? CsError.OK : keys.state(newState);
     }
 
     private CsError setWarnSignal(final MemorySegment message) {

@@ -20,7 +20,7 @@ final class SamQuorum implements AutoCloseable, QuorumListener {
         LOST
     }
 
-    private static final int LOOK_MS = 200;
+    private static final int POLL_MS = 200;
 
     private final Consumer<SamEvent> events;
     private volatile boolean isClosed;
@@ -31,8 +31,8 @@ final class SamQuorum implements AutoCloseable, QuorumListener {
 
     /** Connects to the quorum service. The initial state is posted as the first event. */
     static SamQuorum open(final IpcEndpoint endpoint, final Consumer<SamEvent> events) throws CsException {
-        final SamQuorum watch = new SamQuorum(events);
-        final Quorum quorum = Quorum.open(endpoint, QuorumModel.V0, watch);
+        final SamQuorum tracker = new SamQuorum(events);
+        final Quorum quorum = Quorum.open(endpoint, QuorumModel.V0, tracker);
         try {
             // Query the state explicitly, because there are no notifications without a quorum provider.
             final boolean isQuorate = quorum.isQuorate();
@@ -40,22 +40,22 @@ final class SamQuorum implements AutoCloseable, QuorumListener {
             if (error != CsError.OK) {
                 throw new CsException("quorum tracking", error);
             }
-            watch.tell(isQuorate);
+            tracker.publish(isQuorate);
         } catch (final CsException e) {
             quorum.close();
             throw e;
         }
-        final Thread thread = new Thread(() -> watch.listen(quorum), "sam-quorum");
+        final Thread thread = new Thread(() -> tracker.listen(quorum), "sam-quorum");
         thread.setDaemon(true);
         thread.start();
-        return watch;
+        return tracker;
     }
 
     private void listen(final Quorum quorum) {
         try (quorum) {
             while (!isClosed) {
-                if (quorum.dispatch(Integer.MAX_VALUE, LOOK_MS) < 0) {
-                    events.accept(new SamEvent.Verdict(this, State.LOST));
+                if (quorum.dispatch(Integer.MAX_VALUE, POLL_MS) < 0) {
+                    events.accept(new SamEvent.QuorumUpdate(this, State.LOST));
                     return;
                 }
             }
@@ -64,11 +64,11 @@ final class SamQuorum implements AutoCloseable, QuorumListener {
 
     @Override
     public void quorum(final boolean isQuorate, final RingId ringId, final int[] members) {
-        tell(isQuorate);
+        publish(isQuorate);
     }
 
-    private void tell(final boolean isQuorate) {
-        events.accept(new SamEvent.Verdict(this, isQuorate ? State.QUORATE : State.NOT_QUORATE));
+    private void publish(final boolean isQuorate) {
+        events.accept(new SamEvent.QuorumUpdate(this, isQuorate ? State.QUORATE : State.NOT_QUORATE));
     }
 
     @Override

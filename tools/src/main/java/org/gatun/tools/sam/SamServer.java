@@ -28,7 +28,7 @@ final class SamServer {
         + Long.toHexString(ThreadLocalRandom.current().nextLong());
     private final int listener;
     private final Consumer<SamEvent> events;
-    private final Semaphore room = new Semaphore(CONNECTIONS_MAX);
+    private final Semaphore permits = new Semaphore(CONNECTIONS_MAX);
     private int childPid;
 
     /**
@@ -69,7 +69,7 @@ final class SamServer {
     }
 
     private void receive(final SamChannel channel) {
-        final CsError error = !isChild(channel.peerPid()) ? CsError.ACCESS : room.tryAcquire()
+        final CsError error = !isChild(channel.peerPid()) ? CsError.ACCESS : permits.tryAcquire()
             ? CsError.OK : CsError.NO_RESOURCES;
         if (error == CsError.OK) {
             run("sam-program", () -> serve(channel));
@@ -88,7 +88,7 @@ final class SamServer {
             message = response == null || channel.send(response) ? channel.receive() : null;
         }
         channel.close();
-        room.release();
+        permits.release();
         events.accept(new SamEvent.HangUp(channel));
     }
 

@@ -12,26 +12,26 @@ import org.gatun.natives.linux.Signals;
 
 /** Runs a command and restarts it after failures, as its recovery policy requires. Not thread-safe. */
 final class SamSupervisor {
-    private static final List<String> ENDING_SIGNALS = List.of("TERM", "INT", "HUP");
+    private static final List<String> TERMINATION_SIGNALS = List.of("TERM", "INT", "HUP");
 
     // Unbounded but short: each channel waits for its response, and quorum changes only with the ring.
     private final BlockingQueue<SamEvent> events = new LinkedBlockingQueue<>();
     private final List<String> command;
     private final IpcEndpoint endpoint;
-    private final Consumer<String> notes;
+    private final Consumer<String> log;
     private final SamServer server;
 
     /**
      * Creates a supervisor and opens its socket.
      *
      * @param endpoint the engine's IPC endpoint
-     * @param notes receives messages for the user
+     * @param log receives messages for the user
      */
-    SamSupervisor(final List<String> command, final IpcEndpoint endpoint, final Consumer<String> notes)
+    SamSupervisor(final List<String> command, final IpcEndpoint endpoint, final Consumer<String> log)
         throws IpcException {
         this.command = command;
         this.endpoint = endpoint;
-        this.notes = notes;
+        this.log = log;
         server = new SamServer(events::add);
     }
 
@@ -42,45 +42,45 @@ final class SamSupervisor {
      * @throws IOException if the command cannot be started
      */
     int run() throws IOException, InterruptedException {
-        ENDING_SIGNALS.forEach(name -> Signals.handle(name, number -> events.add(new SamEvent.Signal(number))));
-        SamLegacy legacy = SamLegacy.EMPTY;
+        TERMINATION_SIGNALS.forEach(name -> Signals.handle(name, number -> events.add(new SamEvent.Signal(number))));
+        SamRestartState restartState = SamRestartState.EMPTY;
         for (int number = 1;; number++) {
-            final SamChild child = start(legacy);
+            final SamChild child = start(restartState);
             child.onExit(() -> events.add(new SamEvent.Exit(child)));
-            final SamInstance instance = new SamInstance(child, number, legacy, endpoint, events::add, notes);
+            final SamInstance instance = new SamInstance(child, number, restartState, endpoint, events::add, log);
             while (!instance.isOver()) {
                 serve(instance);
             }
             final SamInstance.Outcome outcome = instance.finish();
             if (outcome != SamInstance.Outcome.END) {
-                notes.accept("process " + child.pid() + " failed: status=" + child.status() + ", instance=" + number);
+                log.accept("process " + child.pid() + " failed: status=" + child.status() + ", instance=" + number);
             }
             if (outcome != SamInstance.Outcome.RESTART) {
                 return child.status();
             }
-            legacy = instance.legacy();
+            restartState = instance.restartState();
         }
     }
 
-    private SamChild start(final SamLegacy legacy) throws IOException {
+    private SamChild start(final SamRestartState restartState) throws IOException {
         try {
             return server.start(command);
         } catch (final IOException e) {
-            legacy.discard();
+            restartState.discard();
             throw e;
         }
     }
 
     private void serve(final SamInstance instance) throws InterruptedException {
-        final long patienceNs = instance.patienceNs();
-        final SamEvent event = patienceNs < 0 ? events.take() : events.poll(patienceNs, TimeUnit.NANOSECONDS);
+        final long timeoutNs = instance.timeoutNs();
+        final SamEvent event = timeoutNs < 0 ? events.take() : events.poll(timeoutNs, TimeUnit.NANOSECONDS);
         switch (event) {
             case null -> instance.expire();
             case final SamEvent.Request request -> instance.handle(request);
             case final SamEvent.HangUp end -> instance.hangUp(end.channel());
             case final SamEvent.Exit exit -> instance.exited(exit.child());
-            case final SamEvent.Verdict verdict -> instance.verdict(verdict);
-            case final SamEvent.Signal signal -> instance.end(signal.number());
+            case final SamEvent.QuorumUpdate update -> instance.quorumState(update);
+            case final SamEvent.Signal signal -> instance.shutDown(signal.number());
         }
     }
 }

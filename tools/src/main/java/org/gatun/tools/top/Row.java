@@ -11,10 +11,10 @@ public record Row(String text, Style style) {
         /** Highlights a problem. */
         BAD("\u001b[1;31m");
 
-        private final String begin;
+        private final String escapeSequence;
 
-        Style(final String begin) {
-            this.begin = begin;
+        Style(final String escapeSequence) {
+            this.escapeSequence = escapeSequence;
         }
     }
 
@@ -36,6 +36,6 @@ public record Row(String text, Style style) {
         final String line = text.length() > width ? text.substring(0, width) : text;
         // A heading is padded to a full-width bar.
         final String all = style == Style.HEADING ? line + " ".repeat(width - line.length()) : line;
-        return style.begin + all + (style.begin.isEmpty() ? "" : "\u001b[m");
+        return style.escapeSequence + all + (style.escapeSequence.isEmpty() ? "" : "\u001b[m");
     }
 }

@@ -18,10 +18,10 @@ public final class Screen implements AutoCloseable {
     private static final String ENTER = "\u001b[?1049h\u001b[?25l";
     private static final String LEAVE = "\u001b[?25h\u001b[?1049l";
     private static final String HOME = "\u001b[H";
-    private static final String REST_OF_LINE = "\u001b[K";
-    private static final String REST_OF_SCREEN = "\u001b[J";
-    private static final int USUAL_HEIGHT = 24;
-    private static final int USUAL_WIDTH = 80;
+    private static final String CLEAR_TO_END_OF_LINE = "\u001b[K";
+    private static final String CLEAR_TO_END_OF_SCREEN = "\u001b[J";
+    private static final int DEFAULT_HEIGHT = 24;
+    private static final int DEFAULT_WIDTH = 80;
 
     private final PrintStream out;
     private final String settings;
@@ -42,7 +42,7 @@ public final class Screen implements AutoCloseable {
     }
 
     /** Returns true if standard input and standard output are a terminal. */
-    public static boolean isThere() {
+    public static boolean isTerminal() {
         return System.console() != null && System.console().isTerminal();
     }
 
@@ -65,8 +65,8 @@ public final class Screen implements AutoCloseable {
 
     /** Replaces the screen's content with as many rows as fit. */
     public void show(final List<Row> rows) {
-        int height = USUAL_HEIGHT;
-        int width = USUAL_WIDTH;
+        int height = DEFAULT_HEIGHT;
+        int width = DEFAULT_WIDTH;
         try {
             final String[] size = stty("size").split(" ");
             if (size.length == 2 && !"0".equals(size[0]) && !"0".equals(size[1])) {
@@ -77,13 +77,13 @@ public final class Screen implements AutoCloseable {
             // The terminal is closing, and a signal will follow.
             return;
         }
-        final StringBuilder picture = new StringBuilder(HOME);
+        final StringBuilder frame = new StringBuilder(HOME);
         for (int i = 0; i < Math.min(rows.size(), height); i++) {
-            picture.append(i == 0 ? "" : "\n").append(rows.get(i).onTerminal(width)).append(REST_OF_LINE);
+            frame.append(i == 0 ? "" : "\n").append(rows.get(i).onTerminal(width)).append(CLEAR_TO_END_OF_LINE);
         }
         synchronized (this) {
             if (!isClosed.get()) {
-                out.print(picture.append(REST_OF_SCREEN));
+                out.print(frame.append(CLEAR_TO_END_OF_SCREEN));
                 out.flush();
             }
         }

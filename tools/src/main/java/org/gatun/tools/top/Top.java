@@ -11,15 +11,15 @@ import org.gatun.tools.observe.EngineReader;
 import org.gatun.tools.observe.EngineState;
 
 /**
- * The refresh loop of {@code gatun top}. Not thread-safe, except that any thread may call {@link #end}, after which the
+ * The refresh loop of {@code gatun top}. Not thread-safe, except that any thread may call {@link #stop}, after which the
  * process exits within seconds.
  */
 public final class Top {
-    private static final Duration LONGEST_END = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final EngineReader reader;
     private final Duration interval;
-    private final CountDownLatch end = new CountDownLatch(1);
+    private final CountDownLatch stop = new CountDownLatch(1);
     private EngineState before;
 
     /**
@@ -36,22 +36,22 @@ public final class Top {
     public List<String> once() throws CsException {
         final EngineState first = reader.read();
         sleep();
-        return Picture.of(first, reader.read(), Instant.now()).stream().map(Row::text).toList();
+        return TopView.of(first, reader.read(), Instant.now()).stream().map(Row::text).toList();
     }
 
-    /** Refreshes the screen until the user types q or {@link #end} is called. Survives engine restarts. */
+    /** Refreshes the screen until the user types q or {@link #stop} is called. Survives engine restarts. */
     public void run(final Screen screen) {
-        Thread.ofPlatform().daemon().name("keys").start(this::endWithKey);
-        Thread.ofPlatform().daemon().name("end").start(() -> endInTime(screen));
+        Thread.ofPlatform().daemon().name("keys").start(this::stopOnQuitKey);
+        Thread.ofPlatform().daemon().name("end").start(() -> enforceStopTimeout(screen));
         do {
-            screen.show(look());
+            screen.show(nextFrame());
         } while (!sleep());
     }
 
-    private List<Row> look() {
+    private List<Row> nextFrame() {
         try {
             final EngineState now = reader.read();
-            final List<Row> rows = Picture.of(before == null ? now : before, now, Instant.now());
+            final List<Row> rows = TopView.of(before == null ? now : before, now, Instant.now());
             before = now;
             return rows;
         } catch (final CsException e) {
@@ -61,7 +61,7 @@ public final class Top {
         }
     }
 
-    private void endWithKey() {
+    private void stopOnQuitKey() {
         try {
             int key = System.in.read();
             while (key != 'q' && key >= 0) {
@@ -70,13 +70,13 @@ public final class Top {
         } catch (final IOException e) {
             // A lost terminal is treated like the quit key.
         }
-        end();
+        stop();
     }
 
-    private void endInTime(final Screen screen) {
+    private void enforceStopTimeout(final Screen screen) {
         try {
-            end.await();
-            Thread.sleep(LONGEST_END);
+            stop.await();
+            Thread.sleep(STOP_TIMEOUT);
             screen.abandon();
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -84,8 +84,8 @@ public final class Top {
     }
 
     /** Makes {@link #run} return. */
-    public void end() {
-        end.countDown();
+    public void stop() {
+        stop.countDown();
     }
 
     /**
@@ -95,7 +95,7 @@ public final class Top {
      */
     private boolean sleep() {
         try {
-            return end.await(interval.toMillis(), TimeUnit.MILLISECONDS);
+            return stop.await(interval.toMillis(), TimeUnit.MILLISECONDS);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
             return true;

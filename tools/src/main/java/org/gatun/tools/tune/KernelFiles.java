@@ -17,22 +17,22 @@ import java.util.Objects;
  * {@code /run}, so a reboot clears it together with the settings.
  */
 public final class KernelFiles {
-    private static final String NOTES = "run/gatun-tune";
+    private static final String UNDO_LOG = "run/gatun-tune";
 
     private final Path root;
 
     /** An undo log entry: a file's previous value and the value that was set. */
-    private record Note(String before, String value) {
+    private record UndoEntry(String before, String value) {
     }
 
     /**
      * The result of an undo.
      *
      * @param restored the files that have their old value again
-     * @param setSince the files left alone because they were modified after this tool set them
+     * @param modifiedSince the files left alone because they were modified after this tool set them
      * @param refused the files for which the kernel rejected the old value
      */
-    public record Undone(List<String> restored, List<String> setSince, List<String> refused) {
+    public record UndoResult(List<String> restored, List<String> modifiedSince, List<String> refused) {
     }
 
     /**
@@ -87,46 +87,46 @@ public final class KernelFiles {
      * @throws AccessDeniedException if this user lacks permission
      */
     public int set(final Map<String, String> values) throws IOException {
-        final Map<String, Note> notes = notes();
+        final Map<String, UndoEntry> undoLog = undoLog();
         for (final Map.Entry<String, String> value : values.entrySet()) {
             final String before = read(value.getKey());
             if (before != null) {
-                notes.put(value.getKey(), new Note(before, value.getValue()));
+                undoLog.put(value.getKey(), new UndoEntry(before, value.getValue()));
             }
         }
         // Save the undo log first, so that the changes can be undone even if this process is killed.
-        keep(notes);
+        saveUndoLog(undoLog);
         int changed = 0;
         for (final String file : values.keySet()) {
-            final Note note = notes.remove(file);
-            if (note != null && write(file, note.value())) {
-                notes.put(file, new Note(note.before(), read(file)));
+            final UndoEntry undoEntry = undoLog.remove(file);
+            if (undoEntry != null && write(file, undoEntry.value())) {
+                undoLog.put(file, new UndoEntry(undoEntry.before(), read(file)));
                 changed++;
             }
         }
-        keep(notes);
+        saveUndoLog(undoLog);
         return changed;
     }
 
     /** Restores the old value of each file that still has the value written by {@link #set}. */
-    public Undone undo() throws IOException {
-        final Map<String, Note> notes = notes();
+    public UndoResult undo() throws IOException {
+        final Map<String, UndoEntry> undoLog = undoLog();
         final List<String> restored = new ArrayList<>();
-        final List<String> setSince = new ArrayList<>();
+        final List<String> modifiedSince = new ArrayList<>();
         final List<String> refused = new ArrayList<>();
-        for (final Map.Entry<String, Note> entry : notes.entrySet()) {
+        for (final Map.Entry<String, UndoEntry> entry : undoLog.entrySet()) {
             final String file = entry.getKey();
-            final Note note = entry.getValue();
+            final UndoEntry undoEntry = entry.getValue();
             final String now = read(file);
-            if (note.value().equals(now)) {
-                (write(file, note.before()) ? restored : refused).add(file);
-            } else if (now != null && !now.equals(note.before())) {
-                setSince.add(file);
+            if (undoEntry.value().equals(now)) {
+                (write(file, undoEntry.before()) ? restored : refused).add(file);
+            } else if (now != null && !now.equals(undoEntry.before())) {
+                modifiedSince.add(file);
             }
         }
-        notes.keySet().retainAll(refused);
-        keep(notes);
-        return new Undone(restored, setSince, refused);
+        undoLog.keySet().retainAll(refused);
+        saveUndoLog(undoLog);
+        return new UndoResult(restored, modifiedSince, refused);
     }
 
     /** Writes a value and returns true if the file's content changed. */
@@ -142,32 +142,32 @@ public final class KernelFiles {
         return !Objects.equals(before, read(file));
     }
 
-    private Map<String, Note> notes() throws IOException {
-        final Map<String, Note> notes = new LinkedHashMap<>();
-        final Path file = root.resolve(NOTES);
+    private Map<String, UndoEntry> undoLog() throws IOException {
+        final Map<String, UndoEntry> undoLog = new LinkedHashMap<>();
+        final Path file = root.resolve(UNDO_LOG);
         if (Files.exists(file)) {
             for (final String line : Files.readAllLines(file)) {
                 final String[] parts = line.split("=", -1);
                 // Skips entries in the older format, which had only the previous value.
                 if (parts.length == 3) {
-                    notes.put(parts[0], new Note(parts[1], parts[2]));
+                    undoLog.put(parts[0], new UndoEntry(parts[1], parts[2]));
                 }
             }
         }
-        return notes;
+        return undoLog;
     }
 
     /** Replaces the undo log atomically. */
-    private void keep(final Map<String, Note> notes) throws IOException {
-        final Path file = root.resolve(NOTES);
-        if (notes.isEmpty()) {
+    private void saveUndoLog(final Map<String, UndoEntry> undoLog) throws IOException {
+        final Path file = root.resolve(UNDO_LOG);
+        if (undoLog.isEmpty()) {
             Files.deleteIfExists(file);
             return;
         }
         Files.createDirectories(file.getParent());
-        final Path whole = file.resolveSibling(file.getFileName() + ".new");
-        Files.write(whole, notes.entrySet().stream().map(entry ->
+        final Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        Files.write(temporary, undoLog.entrySet().stream().map(entry ->
             String.join("=", entry.getKey(), entry.getValue().before(), entry.getValue().value())).toList());
-        Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

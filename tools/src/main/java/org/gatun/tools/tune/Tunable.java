@@ -11,16 +11,16 @@ import java.util.function.Predicate;
  *
  * @param benefit a sentence that describes the setting's effect
  * @param missing the files that need to change, mapped to their desired values
- * @param byHand instructions if the setting cannot be applied by writing files, or else {@code null}
+ * @param manualSteps instructions if the setting cannot be applied by writing files, or else {@code null}
  */
-public record Tunable(String name, String benefit, Map<String, String> missing, String byHand) {
+public record Tunable(String name, String benefit, Map<String, String> missing, String manualSteps) {
     private static final int SHALLOW_US = 10;
     private static final String BUSY_POLL_US = "50";
     private static final String ISOLATED = "sys/devices/system/cpu/isolated";
 
     /** Returns all tunables with their current state on this host. */
     public static List<Tunable> of(final KernelFiles files) {
-        final BitSet isolated = processors(files, ISOLATED);
+        final BitSet isolated = cpus(files, ISOLATED);
         return List.of(
             files(files, "sleep", "Idle CPUs wake up within " + SHALLOW_US + " us: deeper idle states are disabled.",
                 "sys/devices/system/cpu/cpu*/cpuidle/state*/disable", "1",
@@ -38,14 +38,14 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
 
     /** Returns true if the setting is fully applied. */
     public boolean isSet() {
-        return missing.isEmpty() && byHand == null;
+        return missing.isEmpty() && manualSteps == null;
     }
 
     private static Tunable files(final KernelFiles files, final String name, final String benefit,
-        final String pattern, final String value, final Predicate<String> isMeant) {
+        final String pattern, final String value, final Predicate<String> filter) {
         final Map<String, String> missing = new LinkedHashMap<>();
         final List<String> found = files.find(pattern);
-        found.stream().filter(isMeant).filter(file -> !value.equals(files.read(file)))
+        found.stream().filter(filter).filter(file -> !value.equals(files.read(file)))
             .forEach(file -> missing.put(file, value));
         return new Tunable(name, benefit, missing, found.isEmpty()
             ? "configure the hypervisor host; there is nothing to set in this guest" : null);
@@ -55,9 +55,9 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
         return latency != null && Integer.parseInt(latency) > SHALLOW_US;
     }
 
-    private static BitSet processors(final KernelFiles files, final String file) {
+    private static BitSet cpus(final KernelFiles files, final String file) {
         final String list = files.read(file);
-        return Processors.parse(list == null ? "" : list);
+        return CpuList.parse(list == null ? "" : list);
     }
 
     private static Tunable isolation(final BitSet isolated) {
@@ -67,11 +67,11 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
 
     private static Tunable interrupts(final KernelFiles files, final BitSet isolated) {
         final Map<String, String> missing = new LinkedHashMap<>();
-        final BitSet others = processors(files, "sys/devices/system/cpu/online");
+        final BitSet others = cpus(files, "sys/devices/system/cpu/online");
         others.andNot(isolated);
         for (final String file : files.find("proc/irq/*/smp_affinity_list")) {
-            if (!others.isEmpty() && processors(files, file).intersects(isolated)) {
-                missing.put(file, Processors.list(others));
+            if (!others.isEmpty() && cpus(files, file).intersects(isolated)) {
+                missing.put(file, CpuList.list(others));
             }
         }
         return new Tunable("interrupts", "Devices do not interrupt isolated CPUs.", missing,

@@ -16,7 +16,7 @@ class ExplainToolTest {
 
     /** To update the documentation, paste the output of {@code bin/gatun explain}. */
     @Test
-    void shouldTellWhatTheDocsTell() throws IOException {
+    void shouldMatchMessagesDocumentation() throws IOException {
         final String docs = Files.readString(DOCS);
         assertEquals(ExplainTool.markdown(), docs.substring(docs.indexOf("## Ring membership")));
     }
@@ -40,12 +40,12 @@ class ExplainToolTest {
         mtu-changed         | [KNET  ] link: Resetting MTU for link 0 because host 2 joined
         client-disconnected | [MAIN  ] event_send retuned -32, expected 56!
         """)
-    void shouldKnowTheWordsOfC(final String id, final String line) {
+    void shouldRecognizeCorosyncLogLines(final String id, final String line) {
         assertEquals(id, ExplainTool.find(line).id());
     }
 
     @Test
-    void shouldKnowNothingOfOtherLines() {
+    void shouldReturnNullForUnknownLine() {
         assertNull(ExplainTool.find("[CPG   ] something else"));
     }
 }

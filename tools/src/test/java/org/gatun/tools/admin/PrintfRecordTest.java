@@ -46,7 +46,7 @@ final class PrintfRecordTest {
     }
 
     @Test
-    void shouldRefuseWhatHasNoArguments() {
+    void shouldThrowWhenRecordIsTruncated() {
         assertThrows(BufferUnderflowException.class, () -> text("%d"));
         assertThrows(BufferUnderflowException.class, () -> PrintfRecord.text(ByteBuffer.wrap(new byte[] {'a'})));
     }

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.gatun.engine.config.ConfigFile;
 import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.HostNames;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.config.Value;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigurationCheckTest {
     /** A host that is not in any nodelist and resolves only address literals and the name "own". */
-    static final HostNames HOST = new HostNames() {
+    static final HostResolver HOST = new HostResolver() {
         @Override
         public String nodeName() {
             return "elsewhere";
@@ -76,7 +76,7 @@ class ConfigurationCheckTest {
     /** Returns a fake engine that runs with a file and has the given members. Link 1 is down. */
     private static RunningEngine running(final Path file, final int... members) throws ConfigurationException {
         final ConfigFile read = ConfigFile.read(file);
-        new TotemReader(read, NodeName.nobody(HOST).at(read.keys(), 0)).read().publish(read.keys());
+        new TotemReader(read, NodeHostNames.unnamed(HOST).at(read.keys(), 0)).read().publish(read.keys());
         final ConfigMap statistics = new ConfigMap();
         for (final int id : members) {
             read.keys().put("runtime.members." + id + ".status", Value.ofString("joined"));
@@ -91,14 +91,14 @@ class ConfigurationCheckTest {
     }
 
     @Test
-    void shouldFindNothingWhereFilesSayTheSame() throws IOException {
+    void shouldFindNothingWhenFilesAreEquivalent() throws IOException {
         final Path a = write("a", "token: 3000/transport: knet/secauth: off", nodes(1, 2));
         final Path b = write("b", "", nodes(2, 1));
         assertEquals(List.of(), compared(a, b, directory.resolve("a")));
     }
 
     @Test
-    void shouldTellWhatNodesHaveDifferent() throws IOException {
+    void shouldReportDifferencesBetweenNodes() throws IOException {
         final Path a = write("a", "token: 4000", nodes(1, 2, 3));
         final Path b =
             write("b", "transport: udpu/interface {/linknumber: 0/}", nodes(1, 2).replaceAll("ring1.*\n", ""));
@@ -143,7 +143,7 @@ class ConfigurationCheckTest {
     }
 
     @Test
-    void shouldTellThatTheNameOfANodeLeadsToLoopback() throws IOException {
+    void shouldWarnWhenNodeNameResolvesToLoopback() throws IOException {
         final Path a = write("a", "", nodes(1, 2).replace("ring0_addr: 10.0.0.1", "ring0_addr: own"));
         assertEquals(
             List.of("WARNING nodelist.node.0.ring0_addr: own resolves to 127.0.1.1 on this host (a/corosync.conf:9), which other nodes cannot reach"), compared(a));
@@ -152,20 +152,20 @@ class ConfigurationCheckTest {
     }
 
     @Test
-    void shouldNameKeyFileAndLineOfWhatIsWrong() throws IOException {
+    void shouldReportKeyFileAndLineOfError() throws IOException {
         final Path a = write("a", "token: 7", nodes(1, 2));
         assertEquals(
             List.of("ERROR a/corosync.conf: parse error in config: a/corosync.conf:3: totem.token: must be at least 30 ms, but is 7 ms", "ERROR b/corosync.conf: Can't read file b/corosync.conf: No such file or directory"), compared(a, directory.resolve("b/corosync.conf")));
     }
 
     @Test
-    void shouldTellNothingOfAReloadOfWhatRuns() throws IOException, ConfigurationException {
+    void shouldFindNothingWhenReloadedFileIsUnchanged() throws IOException, ConfigurationException {
         final Path file = write("a", "token: 4000/config_version: 3", nodes(1, 2, 3));
         assertEquals(List.of(), reload(running(file, 1, 2, 3), file));
     }
 
     @Test
-    void shouldTellWhatAReloadChanges() throws IOException, ConfigurationException {
+    void shouldReportChangesOfReload() throws IOException, ConfigurationException {
         final RunningEngine engine =
             running(write("a", "token: 4000/config_version: 3/netmtu: 1400/join: 60", nodes(1, 2)), 1, 2);
         final List<String> findings = reload(engine,
@@ -191,7 +191,7 @@ class ConfigurationCheckTest {
     /** Two members keep quorum in a nodelist of three, but not of five. */
     @ParameterizedTest
     @CsvSource({"3, none", "5, ERROR quorum: would be lost: it needs 3 votes", "1, ERROR node 2: is in the ring"})
-    void shouldTellWhatBecomesOfQuorumAndMembers(final int count, final String expected)
+    void shouldPredictLossOfQuorumOrMembers(final int count, final String expected)
         throws IOException, ConfigurationException {
         final RunningEngine engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final int[] ids = IntStream.rangeClosed(1, count).toArray();
@@ -204,7 +204,7 @@ class ConfigurationCheckTest {
     }
 
     @Test
-    void shouldTellWhomTheRemainingLinksDoNotReach() throws IOException, ConfigurationException {
+    void shouldReportNodeUnreachableOverRemainingLinks() throws IOException, ConfigurationException {
         final RunningEngine engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final List<String> findings = reload(engine, write("a", "", nodes(1, 2).replaceAll("ring0.*\n", "")));
         assertTrue(findings.contains("ERROR node 2: is unreachable over the remaining links and would be excluded from the ring"),
@@ -212,7 +212,7 @@ class ConfigurationCheckTest {
     }
 
     @Test
-    void shouldTellThatTheEngineWouldRefuse() throws IOException, ConfigurationException {
+    void shouldReportWhenEngineWouldRejectReload() throws IOException, ConfigurationException {
         final RunningEngine engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final List<String> findings = reload(engine, write("a", "", nodes(2, 3)));
         assertEquals(1, findings.size(), findings::toString);

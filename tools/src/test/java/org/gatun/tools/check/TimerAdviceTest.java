@@ -23,9 +23,9 @@ class TimerAdviceTest {
     @ParameterizedTest
     @CsvSource({"0.4, 12, 1000, 1000, rare pauses", "0.4, 12, 100, 100, rare pauses",
         "60, 70, 100, 300, avoids token retransmits", "0.4, 730, 1000, 1500, twice the longest", "0.4, 6000, 1000, 12000, twice the longest"})
-    void shouldFitWhatWasMeasured(final double usualMs, final double pauseMs, final long leastMs, final long token,
+    void shouldDeriveTokenTimeoutFromMeasurements(final double p99Ms, final double pauseMs, final long minTokenMs, final long token,
     final String reason) {
-        final TimerAdvice advice = TimerAdvice.of(defaults(), usualMs, pauseMs, leastMs);
+        final TimerAdvice advice = TimerAdvice.of(defaults(), p99Ms, pauseMs, minTokenMs);
         assertEquals(new Timers(4950, 5940), advice.before());
         assertEquals(new Timers(token, token * 12 / 10), advice.after());
         assertTrue(advice.reason().contains(reason), advice::reason);
@@ -33,7 +33,7 @@ class TimerAdviceTest {
     }
 
     @Test
-    void shouldNameKeysThatWouldStay() {
+    void shouldListKeysThatOverrideDerivedTimeouts() {
         final ConfigMap keys = defaults();
         keys.put("totem.consensus", Value.ofU32(9000));
         final TimerAdvice advice = TimerAdvice.of(keys, 1, 1, 1000);

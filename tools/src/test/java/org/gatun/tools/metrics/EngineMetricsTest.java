@@ -38,7 +38,7 @@ class EngineMetricsTest {
     }
 
     @Test
-    void shouldTellThatNoEngineAnswers() {
+    void shouldReportDownWhenEngineIsUnreachable() {
         assertLine(text(EngineMetrics.none()), "corosync_up 0.0");
     }
 
@@ -67,7 +67,7 @@ class EngineMetricsTest {
     }
 
     @Test
-    void shouldKeepWhatGoneClientsHaveCounted() {
+    void shouldRetainCountsOfClosedConnections() {
         statistics.put("stats.ipcs.service2.100.0x1.requests", CmapValue.ofU64(10));
         statistics.put("stats.ipcs.service2.100.0x1.queued", CmapValue.ofU32(2));
         statistics.put("stats.ipcs.service2.101.0x2.requests", CmapValue.ofU64(5));
@@ -86,6 +86,6 @@ class EngineMetricsTest {
 
     @Test
     void shouldDescribeEachKeyOnce() {
-        assertEquals(Figures.ALL.size(), Figures.ALL.stream().map(Figure::key).distinct().count());
+        assertEquals(MetricDefinitions.ALL.size(), MetricDefinitions.ALL.stream().map(MetricDefinition::key).distinct().count());
     }
 }

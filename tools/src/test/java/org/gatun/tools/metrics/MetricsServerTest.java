@@ -55,7 +55,7 @@ class MetricsServerTest {
 
     /** To update the documentation, paste the output of {@code bin/gatun metrics --list}. */
     @Test
-    void shouldListWhatTheDocsList() throws IOException {
+    void shouldMatchMetricsDocumentation() throws IOException {
         final String docs = Files.readString(DOCS);
         assertEquals(MetricsList.markdown(), docs.substring(docs.indexOf("| metric |")));
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class SamChildTest {
     @Test
-    void shouldGiveTheProgramTheVariablesThatTheLauncherHasPutAway() {
+    void shouldRestoreVariablesSavedByLauncher() {
         final Map<String, String> environment =
             new HashMap<>(Map.of("PATH", "/bin", "LC_ALL", "C.UTF-8", "GATUN_HOST_LC_ALL", "",
             "GATUN_HOST_JAVA_TOOL_OPTIONS", "-Xmx1g"));

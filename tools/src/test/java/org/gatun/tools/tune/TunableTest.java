@@ -37,7 +37,7 @@ class TunableTest {
 
     /** Creates a fake host with four CPUs, the last of which is isolated for the engine. */
     @BeforeEach
-    void makeHost() throws IOException {
+    void createHost() throws IOException {
         files = new KernelFiles(root);
         put("sys/devices/system/cpu/online", "0-3");
         put("sys/devices/system/cpu/isolated", "3");
@@ -56,7 +56,7 @@ class TunableTest {
     }
 
     @Test
-    void shouldSetWhatIsMissingAndNothingElse() throws IOException {
+    void shouldApplyOnlyMissingSettings() throws IOException {
         assertEquals(List.of("sleep", "clock", "polling", "timers", "interrupts", "memory"), notSet());
         apply();
         assertEquals(List.of("memory"), notSet());
@@ -67,7 +67,7 @@ class TunableTest {
     }
 
     @Test
-    void shouldBringBackTheValuesBefore() throws IOException {
+    void shouldRestorePreviousValuesOnUndo() throws IOException {
         apply();
         put("proc/sys/net/core/busy_poll", "20");
         apply();
@@ -79,19 +79,19 @@ class TunableTest {
     }
 
     @Test
-    void shouldLeaveWhatSomebodyHasSetSince() throws IOException {
+    void shouldNotUndoSettingsModifiedSince() throws IOException {
         apply();
         put("proc/sys/net/core/busy_poll", "200");
         put("proc/sys/net/core/busy_read", "0");
-        final KernelFiles.Undone undone = files.undo();
+        final KernelFiles.UndoResult undone = files.undo();
         assertEquals(4, undone.restored().size());
-        assertEquals(List.of("proc/sys/net/core/busy_poll"), undone.setSince());
+        assertEquals(List.of("proc/sys/net/core/busy_poll"), undone.modifiedSince());
         assertEquals("200", files.read("proc/sys/net/core/busy_poll"));
     }
 
     /** A link to /dev/null simulates a setting that the kernel does not allow to change. */
     @Test
-    void shouldCountAndNoteOnlyWhatHasChanged() throws IOException {
+    void shouldCountAndRecordOnlyChangedFiles() throws IOException {
         final Path setting = root.resolve("proc/sys/kernel/timer_migration");
         Files.delete(setting);
         Files.createSymbolicLink(setting, Path.of("/dev/null"));
@@ -102,7 +102,7 @@ class TunableTest {
     }
 
     @Test
-    void shouldKeepItsNotesWhereTheNextAreCutOff() throws IOException {
+    void shouldKeepUndoLogWhenSavingFails() throws IOException {
         apply();
         // A directory at the temporary file's path makes saving the undo log fail.
         Files.createDirectory(root.resolve("run/gatun-tune.new"));
@@ -113,16 +113,16 @@ class TunableTest {
     }
 
     @Test
-    void shouldAskForIsolatedProcessorsFirst() throws IOException {
+    void shouldRequireIsolatedCpusForInterruptAffinity() throws IOException {
         put("sys/devices/system/cpu/isolated", "");
         apply();
         assertEquals(List.of("isolation", "interrupts", "memory"), notSet());
     }
 
     @Test
-    void shouldReadAndWriteListsOfProcessors() {
+    void shouldParseAndFormatCpuLists() {
         for (final String list : List.of("", "0", "0-3", "1,3-5,9")) {
-            assertEquals(list, Processors.list(Processors.parse(list)));
+            assertEquals(list, CpuList.list(CpuList.parse(list)));
         }
     }
 }

@@ -33,22 +33,22 @@ public class SeamBenchmark {
     public int bytes;
 
     private final Sink sink = new Sink();
-    private final ArrayBlockingQueue<MemorySegment> queue = new ArrayBlockingQueue<>(Seam.SLOTS);
+    private final ArrayBlockingQueue<MemorySegment> queue = new ArrayBlockingQueue<>(SpscQueue.SLOTS);
     private MemorySegment message;
     private MemorySegment slot;
-    private DeliverySeam seam;
+    private DeliveryQueue deliveries;
 
     @Setup
     public void setUp() {
         message = Arena.ofAuto().allocate(bytes);
         slot = Arena.ofAuto().allocate(bytes);
-        seam = new DeliverySeam(Arena.ofAuto(), new Doorbell(() -> { }));
+        deliveries = new DeliveryQueue(Arena.ofAuto(), new Doorbell(() -> { }));
     }
 
     @Benchmark
     public int delivery() {
-        seam.onPacket(1, message, 0, bytes, false);
-        seam.poll(sink, 1, number -> { });
+        deliveries.onPacket(1, message, 0, bytes, false);
+        deliveries.poll(sink, 1, number -> { });
         return sink.length;
     }
 

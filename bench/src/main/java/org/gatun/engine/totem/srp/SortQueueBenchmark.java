@@ -23,7 +23,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 5, time = 1)
 public class SortQueueBenchmark {
-    private static final int BEHIND = 64;
+    private static final int RELEASE_LAG = 64;
 
     private FrameStore store;
     private SortQueue queue;
@@ -35,7 +35,7 @@ public class SortQueueBenchmark {
         store = new FrameStore(Arena.ofAuto());
         queue = new SortQueue(store, 0);
         array = new int[SortQueue.SIZE];
-        for (seq = 0; seq < BEHIND; seq++) {
+        for (seq = 0; seq < RELEASE_LAG; seq++) {
             queue.put(seq, store.allocate(1000));
         }
     }
@@ -44,7 +44,7 @@ public class SortQueueBenchmark {
     public int putGetRelease() {
         queue.put(seq, store.allocate(1000));
         final int handle = queue.get(seq);
-        queue.release(seq - BEHIND);
+        queue.release(seq - RELEASE_LAG);
         seq++;
         return handle;
     }
@@ -53,7 +53,7 @@ public class SortQueueBenchmark {
     public int baseline() {
         array[seq & SortQueue.SIZE - 1] = seq;
         final int handle = array[seq & SortQueue.SIZE - 1];
-        array[seq - BEHIND & SortQueue.SIZE - 1] = FrameStore.NONE;
+        array[seq - RELEASE_LAG & SortQueue.SIZE - 1] = FrameStore.NONE;
         seq++;
         return handle;
     }

@@ -11,23 +11,23 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Set;
 import org.gatun.engine.config.LogPriority;
-import org.gatun.ipc.FlightData;
+import org.gatun.ipc.BlackboxFormat;
 
 /**
  * The black box's ring buffer. It holds the most recent few megabytes of log messages of every priority in the
- * {@link FlightData} format, overwriting the oldest. Not thread-safe.
+ * {@link BlackboxFormat} format, overwriting the oldest. Not thread-safe.
  */
 final class FlightRing {
     /** The printf format stored before each message. */
     private static final byte[] FORMAT = {'%', 's', 0};
-    private static final int TEXT_MAX = FlightData.MESSAGE_MAX - FORMAT.length - 1;
+    private static final int TEXT_MAX = BlackboxFormat.MESSAGE_MAX - FORMAT.length - 1;
     private static final int NAME_MAX = 64;
     private static final int WORD = 4;
     private static final int MS_PER_S = 1000;
     private static final int NANOS_PER_MS = 1_000_000;
 
     private final ByteBuffer ring;
-    private final ByteBuffer chunk = ByteBuffer.allocate(FlightData.CHUNK_HEADER + FlightData.RECORD_MAX)
+    private final ByteBuffer chunk = ByteBuffer.allocate(BlackboxFormat.CHUNK_HEADER + BlackboxFormat.RECORD_MAX)
         .order(ByteOrder.nativeOrder());
     /** The absolute byte position of the oldest chunk, followed by that just after the newest. */
     private long oldest;
@@ -36,7 +36,7 @@ final class FlightRing {
     /**
      * Creates the buffer.
      *
-     * @param bytes its size in native memory, a multiple of {@link FlightData#PAGE}
+     * @param bytes its size in native memory, a multiple of {@link BlackboxFormat#PAGE}
      */
     FlightRing(final int bytes) {
         ring = ByteBuffer.allocateDirect(bytes).order(ByteOrder.nativeOrder());
@@ -61,9 +61,9 @@ final class FlightRing {
         final int from, final int to) {
         final int nameLength = Math.min(name.length, NAME_MAX);
         final int messageLength = FORMAT.length + to - from + 1;
-        final int record = FlightData.RECORD_FIXED + nameLength + 1 + messageLength;
+        final int record = BlackboxFormat.RECORD_FIXED + nameLength + 1 + messageLength;
         chunk.clear();
-        chunk.putInt(record).putInt(FlightData.CHUNK_MAGIC);
+        chunk.putInt(record).putInt(BlackboxFormat.CHUNK_MAGIC);
         chunk.putInt(0).putInt(0).put((byte)priority.ordinal()).putInt(nameLength + 1)
             .put(name, 0, nameLength).put((byte)0);
         chunk.putLong(timeMs / MS_PER_S).putLong(timeMs % MS_PER_S * NANOS_PER_MS);
@@ -74,7 +74,7 @@ final class FlightRing {
         chunk.flip();
         final int length = chunk.limit();
         while (end + length - oldest > ring.capacity()) {
-            oldest += FlightData.CHUNK_HEADER + padded(ring.getInt(index(oldest)));
+            oldest += BlackboxFormat.CHUNK_HEADER + padded(ring.getInt(index(oldest)));
         }
         final int first = Math.min(length, ring.capacity() - index(end));
         ring.put(index(end), chunk, 0, first);
@@ -94,12 +94,12 @@ final class FlightRing {
     void writeTo(final Path file) throws IOException {
         final int used = (int)(end - oldest);
         // Add a spare page, so that a reader never mistakes a full buffer for an empty one.
-        final int size = (used / FlightData.PAGE + 2) * FlightData.PAGE;
-        final ByteBuffer header = ByteBuffer.allocate(FlightData.DATA).order(ByteOrder.nativeOrder());
-        header.putInt(FlightData.START).putInt(FlightData.MAGIC_READ).putInt(FlightData.MAGIC_WRITE)
-            .putInt(FlightData.VERSION).putInt(0);
-        header.putInt(size / WORD).putInt(used / WORD).putInt(0).putInt(FlightData.RING_VERSION)
-            .putInt(size / WORD + used / WORD + FlightData.RING_VERSION).flip();
+        final int size = (used / BlackboxFormat.PAGE + 2) * BlackboxFormat.PAGE;
+        final ByteBuffer header = ByteBuffer.allocate(BlackboxFormat.DATA).order(ByteOrder.nativeOrder());
+        header.putInt(BlackboxFormat.START).putInt(BlackboxFormat.MAGIC_READ).putInt(BlackboxFormat.MAGIC_WRITE)
+            .putInt(BlackboxFormat.VERSION).putInt(0);
+        header.putInt(size / WORD).putInt(used / WORD).putInt(0).putInt(BlackboxFormat.RING_VERSION)
+            .putInt(size / WORD + used / WORD + BlackboxFormat.RING_VERSION).flip();
         final int first = Math.min(used, ring.capacity() - index(oldest));
         final ByteBuffer[] parts =
             {header, ring.slice(index(oldest), first), ring.slice(0, used - first), ByteBuffer.allocate(size - used)};

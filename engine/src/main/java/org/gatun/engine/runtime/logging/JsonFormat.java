@@ -7,17 +7,16 @@ import java.time.Instant;
 import org.gatun.engine.config.LogPriority;
 
 /**
- * A line for programs: one JSON object with what the line of a file has, and if it is in the list of {@link
- * LogMessage}, its id, its facts and what to do.
+ * Formats a log line as one JSON object. A message that {@link LogMessage} knows also gets its id, fields and help text.
  *
  * <pre>
  *   {"time":"2025-11-22T21:59:41.123Z","node":"alpha","pid":4711,"priority":"warning","subsystem":"TOTEM",
  *    "text":"Token has not been received in 2250 ms","id":"token-late","fields":{"ms":2250},"help":"The token is …"}
  * </pre>
  *
- * <p>An exception has a field of its own. Immutable; any thread.
+ * <p>An exception gets a separate property. Immutable.
  *
- * @param node name of this one
+ * @param node the name of this node
  */
 record JsonFormat(String node) {
     private static final long PID = ProcessHandle.current().pid();
@@ -34,25 +33,25 @@ record JsonFormat(String node) {
         if (event.getThrowableProxy() != null) {
             append(line.append(','), "exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
         }
-        final LogMessage.Found found = LogMessage.find(text);
+        final LogMessage.Match found = LogMessage.find(text);
         if (found != null) {
             append(line.append(','), "id", found.message().id());
             line.append(",\"fields\":{");
-            found.facts().forEach((fact, value) -> {
-                append(line, fact, value);
+            found.fields().forEach((field, value) -> {
+                append(line, field, value);
                 line.append(',');
             });
-            line.setLength(line.length() - (found.facts().isEmpty() ? 0 : 1));
+            line.setLength(line.length() - (found.fields().isEmpty() ? 0 : 1));
             append(line.append("},"), "help", found.message().help());
         }
         return line.append('}').toString();
     }
 
-    private static void append(final StringBuilder line, final LogMessage.Fact fact, final String value) {
-        switch (fact.kind()) {
-            case TEXT -> append(line, fact.name(), value);
-            case NUMBER -> line.append('"').append(fact.name()).append("\":").append(value);
-            case NUMBERS -> line.append('"').append(fact.name()).append("\":[").append(value.replace(' ', ','))
+    private static void append(final StringBuilder line, final LogMessage.LogField field, final String value) {
+        switch (field.kind()) {
+            case TEXT -> append(line, field.name(), value);
+            case NUMBER -> line.append('"').append(field.name()).append("\":").append(value);
+            case NUMBERS -> line.append('"').append(field.name()).append("\":[").append(value.replace(' ', ','))
                 .append(']');
         }
     }

@@ -20,11 +20,11 @@ import java.util.regex.Pattern;
  * @param id a stable id that survives changes to the text
  * @param help the explanation, with configuration and command-line words in backticks
  */
-public record LogMessage(String part, String id, String help, List<Form> forms) {
+public record LogMessage(String part, String id, String help, List<Template> templates) {
     private static final String LIST = "messages.txt";
 
     /** A named variable part of a message. */
-    public record Fact(String name, Kind kind) {
+    public record LogField(String name, Kind kind) {
     }
 
     /** The type of a field. */
@@ -47,40 +47,40 @@ public record LogMessage(String part, String id, String help, List<Form> forms) 
      * A text template of a message.
      *
      * @param text the template, with field names in braces
-     * @param facts the field of each group in the pattern; those with an empty name are ignored
-     * @param isOfC whether C corosync or libknet writes this text, so that Gatun need not contain it
+     * @param fields the field of each group in the pattern; those with an empty name are ignored
+     * @param isFromC whether C corosync or libknet writes this text, so that Gatun need not contain it
      */
-    public record Form(String text, Pattern pattern, List<Fact> facts, boolean isOfC) {
-        private static final String OF_C = "C: ";
-        private static final Pattern PLACE = Pattern.compile("\\{(#?)(\\w*)((?:\\.\\.\\.)?)}");
+    public record Template(String text, Pattern pattern, List<LogField> fields, boolean isFromC) {
+        private static final String C_PREFIX = "C: ";
+        private static final Pattern PLACEHOLDER = Pattern.compile("\\{(#?)(\\w*)((?:\\.\\.\\.)?)}");
 
-        static Form of(final String line) {
-            final boolean isOfC = line.startsWith(OF_C);
-            final String text = isOfC ? line.substring(OF_C.length()) : line;
+        static Template of(final String line) {
+            final boolean isFromC = line.startsWith(C_PREFIX);
+            final String text = isFromC ? line.substring(C_PREFIX.length()) : line;
             final StringBuilder pattern = new StringBuilder();
-            final List<Fact> facts = new ArrayList<>();
-            final Matcher place = PLACE.matcher(text);
+            final List<LogField> fields = new ArrayList<>();
+            final Matcher placeholder = PLACEHOLDER.matcher(text);
             int from = 0;
-            while (place.find()) {
+            while (placeholder.find()) {
                 final Kind kind =
-                    place.group(1).isEmpty() ? Kind.TEXT : place.group(3).isEmpty() ? Kind.NUMBER : Kind.NUMBERS;
-                facts.add(new Fact(place.group(2), kind));
-                pattern.append(Pattern.quote(text.substring(from, place.start()))).append('(').append(kind.pattern)
+                    placeholder.group(1).isEmpty() ? Kind.TEXT : placeholder.group(3).isEmpty() ? Kind.NUMBER : Kind.NUMBERS;
+                fields.add(new LogField(placeholder.group(2), kind));
+                pattern.append(Pattern.quote(text.substring(from, placeholder.start()))).append('(').append(kind.pattern)
                     .append(')');
-                from = place.end();
+                from = placeholder.end();
             }
             pattern.append(Pattern.quote(text.substring(from)));
-            return new Form(text, Pattern.compile(pattern.toString(), Pattern.DOTALL), List.copyOf(facts), isOfC);
+            return new Template(text, Pattern.compile(pattern.toString(), Pattern.DOTALL), List.copyOf(fields), isFromC);
         }
     }
 
     /** A matched catalog entry with its field values, in text order. */
-    public record Found(LogMessage message, Map<Fact, String> facts) {
+    public record Match(LogMessage message, Map<LogField, String> fields) {
     }
 
     /** Returns all entries in catalog order. */
     public static List<LogMessage> all() {
-        return Known.ALL;
+        return CatalogHolder.ALL;
     }
 
     /**
@@ -89,18 +89,18 @@ public record LogMessage(String part, String id, String help, List<Form> forms) 
      * @param text the message without its log line prefix
      * @return the match, or {@code null} if the message is not in the catalog
      */
-    public static Found find(final String text) {
-        for (final LogMessage message : Known.ALL) {
-            for (final Form form : message.forms) {
-                final Matcher matcher = form.pattern.matcher(text);
+    public static Match find(final String text) {
+        for (final LogMessage message : CatalogHolder.ALL) {
+            for (final Template template : message.templates) {
+                final Matcher matcher = template.pattern.matcher(text);
                 if (matcher.matches()) {
-                    final Map<Fact, String> facts = new LinkedHashMap<>();
-                    for (int i = 0; i < form.facts.size(); i++) {
-                        if (!form.facts.get(i).name.isEmpty()) {
-                            facts.put(form.facts.get(i), matcher.group(i + 1).strip());
+                    final Map<LogField, String> fields = new LinkedHashMap<>();
+                    for (int i = 0; i < template.fields.size(); i++) {
+                        if (!template.fields.get(i).name.isEmpty()) {
+                            fields.put(template.fields.get(i), matcher.group(i + 1).strip());
                         }
                     }
-                    return new Found(message, facts);
+                    return new Match(message, fields);
                 }
             }
         }
@@ -108,7 +108,7 @@ public record LogMessage(String part, String id, String help, List<Form> forms) 
     }
 
     /** Loads the catalog lazily, since most engines never use it. */
-    private static final class Known {
+    private static final class CatalogHolder {
         private static final List<LogMessage> ALL = read();
 
         private static List<LogMessage> read() {
@@ -120,7 +120,7 @@ public record LogMessage(String part, String id, String help, List<Form> forms) 
                     if (line.startsWith("[")) {
                         part = line.substring(1, line.length() - 1);
                     } else if (line.startsWith("  ")) {
-                        messages.getLast().forms.add(Form.of(line.strip()));
+                        messages.getLast().templates.add(Template.of(line.strip()));
                     } else if (!line.isEmpty() && !line.startsWith("#")) {
                         final int colon = line.indexOf(": ");
                         messages.add(new LogMessage(part, line.substring(0, colon), line.substring(colon + 2),
@@ -131,7 +131,7 @@ public record LogMessage(String part, String id, String help, List<Form> forms) 
                 throw new UncheckedIOException(e);
             }
             return messages.stream().map(message ->
-                new LogMessage(message.part, message.id, message.help, List.copyOf(message.forms))).toList();
+                new LogMessage(message.part, message.id, message.help, List.copyOf(message.templates))).toList();
         }
     }
 }

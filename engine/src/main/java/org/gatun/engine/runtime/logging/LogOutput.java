@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.FileErrors;
-import org.gatun.engine.config.RepeatLimit;
+import org.gatun.engine.config.RateLimiter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +35,7 @@ final class LogOutput {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final String LOST = "Dropped {} log messages for {}: the output was too slow or not writable";
     private static final int LINES_MAX = 8192;
-    private static final long COMPLAINT_INTERVAL_NS = 10_000_000_000L;
+    private static final long ERROR_LOG_INTERVAL_NS = 10_000_000_000L;
 
     /**
      * Holds messages and control tasks. Lock-free, because the engine could otherwise block on a lock holder that it
@@ -44,8 +44,8 @@ final class LogOutput {
     private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicLong lost = new AtomicLong();
-    private final RepeatLimit failures = new RepeatLimit(COMPLAINT_INTERVAL_NS);
-    private final RepeatLimit losses = new RepeatLimit(COMPLAINT_INTERVAL_NS);
+    private final RateLimiter failures = new RateLimiter(ERROR_LOG_INTERVAL_NS);
+    private final RateLimiter losses = new RateLimiter(ERROR_LOG_INTERVAL_NS);
     private final String name;
     private final Sink sink;
     private final Thread thread;
@@ -109,7 +109,7 @@ final class LogOutput {
                 sink.reopen();
                 return null;
             } catch (final IOException e) {
-                complain(FileErrors.reason(e));
+                logFailure(FileErrors.reason(e));
                 throw e;
             }
         });
@@ -130,17 +130,17 @@ final class LogOutput {
     }
 
     /** Returns whether the thread has exited after closing, or was never started. */
-    boolean hasEnded() {
+    boolean isTerminated() {
         return !thread.isAlive();
     }
 
     /** Discards the queued messages, which a closed but hung output would otherwise retain forever. */
-    void forget() {
+    void discardQueued() {
         final int before = queue.size();
         queue.removeIf(LogLine.class::isInstance);
-        final int forgotten = before - queue.size();
-        if (forgotten > 0) {
-            LOG.warn(LOST, forgotten, name);
+        final int discarded = before - queue.size();
+        if (discarded > 0) {
+            LOG.warn(LOST, discarded, name);
         }
     }
 
@@ -169,15 +169,15 @@ final class LogOutput {
             }
         } catch (final IOException e) {
             lost.incrementAndGet();
-            complain(FileErrors.reason(e));
+            logFailure(FileErrors.reason(e));
         } catch (final RuntimeException e) {
             // A message that cannot be written must not terminate the thread.
             lost.incrementAndGet();
-            complain(e.toString());
+            logFailure(e.toString());
         }
     }
 
-    private void complain(final String reason) {
+    private void logFailure(final String reason) {
         if (!failing && failures.permits(System.nanoTime())) {
             failing = true;
             LOG.error("Can't write to {}: {}. Messages for this output will be dropped until it is writable again", name, reason);

@@ -38,7 +38,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
      */
     private static final int FILES_MAX = 64;
     /** The maximum number of closing log files that may keep their queued messages. */
-    private static final int LEAVING_MAX = 8;
+    private static final int CLOSING_MAX = 8;
 
     private final FlightRing flight = new FlightRing(FLIGHT_BYTES);
     private final LogOutput blackBox =
@@ -50,7 +50,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final String process;
     private final JsonFormat json;
     /** The outputs that have been closed but had not terminated at the last check. */
-    private final List<LogOutput> leaving = new ArrayList<>();
+    private final List<LogOutput> closing = new ArrayList<>();
     private volatile Settings current;
 
     /** The logging settings with the formatter and file outputs created from them. Immutable. */
@@ -79,40 +79,40 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         this.zone = zone;
         this.process = process;
         this.json = json;
-        use(settings, Map.of());
+        applySettings(settings, Map.of());
     }
 
     private static LogOutput limited(final String name, final LogOutput.Sink sink) {
-        return new LogOutput(name, new FloodLimit(name, sink));
+        return new LogOutput(name, new RateLimitedSink(name, sink));
     }
 
     /** Applies new settings to messages logged from now on. Must not be called concurrently. */
-    void use(final LoggingSettings settings) {
-        use(settings, current.files());
+    void applySettings(final LoggingSettings settings) {
+        applySettings(settings, current.files());
     }
 
-    private void use(final LoggingSettings settings, final Map<String, LogOutput> before) {
-        leaving.removeIf(LogOutput::hasEnded);
-        if (leaving.size() > LEAVING_MAX) {
-            leaving.forEach(LogOutput::forget);
+    private void applySettings(final LoggingSettings settings, final Map<String, LogOutput> before) {
+        closing.removeIf(LogOutput::isTerminated);
+        if (closing.size() > CLOSING_MAX) {
+            closing.forEach(LogOutput::discardQueued);
         }
         final Map<String, LogOutput> files = new HashMap<>();
         for (final String name : fileNames(settings)) {
             final LogOutput open = before.get(name);
             if (open != null) {
                 files.put(name, open);
-            } else if (files.size() + leaving.size() < FILES_MAX) {
+            } else if (files.size() + closing.size() < FILES_MAX) {
                 files.put(name, limited("log file " + name, new LogFile(name)));
             } else {
                 LOG.error("Cannot open log file {}: {} previous log files are still blocked on I/O. Messages for this file will be dropped", name,
-                    leaving.size());
+                    closing.size());
             }
         }
         current = new Settings(settings, new LineFormat(settings, zone, process, json), files);
         before.forEach((name, file) -> {
             if (!files.containsKey(name)) {
                 file.close();
-                leaving.add(file);
+                closing.add(file);
             }
         });
     }
@@ -140,10 +140,10 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         final Settings settings = current;
         final LogTarget target = settings.logging().target(LineFormat.subsystem(event));
         final LogPriority priority = LineFormat.priority(event);
-        final boolean isKept = settings.logging().blackbox();
-        final boolean isShown = target.logs(priority);
-        final boolean isTold = target.toSyslog() && target.logsToSyslog(priority);
-        if (!isKept && !isShown && !isTold) {
+        final boolean forBlackBox = settings.logging().blackbox();
+        final boolean passesThreshold = target.logs(priority);
+        final boolean forSyslog = target.toSyslog() && target.logsToSyslog(priority);
+        if (!forBlackBox && !passesThreshold && !forSyslog) {
             return;
         }
         event.prepareForDeferredProcessing();
@@ -151,21 +151,21 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
             event.getCallerData();
         }
         final LogLine line = new LogLine(event, priority, target, settings.format());
-        if (isKept) {
+        if (forBlackBox) {
             blackBox.add(line);
         }
-        if (isShown && target.toStderr() && stderr != null) {
+        if (passesThreshold && target.toStderr() && stderr != null) {
             stderr.add(line);
         }
-        final LogOutput file = isShown && target.toLogfile() ? settings.file(target.logfile()) : null;
+        final LogOutput file = passesThreshold && target.toLogfile() ? settings.file(target.logfile()) : null;
         if (file != null) {
             file.add(line);
         }
-        final LogOutput json = isShown ? settings.file(settings.logging().jsonLog()) : null;
+        final LogOutput json = passesThreshold ? settings.file(settings.logging().jsonLog()) : null;
         if (json != null && json != file) {
             json.add(line);
         }
-        if (isTold) {
+        if (forSyslog) {
             syslog.add(line);
         }
     }

@@ -35,8 +35,8 @@ public final class LoggingSystem implements AutoCloseable {
     private static final String IDENT = "corosync";
 
     /** The maximum time to wait for outputs. */
-    private static final long PATIENCE_NS = 3_000_000_000L;
-    private static final int DUMP_S = 10;
+    private static final long FLUSH_TIMEOUT_NS = 3_000_000_000L;
+    private static final int DUMP_TIMEOUT_S = 10;
 
     private final LoggerContext context;
     private final LogWriter writer;
@@ -66,7 +66,7 @@ public final class LoggingSystem implements AutoCloseable {
     }
 
     /** Writes an error directly to syslog, for use when {@link #start} cannot be called. May block. */
-    public static void tellSystemLog(final String line) {
+    public static void logToSyslog(final String line) {
         openSystemLog();
         Syslog.syslog(Syslog.LOG_ERR, line);
     }
@@ -98,7 +98,7 @@ public final class LoggingSystem implements AutoCloseable {
 
     /** Applies new settings immediately, without accessing any file. Must not be called concurrently. */
     public void apply(final LoggingSettings settings) {
-        writer.use(settings);
+        writer.applySettings(settings);
         setLevels(context, settings);
     }
 
@@ -118,11 +118,11 @@ public final class LoggingSystem implements AutoCloseable {
      */
     public void writeFlightData(final Path file) throws IOException {
         try {
-            writer.writeFlightData(file).get(DUMP_S, TimeUnit.SECONDS);
+            writer.writeFlightData(file).get(DUMP_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (final ExecutionException e) {
             throw new IOException(e.getCause().getMessage(), e.getCause());
         } catch (final TimeoutException e) {
-            throw new IOException("write timed out after " + DUMP_S + " s", e);
+            throw new IOException("write timed out after " + DUMP_TIMEOUT_S + " s", e);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -158,7 +158,7 @@ public final class LoggingSystem implements AutoCloseable {
 
     /** Waits for the tasks and returns whether all succeeded in time. */
     private static boolean await(final List<? extends Future<?>> tasks) {
-        final long endNs = System.nanoTime() + PATIENCE_NS;
+        final long endNs = System.nanoTime() + FLUSH_TIMEOUT_NS;
         boolean isDone = true;
         for (final Future<?> task : tasks) {
             try {

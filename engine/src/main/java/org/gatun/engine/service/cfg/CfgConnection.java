@@ -10,7 +10,7 @@ final class CfgConnection {
     private final long number;
     private Vote vote = Vote.NONE;
     private boolean tracking;
-    private boolean hasAsked;
+    private boolean hasRequestedShutdown;
 
     /**
      * Creates the state of a new connection.
@@ -49,11 +49,11 @@ final class CfgConnection {
     }
 
     /** Returns whether this client has ever made a shutdown request that was subject to a vote. */
-    boolean hasAsked() {
-        return hasAsked;
+    boolean hasRequestedShutdown() {
+        return hasRequestedShutdown;
     }
 
-    void asked() {
-        hasAsked = true;
+    void markShutdownRequested() {
+        hasRequestedShutdown = true;
     }
 }

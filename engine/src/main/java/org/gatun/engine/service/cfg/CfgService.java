@@ -1,7 +1,7 @@
 package org.gatun.engine.service.cfg;
 
 import static org.gatun.engine.service.LibraryRequest.flowControlled;
-import static org.gatun.engine.service.LibraryRequest.free;
+import static org.gatun.engine.service.LibraryRequest.unthrottled;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -44,35 +44,35 @@ public final class CfgService extends Service {
     private Timers.Timer cryptoRetry;
     private CryptoChange cryptoChange;
     private int unsentCryptoPhase;
-    private long connectionsMade;
+    private long connectionCount;
 
     /** Creates the service without starting it. */
     public CfgService() {
         super(ID, "cfg", "corosync configuration service", "cfg");
-        exec(
+        registerExecHandlers(
             CfgService::ignoreRingReenable,
             this::onKillNode,
             (nodeId, exec, offset, length) -> onShutdown(nodeId),
             this::onReload,
             this::onCrypto);
-        library(
+        registerLibraryRequests(
             flowControlled(0, (session, request, offset, length) -> reports.ringStatus(session)),
             flowControlled(0, (session, request, offset, length) ->
-                answer(session, CfgMessages.RING_REENABLE_RESPONSE, CsError.NOT_SUPPORTED)),
+                respond(session, CfgMessages.RING_REENABLE_RESPONSE, CsError.NOT_SUPPORTED)),
             flowControlled(CfgMessages.KILL_LENGTH, (session, request, offset, length) ->
             killNode(session, request, offset)),
             flowControlled(CfgMessages.ARGUMENT_REQUEST_LENGTH, (session, request, offset, length) ->
                 shutdown.request(connection(session), argument(request, offset))),
             flowControlled(CfgMessages.ARGUMENT_REQUEST_LENGTH, (session, request, offset, length) ->
-                answer(session, CfgMessages.REPLY_TO_SHUTDOWN_RESPONSE,
+                respond(session, CfgMessages.REPLY_TO_SHUTDOWN_RESPONSE,
                     shutdown.reply(connection(session), argument(request, offset) != 0))),
-            free(CfgMessages.ARGUMENT_REQUEST_LENGTH, (session, request, offset, length) ->
+            unthrottled(CfgMessages.ARGUMENT_REQUEST_LENGTH, (session, request, offset, length) ->
                 reports.nodeAddresses(session, nodeOrSelf(argument(request, offset)))),
-            free(0, (session, request, offset, length) -> localGet(session)),
+            unthrottled(0, (session, request, offset, length) -> localGet(session)),
             flowControlled(0, (session, request, offset, length) -> reload(session)),
-            free(0, (session, request, offset, length) ->
-                context.control().reopenLogs(result -> answer(session, CfgMessages.REOPEN_LOG_FILES_RESPONSE, result))),
-            free(CfgMessages.NODE_STATUS_LENGTH, (session, request, offset, length) ->
+            unthrottled(0, (session, request, offset, length) ->
+                context.control().reopenLogs(result -> respond(session, CfgMessages.REOPEN_LOG_FILES_RESPONSE, result))),
+            unthrottled(CfgMessages.NODE_STATUS_LENGTH, (session, request, offset, length) ->
                 reports.nodeStatus(session, argument(request, offset),
                     Marshal.getInt(request, offset + CfgMessages.NODE_STATUS_VERSION))),
             flowControlled(0, (session, request, offset, length) -> trackStart(session)),
@@ -84,7 +84,7 @@ public final class CfgService extends Service {
         context = services;
         reports = new StatusReports(services.nodes(), this::members);
         shutdown = new ShutdownVote(services, this::sendShutdown,
-            (connection, error) -> answer(connection.session(), CfgMessages.TRY_SHUTDOWN_RESPONSE, error));
+            (connection, error) -> respond(connection.session(), CfgMessages.TRY_SHUTDOWN_RESPONSE, error));
         cryptoChange = new CryptoChange(services.control(), services.timers(), this::members,
             () -> sendCrypto(CfgExec.PHASE_CLEAN_UP));
         cryptoRetry = services.timers().create(() -> sendCrypto(unsentCryptoPhase));
@@ -92,7 +92,7 @@ public final class CfgService extends Service {
 
     @Override
     public void connected(final ClientSession session) {
-        session.attach(new CfgConnection(session, ++connectionsMade));
+        session.attach(new CfgConnection(session, ++connectionCount));
     }
 
     @Override
@@ -119,7 +119,7 @@ public final class CfgService extends Service {
         } else {
             error = CsError.NOT_EXIST;
         }
-        answer(session, CfgMessages.KILL_NODE_RESPONSE, error);
+        respond(session, CfgMessages.KILL_NODE_RESPONSE, error);
     }
 
     private void localGet(final ClientSession session) {
@@ -138,18 +138,18 @@ public final class CfgService extends Service {
         if (context.multicast(this, CfgExec.RELOAD, message, CfgExec.RELOAD_LENGTH)) {
             reloading.put(connection.number(), connection);
         } else {
-            answer(session, CfgMessages.RELOAD_RESPONSE, CsError.TRY_AGAIN);
+            respond(session, CfgMessages.RELOAD_RESPONSE, CsError.TRY_AGAIN);
         }
     }
 
     private void trackStart(final ClientSession session) {
         shutdown.trackStart(connection(session));
-        answer(session, CfgMessages.TRACK_START_RESPONSE, CsError.OK);
+        respond(session, CfgMessages.TRACK_START_RESPONSE, CsError.OK);
     }
 
     private void trackStop(final ClientSession session) {
         shutdown.trackStop(connection(session));
-        answer(session, CfgMessages.TRACK_STOP_RESPONSE, CsError.OK);
+        respond(session, CfgMessages.TRACK_STOP_RESPONSE, CsError.OK);
     }
 
     private void onKillNode(final int nodeId, final MemorySegment exec, final long offset, final int length) {
@@ -176,16 +176,16 @@ public final class CfgService extends Service {
         }
         LOGGER.info(LogMarkers.NOTICE, "Config reload requested by node {}", Integer.toUnsignedString(nodeId));
         final long cookie = Marshal.getLong(exec, offset + CfgExec.RELOAD_COOKIE);
-        cryptoChange.reloadBegins();
+        cryptoChange.onReloadStarted();
         context.control().reload(result -> {
-            cryptoChange.reloadEnds();
+            cryptoChange.onReloadFinished();
             if (result.cryptoChanged()) {
                 sendCrypto(CfgExec.PHASE_ACTIVATE);
                 cryptoChange.begin();
             }
             final CfgConnection connection = nodeId == context.localNodeId() ? reloading.remove(cookie) : null;
             if (connection != null) {
-                answer(connection.session(), CfgMessages.RELOAD_RESPONSE, result.error());
+                respond(connection.session(), CfgMessages.RELOAD_RESPONSE, result.error());
             }
         });
     }
@@ -196,7 +196,7 @@ public final class CfgService extends Service {
         }
         switch (Marshal.getInt(exec, offset + CfgExec.CRYPTO_PHASE)) {
             case CfgExec.PHASE_ACTIVATE -> cryptoChange.loaded(nodeId);
-            case CfgExec.PHASE_CLEAN_UP -> cryptoChange.changed(nodeId);
+            case CfgExec.PHASE_CLEAN_UP -> cryptoChange.activated(nodeId);
             default -> LOGGER.warn("Ignoring crypto reconfiguration message with an unknown phase");
         }
     }
@@ -229,7 +229,7 @@ public final class CfgService extends Service {
         return nodeId == 0 ? context.localNodeId() : nodeId;
     }
 
-    private void answer(final ClientSession session, final int id, final CsError error) {
+    private void respond(final ClientSession session, final int id, final CsError error) {
         ResponseHeader.put(response, 0, id, ResponseHeader.LENGTH, error);
         session.respond(response, 0, ResponseHeader.LENGTH);
     }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * reports that it has. Confined to the service thread.
  */
 final class CryptoChange {
-    private static final long PATIENCE_NS = 10_000_000_000L;
+    private static final long TIMEOUT_NS = 10_000_000_000L;
     private static final Logger LOGGER = LoggerFactory.getLogger("CFG");
 
     /**
@@ -33,10 +33,10 @@ final class CryptoChange {
 
     private final EngineControl control;
     private final Supplier<Collection<Integer>> members;
-    private final Runnable tellOthers;
+    private final Runnable announceActivation;
     private final Timers.Timer timer;
     private final Set<Integer> loaded = new HashSet<>();
-    private final Set<Integer> changed = new HashSet<>();
+    private final Set<Integer> activated = new HashSet<>();
     private State state = State.NONE;
     private int reloads;
     private boolean warned;
@@ -45,44 +45,44 @@ final class CryptoChange {
      * Creates an idle coordinator.
      *
      * @param members supplies the ring members, including this node
-     * @param tellOthers announces to all members, including this node, that this node now uses the new settings
+     * @param announceActivation announces to all members, including this node, that this node now uses the new settings
      */
     CryptoChange(final EngineControl control, final Timers timers, final Supplier<Collection<Integer>> members,
-        final Runnable tellOthers) {
+        final Runnable announceActivation) {
         this.control = control;
         this.members = members;
-        this.tellOthers = tellOthers;
-        this.timer = timers.create(this::goOn);
+        this.announceActivation = announceActivation;
+        this.timer = timers.create(this::onTimeout);
     }
 
     /** Called when a cluster-wide reload starts. Other members may finish it before this node does. */
-    void reloadBegins() {
+    void onReloadStarted() {
         if (reloads == 0 && state == State.NONE) {
-            forget();
+            clearReports();
         }
         reloads++;
     }
 
     /** Called when a reload has finished on this node. */
-    void reloadEnds() {
+    void onReloadFinished() {
         reloads--;
     }
 
     /** Starts the switch after this node has loaded new settings. */
     void begin() {
         if (state != State.NONE) {
-            forget();
+            clearReports();
         }
         warned = false;
         enter(State.LOADING);
-        if (!changed.isEmpty()) {
+        if (!activated.isEmpty()) {
             activate();
         }
     }
 
-    private void forget() {
+    private void clearReports() {
         loaded.clear();
-        changed.clear();
+        activated.clear();
     }
 
     /** Records that a member has loaded the new settings. */
@@ -96,26 +96,26 @@ final class CryptoChange {
     }
 
     /** Records that a member now uses the new settings. A C node has discarded the old ones at this point. */
-    void changed(final int nodeId) {
+    void activated(final int nodeId) {
         if (state != State.NONE || reloads > 0) {
-            changed.add(nodeId);
+            activated.add(nodeId);
         }
         if (state == State.LOADING) {
             activate();
         }
-        if (state == State.USING && changed.containsAll(members.get())) {
+        if (state == State.USING && activated.containsAll(members.get())) {
             cleanUp();
         }
     }
 
     /** Handles the timeout of waiting for a member's report. */
-    private void goOn() {
+    private void onTimeout() {
         if (state == State.USING) {
             cleanUp();
         } else if (!activateIfLoaded()) {
             // A token loss may have made this node try the new settings in the meantime, so revert to the old ones.
             control.switchCrypto(CryptoPhase.HOLD);
-            timer.start(PATIENCE_NS);
+            timer.start(TIMEOUT_NS);
             if (!warned) {
                 warned = true;
                 LOGGER.warn("Keeping the old crypto settings because not every node has loaded the new ones. Fix the configuration and key on those nodes and reload again: missing={}",
@@ -136,7 +136,7 @@ final class CryptoChange {
     private void activate() {
         enter(State.USING);
         control.switchCrypto(CryptoPhase.ACTIVATE);
-        tellOthers.run();
+        announceActivation.run();
     }
 
     private void cleanUp() {
@@ -147,6 +147,6 @@ final class CryptoChange {
 
     private void enter(final State next) {
         state = next;
-        timer.start(PATIENCE_NS);
+        timer.start(TIMEOUT_NS);
     }
 }

@@ -28,7 +28,7 @@ final class ShutdownVote {
     /** Multicasts the shutdown message. Returns {@code false} if the send queue is full. */
     private final BooleanSupplier sendShutdown;
     /** Sends the response to a try-shutdown request. */
-    private final BiConsumer<CfgConnection, CsError> answer;
+    private final BiConsumer<CfgConnection, CsError> responder;
     private final List<CfgConnection> trackers = new ArrayList<>();
     private final List<CfgConnection> voters = new ArrayList<>();
     private final MemorySegment event = Arena.ofAuto().allocate(CfgMessages.TEST_SHUTDOWN_LENGTH, 8);
@@ -40,10 +40,10 @@ final class ShutdownVote {
     private int no;
 
     ShutdownVote(final ServiceContext context, final BooleanSupplier sendShutdown,
-        final BiConsumer<CfgConnection, CsError> answer) {
+        final BiConsumer<CfgConnection, CsError> responder) {
         this.context = context;
         this.sendShutdown = sendShutdown;
-        this.answer = answer;
+        this.responder = responder;
         this.timer = context.timers().create(this::onTimeout);
     }
 
@@ -52,10 +52,10 @@ final class ShutdownVote {
         if (shutdownFlags == CfgMessages.SHUTDOWN_IMMEDIATE) {
             shutDown(connection);
         } else if (requester != null) {
-            answer.accept(connection, CsError.EXIST);
+            responder.accept(connection, CsError.EXIST);
         } else {
-            connection.asked();
-            if (othersThan(connection) == 0) {
+            connection.markShutdownRequested();
+            if (otherTrackerCount(connection) == 0) {
                 shutDown(connection);
             } else {
                 begin(connection, shutdownFlags);
@@ -84,7 +84,7 @@ final class ShutdownVote {
         trackers.add(connection);
         if (requester != null) {
             expected++;
-            ask(connection, CsError.OK);
+            sendShutdownEvent(connection, CsError.OK);
         }
     }
 
@@ -113,13 +113,13 @@ final class ShutdownVote {
     private void begin(final CfgConnection connection, final int shutdownFlags) {
         requester = connection;
         flags = shutdownFlags;
-        expected = othersThan(connection);
+        expected = otherTrackerCount(connection);
         yes = 0;
         no = 0;
         timer.start(context.config().getU32(TIMEOUT_KEY, DEFAULT_TIMEOUT_MS) * 1_000_000L);
         for (final CfgConnection tracker : List.copyOf(trackers)) {
             if (tracker != connection) {
-                ask(tracker, CsError.OK);
+                sendShutdownEvent(tracker, CsError.OK);
             }
         }
     }
@@ -129,8 +129,8 @@ final class ShutdownVote {
         decideIfComplete();
         for (final CfgConnection tracker : List.copyOf(trackers)) {
             // As in corosync, only trackers that have themselves requested a shutdown are notified of the timeout.
-            if (tracker.hasAsked()) {
-                ask(tracker, CsError.TIMEOUT);
+            if (tracker.hasRequestedShutdown()) {
+                sendShutdownEvent(tracker, CsError.TIMEOUT);
             }
         }
     }
@@ -139,18 +139,18 @@ final class ShutdownVote {
         if (yes + no < expected) {
             return;
         }
-        final CfgConnection asked = requester;
+        final CfgConnection initiator = requester;
         final boolean agreed = yes >= expected || flags == CfgMessages.SHUTDOWN_REGARDLESS;
         end();
         if (agreed) {
-            shutDown(asked);
+            shutDown(initiator);
         } else {
-            answer.accept(asked, CsError.BUSY);
+            responder.accept(initiator, CsError.BUSY);
         }
     }
 
     private void shutDown(final CfgConnection connection) {
-        answer.accept(connection, sendShutdown.getAsBoolean() ? CsError.OK : CsError.TRY_AGAIN);
+        responder.accept(connection, sendShutdown.getAsBoolean() ? CsError.OK : CsError.TRY_AGAIN);
     }
 
     private void end() {
@@ -170,11 +170,11 @@ final class ShutdownVote {
         }
     }
 
-    private int othersThan(final CfgConnection connection) {
+    private int otherTrackerCount(final CfgConnection connection) {
         return connection.isTracking() ? trackers.size() - 1 : trackers.size();
     }
 
-    private void ask(final CfgConnection tracker, final CsError error) {
+    private void sendShutdownEvent(final CfgConnection tracker, final CsError error) {
         ResponseHeader.put(event, 0, CfgMessages.TEST_SHUTDOWN_EVENT, CfgMessages.TEST_SHUTDOWN_LENGTH, error);
         Marshal.putLong(event, CfgMessages.TEST_SHUTDOWN_FLAGS, flags & 0xffff_ffffL);
         tracker.session().event(event, 0, CfgMessages.TEST_SHUTDOWN_LENGTH, event, 0, 0);

@@ -1,6 +1,6 @@
 package org.gatun.engine.service.cmap;
 
-import static org.gatun.engine.service.LibraryRequest.free;
+import static org.gatun.engine.service.LibraryRequest.unthrottled;
 
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.Service;
@@ -20,8 +20,8 @@ public final class CmapService extends Service {
     private static final long POLL_NS = 1_500_000_000L;
 
     private final StatisticsMap statistics;
-    private CmapLibrary library;
-    private ConfigVersion version;
+    private CmapRequestHandler library;
+    private ConfigVersionExchange version;
     private Timers.Timer poll;
 
     /**
@@ -32,24 +32,24 @@ public final class CmapService extends Service {
     public CmapService(final StatisticsMap statistics) {
         super(ID, "cmap", "corosync configuration map access", "cmap");
         this.statistics = statistics;
-        exec((nodeId, message, offset, length) -> version.onMessage(nodeId, message, offset, length));
-        library(
-            free(CmapMessages.SET_VALUE, (session, request, offset, length) ->
+        registerExecHandlers((nodeId, message, offset, length) -> version.onMessage(nodeId, message, offset, length));
+        registerLibraryRequests(
+            unthrottled(CmapMessages.SET_VALUE, (session, request, offset, length) ->
             library.set(session, request, offset, length)),
-            free(CmapMessages.KEY_REQUEST_LENGTH, (session, request, offset, length) ->
+            unthrottled(CmapMessages.KEY_REQUEST_LENGTH, (session, request, offset, length) ->
             library.delete(session, request, offset)),
-            free(CmapMessages.GET_LENGTH, (session, request, offset, length) -> library.get(session, request, offset)),
-            free(CmapMessages.ADJUST_LENGTH, (session, request, offset, length) ->
-            library.adjust(session, request, offset)), free(CmapMessages.KEY_REQUEST_LENGTH,
+            unthrottled(CmapMessages.GET_LENGTH, (session, request, offset, length) -> library.get(session, request, offset)),
+            unthrottled(CmapMessages.ADJUST_LENGTH, (session, request, offset, length) ->
+            library.adjust(session, request, offset)), unthrottled(CmapMessages.KEY_REQUEST_LENGTH,
                 (session, request, offset, length) -> library.iterationInitialise(session, request, offset)),
-            free(CmapMessages.HANDLE_REQUEST_LENGTH,
+            unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH,
                 (session, request, offset, length) -> library.iterationNext(session, request, offset)),
-            free(CmapMessages.HANDLE_REQUEST_LENGTH,
+            unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH,
                 (session, request, offset, length) -> library.iterationFinalise(session, request, offset)),
-            free(CmapMessages.TRACK_ADD_LENGTH, (session, request, offset, length) ->
-            library.trackAdd(session, request, offset)), free(CmapMessages.HANDLE_REQUEST_LENGTH,
+            unthrottled(CmapMessages.TRACK_ADD_LENGTH, (session, request, offset, length) ->
+            library.trackAdd(session, request, offset)), unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH,
                 (session, request, offset, length) -> library.trackDelete(session, request, offset)),
-            free(CmapMessages.HANDLE_REQUEST_LENGTH,
+            unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH,
                 (session, request, offset, length) -> library.setCurrentMap(session, request, offset)));
     }
 
@@ -60,9 +60,9 @@ public final class CmapService extends Service {
 
     @Override
     public void start(final ServiceContext context) {
-        library = new CmapLibrary(context.control(), context.timers(), new ConfigClientMap(context.config()),
+        library = new CmapRequestHandler(context.control(), context.timers(), new ConfigClientMap(context.config()),
             new StatisticsClientMap(statistics));
-        version = new ConfigVersion(this, context);
+        version = new ConfigVersionExchange(this, context);
         poll = context.timers().create(this::pollStatistics);
         poll.start(POLL_NS);
     }

@@ -31,12 +31,12 @@ final class StatisticsClientMap implements ClientMap {
 
     @Override
     public CsError delete(final String key) {
-        return map.refuseChange(key);
+        return map.rejectChange(key);
     }
 
     @Override
     public CsError adjust(final String key, final int step) {
-        return map.refuseChange(key);
+        return map.rejectChange(key);
     }
 
     @Override

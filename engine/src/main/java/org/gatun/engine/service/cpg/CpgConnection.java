@@ -3,7 +3,7 @@ package org.gatun.engine.service.cpg;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
-import org.gatun.engine.service.Background;
+import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.ExecHeader;
 import org.gatun.ipc.message.CpgMessages;
@@ -34,7 +34,7 @@ final class CpgConnection {
      * @param number a connection id that increases with each connection
      * @param background the executor for blocking operations on the client's zero-copy files
      */
-    CpgConnection(final ClientSession session, final long number, final Background background) {
+    CpgConnection(final ClientSession session, final long number, final BlockingTaskExecutor background) {
         this.session = session;
         this.number = number;
         zeroCopy = new ZeroCopyBuffers(background);
@@ -102,7 +102,7 @@ final class CpgConnection {
     }
 
     /** Completes the leave, after which the client can join another group. */
-    void left() {
+    void leaveCompleted() {
         state = State.UNJOINED;
         if (group != null) {
             group.remove(this);

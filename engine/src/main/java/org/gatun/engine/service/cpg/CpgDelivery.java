@@ -14,29 +14,29 @@ import org.gatun.ipc.message.ResponseHeader;
  * Forwarding does not allocate. Not thread-safe.
  */
 final class CpgDelivery {
-    private static final List<GroupMember> NOBODY = List.of();
+    private static final List<GroupMember> NO_MEMBERS = List.of();
 
     private final int localNodeId;
     private final GroupTable groups;
     private final ProcessList processes;
-    private final Notifier notifier;
-    private final ProcessExchange exchange;
-    private final DeliveryTimes times;
-    private final Complaint wrongLength;
-    private final Complaint unknownSender;
+    private final CpgNotifier notifier;
+    private final ProcessListSync exchange;
+    private final DeliveryLatencySampler times;
+    private final RateLimitedWarning wrongLength;
+    private final RateLimitedWarning unknownSender;
     private final MemorySegment deliverHead = Arena.ofAuto().allocate(CpgMessages.DELIVER_DATA, 8);
     private final MemorySegment partialHead = Arena.ofAuto().allocate(CpgMessages.PARTIAL_DELIVER_DATA, 8);
 
-    CpgDelivery(final int localNodeId, final GroupTable groups, final ProcessList processes, final Notifier notifier,
-        final ProcessExchange exchange, final Timers timers, final DeliveryTimes times) {
+    CpgDelivery(final int localNodeId, final GroupTable groups, final ProcessList processes, final CpgNotifier notifier,
+        final ProcessListSync exchange, final Timers timers, final DeliveryLatencySampler times) {
         this.localNodeId = localNodeId;
         this.groups = groups;
         this.processes = processes;
         this.notifier = notifier;
         this.exchange = exchange;
         this.times = times;
-        wrongLength = new Complaint(timers, "Discarded CPG message from node {}: invalid length {}");
-        unknownSender = new Complaint(timers,
+        wrongLength = new RateLimitedWarning(timers, "Discarded CPG message from node {}: invalid length {}");
+        unknownSender = new RateLimitedWarning(timers,
             "Discarded CPG message from node {}: the sender is not a group member according to node {}");
     }
 
@@ -49,7 +49,7 @@ final class CpgDelivery {
         if (group.find(nodeId, pid) == null) {
             final GroupMember process = new GroupMember(nodeId, pid, group);
             processes.add(process);
-            notifier.groupChanged(group, localNodeId, List.of(process), CpgMessages.REASON_JOIN, NOBODY, 0);
+            notifier.groupChanged(group, localNodeId, List.of(process), CpgMessages.REASON_JOIN, NO_MEMBERS, 0);
         }
     }
 
@@ -66,12 +66,12 @@ final class CpgDelivery {
         }
         final GroupMember process = group.find(nodeId, pid);
         if (process != null) {
-            notifier.groupChanged(group, localNodeId, NOBODY, 0, List.of(process), reason);
+            notifier.groupChanged(group, localNodeId, NO_MEMBERS, 0, List.of(process), reason);
         }
         if (nodeId == localNodeId) {
             completeLeave(group, pid);
         }
-        exchange.forgetAnnounced(nodeId, pid, group);
+        exchange.dropAnnounced(nodeId, pid, group);
         if (process != null) {
             processes.remove(process);
         } else {
@@ -159,7 +159,7 @@ final class CpgDelivery {
     private static void completeLeave(final Group group, final int pid) {
         for (final CpgConnection connection : group.connections()) {
             if (connection.pid() == pid && connection.state() == CpgConnection.State.LEAVE_STARTED) {
-                connection.left();
+                connection.leaveCompleted();
             }
         }
     }

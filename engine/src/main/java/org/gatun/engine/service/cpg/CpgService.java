@@ -1,15 +1,15 @@
 package org.gatun.engine.service.cpg;
 
 import static org.gatun.engine.service.LibraryRequest.flowControlled;
-import static org.gatun.engine.service.LibraryRequest.free;
+import static org.gatun.engine.service.LibraryRequest.unthrottled;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.service.Background;
+import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.LibraryRequest;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.totem.srp.DurationCounts;
+import org.gatun.engine.totem.srp.LatencyHistogram;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.RingId;
 
@@ -24,19 +24,19 @@ public final class CpgService extends Service {
 
     private final GroupTable groups = new GroupTable();
     private final ProcessList processes = new ProcessList(groups);
-    private final Notifier notifier = new Notifier();
-    private final Iterations iterations = new Iterations();
-    private final DeliveryTimes times = new DeliveryTimes();
-    private CpgLibrary library;
+    private final CpgNotifier notifier = new CpgNotifier();
+    private final CpgIterations iterations = new CpgIterations();
+    private final DeliveryLatencySampler times = new DeliveryLatencySampler();
+    private CpgRequestHandler library;
     private CpgDelivery delivery;
-    private ProcessExchange exchange;
-    private Background background;
-    private long connectionsMade;
+    private ProcessListSync exchange;
+    private BlockingTaskExecutor background;
+    private long connectionCount;
 
     /** Creates the service without starting it. */
     public CpgService() {
         super(ID, "cpg", "corosync cluster closed process group service v1.01", "cpg");
-        exec(
+        registerExecHandlers(
             (nodeId, message, offset, length) -> delivery.onJoin(nodeId, message, offset, length),
             (nodeId, message, offset, length) -> delivery.onLeave(nodeId, message, offset, length),
             (nodeId, message, offset, length) -> exchange.onJoinList(nodeId, message, offset, length),
@@ -44,21 +44,21 @@ public final class CpgService extends Service {
             CpgService::ignoreOldDownList,
             (nodeId, message, offset, length) -> exchange.onDownList(nodeId, message, offset, length),
             (nodeId, message, offset, length) -> delivery.onPartialMulticast(nodeId, message, offset, length));
-        library(
+        registerLibraryRequests(
             flowControlled(CpgMessages.JOIN_LENGTH, (session, request, offset, length) ->
             library.join(session, request, offset)),
             flowControlled(CpgMessages.LEAVE_LENGTH, (session, request, offset, length) -> library.leave(session)),
             new LibraryRequest((session, request, offset, length) ->
             library.multicast(session, request, offset, length),
                 CpgMessages.MULTICAST_DATA, true, false),
-            free(CpgMessages.MEMBERSHIP_GET_LENGTH,
+            unthrottled(CpgMessages.MEMBERSHIP_GET_LENGTH,
                 (session, request, offset, length) -> library.membershipGet(session, request, offset)),
-            free(0, (session, request, offset, length) -> library.localGet(session)),
-            free(CpgMessages.ITERATION_INITIALISE_LENGTH,
+            unthrottled(0, (session, request, offset, length) -> library.localGet(session)),
+            unthrottled(CpgMessages.ITERATION_INITIALISE_LENGTH,
                 (session, request, offset, length) -> library.iterationInitialise(session, request, offset)),
-            free(CpgMessages.HANDLE_REQUEST_LENGTH,
+            unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH,
                 (session, request, offset, length) -> library.iterationNext(session, request, offset)),
-            free(CpgMessages.HANDLE_REQUEST_LENGTH,
+            unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH,
                 (session, request, offset, length) -> library.iterationFinalise(session, request, offset)),
             flowControlled(0, (session, request, offset, length) -> library.finalise(session)),
             flowControlled(CpgMessages.ALLOC_LENGTH,
@@ -79,21 +79,21 @@ public final class CpgService extends Service {
     @Override
     public void start(final ServiceContext context) {
         background = context.control().background("client-files");
-        final Sender sender = new Sender(this, context, times);
-        library = new CpgLibrary(context, sender, groups, processes, notifier, iterations);
-        exchange = new ProcessExchange(this, context, groups, processes, notifier);
+        final CpgSender sender = new CpgSender(this, context, times);
+        library = new CpgRequestHandler(context, sender, groups, processes, notifier, iterations);
+        exchange = new ProcessListSync(this, context, groups, processes, notifier);
         delivery =
             new CpgDelivery(context.localNodeId(), groups, processes, notifier, exchange, context.timers(), times);
     }
 
     /** Returns the sampled latency from sending a local client's message to its delivery on this node. */
-    public DurationCounts deliveryTimes() {
+    public LatencyHistogram deliveryTimes() {
         return times.counts();
     }
 
     @Override
     public void connected(final ClientSession session) {
-        final CpgConnection connection = new CpgConnection(session, ++connectionsMade, background);
+        final CpgConnection connection = new CpgConnection(session, ++connectionCount, background);
         session.attach(connection);
         notifier.add(connection);
     }
@@ -120,7 +120,7 @@ public final class CpgService extends Service {
 
     @Override
     public void syncAbort() {
-        exchange.forgetAnnounced();
+        exchange.dropAnnounced();
     }
 
     private static void ignoreOldDownList(final int nodeId, final MemorySegment message, final long offset,

@@ -55,11 +55,11 @@ final class Group {
     }
 
     /** Retains the group while an entry in a member's join list refers to it. */
-    void announced() {
+    void retainForAnnouncement() {
         announcements++;
     }
 
-    void announcementForgotten() {
+    void releaseAnnouncement() {
         announcements--;
     }
 

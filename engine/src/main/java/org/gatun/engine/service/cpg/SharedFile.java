@@ -39,19 +39,19 @@ final class SharedFile {
         if (name.isEmpty() || name.indexOf('/') >= 0) {
             return -Errno.EINVAL;
         }
-        final int fd = take(name, uid, gid);
+        final int fd = openAsClient(name, uid, gid);
         if (fd < 0) {
             return fd;
         }
         final long address = Memory.mmap(0, length, Memory.PROT_READ | Memory.PROT_WRITE, Memory.MAP_SHARED, fd, 0);
         Files.close(fd);
-        return address < 0 ? address : mark(Memory.segment(address, length), token);
+        return address < 0 ? address : writeToken(Memory.segment(address, length), token);
     }
 
-    private static long mark(final MemorySegment memory, final long token) {
+    private static long writeToken(final MemorySegment memory, final long token) {
         try {
             Marshal.putLong(memory, ZeroCopyBuffers.TOKEN, token);
-            MappedFaults.settle();
+            MappedFaults.throwIfPending();
             return memory.address();
         } catch (final InternalError e) {
             unmap(memory);
@@ -68,7 +68,7 @@ final class SharedFile {
      *
      * @return a file descriptor, or a negative errno
      */
-    private static int take(final String name, final int uid, final int gid) {
+    private static int openAsClient(final String name, final int uid, final int gid) {
         final int directory = Files.open(DIRECTORY, Files.O_PATH | Files.O_DIRECTORY | Files.O_CLOEXEC, 0);
         if (directory < 0) {
             return directory;

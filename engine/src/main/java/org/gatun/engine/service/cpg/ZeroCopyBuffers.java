@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntConsumer;
-import org.gatun.engine.service.Background;
+import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.ipc.MappedFaults;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
@@ -30,7 +30,7 @@ final class ZeroCopyBuffers {
     private static final int DATA = 16 + CpgMessages.MULTICAST_DATA;
     private static final int BUFFERS_MAX = 64;
 
-    private final Background background;
+    private final BlockingTaskExecutor background;
     private final Map<Long, MemorySegment> buffers = new HashMap<>();
     private long lastToken;
     private boolean isMapping;
@@ -42,7 +42,7 @@ final class ZeroCopyBuffers {
      *
      * @param background the executor on which files are mapped and unmapped
      */
-    ZeroCopyBuffers(final Background background) {
+    ZeroCopyBuffers(final BlockingTaskExecutor background) {
         this.background = background;
     }
 
@@ -93,12 +93,12 @@ final class ZeroCopyBuffers {
         try {
             isSafe = Marshal.getInt(memory, GUARANTEE) == CpgMessages.GUARANTEE_SAFE;
             final int length = Marshal.getInt(memory, LENGTH);
-            final boolean isPossible = length >= 0 && length <= memory.byteSize() - DATA;
-            if (isPossible) {
+            final boolean isValid = length >= 0 && length <= memory.byteSize() - DATA;
+            if (isValid) {
                 MemorySegment.copy(memory, DATA, target, 0, length);
             }
-            MappedFaults.settle();
-            return isPossible ? length : -Errno.EINVAL;
+            MappedFaults.throwIfPending();
+            return isValid ? length : -Errno.EINVAL;
         } catch (final InternalError e) {
             return -Errno.EFAULT;
         }

@@ -25,17 +25,17 @@ import org.gatun.ipc.message.RingId;
  * @param left the nodes of the previous ring that have left, by kind of departure
  * @param tokenMs how long the token had been missing when the change began, or 0 if something else triggered it
  * @param pauseMs how long this member's process was paused during the change, or 0 if it was not
- * @param isDeaf whether this member failed to receive messages that the others received
- * @param gaps pairs of running nodes that could not reach each other, such as {@code 1-3 2-4}
+ * @param failedToReceive whether this member failed to receive messages that the others received
+ * @param missingLinks pairs of running nodes that could not reach each other, such as {@code 1-3 2-4}
  */
 public record RingChange(RingId ring, RingId before, long atMs, long tookMs,
     List<Integer> members, List<Integer> joined, Map<Departure, List<Integer>> left, long tokenMs, long pauseMs,
-    boolean isDeaf, String gaps) {
+    boolean failedToReceive, String missingLinks) {
 
     /** Separator between entries in the text form of a node's history. */
     public static final String SEPARATOR = " | ";
 
-    private static final String FIELDS = "; ";
+    private static final String FIELD_SEPARATOR = "; ";
     private static final int HEXADECIMAL = 16;
 
     /** Parses the changes in a node's history, skipping all other entries. */
@@ -51,14 +51,14 @@ public record RingChange(RingId ring, RingId before, long atMs, long tookMs,
      */
     public static Optional<RingChange> parse(final String text) {
         final Map<String, String> fields = new HashMap<>();
-        for (final String field : text.split(FIELDS)) {
+        for (final String field : text.split(FIELD_SEPARATOR)) {
             final int space = field.indexOf(' ');
             fields.put(space < 0 ? field : field.substring(0, space), field.substring(space + 1));
         }
         try {
             final Map<Departure, List<Integer>> left = new EnumMap<>(Departure.class);
             for (final Departure departure : Departure.values()) {
-                final List<Integer> nodes = nodes(fields.getOrDefault(word(departure), ""));
+                final List<Integer> nodes = nodes(fields.getOrDefault(fieldName(departure), ""));
                 if (!nodes.isEmpty()) {
                     left.put(departure, nodes);
                 }
@@ -73,7 +73,7 @@ public record RingChange(RingId ring, RingId before, long atMs, long tookMs,
         }
     }
 
-    private static String word(final Departure departure) {
+    private static String fieldName(final Departure departure) {
         return departure.name().toLowerCase(Locale.ROOT);
     }
 
@@ -97,20 +97,20 @@ public record RingChange(RingId ring, RingId before, long atMs, long tookMs,
             new ArrayList<>(List.of("ring " + ring, "before " + before, "at " + atMs, "took " + tookMs));
         add(fields, "members", members);
         add(fields, "joined", joined);
-        left.forEach((departure, nodes) -> add(fields, word(departure), nodes));
+        left.forEach((departure, nodes) -> add(fields, fieldName(departure), nodes));
         if (tokenMs > 0) {
             fields.add("token " + tokenMs);
         }
         if (pauseMs > 0) {
             fields.add("pause " + pauseMs);
         }
-        if (isDeaf) {
+        if (failedToReceive) {
             fields.add("deaf");
         }
-        if (!gaps.isEmpty()) {
-            fields.add("gaps " + gaps);
+        if (!missingLinks.isEmpty()) {
+            fields.add("gaps " + missingLinks);
         }
-        return String.join(FIELDS, fields);
+        return String.join(FIELD_SEPARATOR, fields);
     }
 
     private static void add(final List<String> fields, final String name, final List<Integer> nodes) {

@@ -2,11 +2,11 @@ package org.gatun.engine.service.mon;
 
 import java.util.OptionalDouble;
 import java.util.function.DoubleSupplier;
-import org.gatun.engine.config.LeadingNumbers;
+import org.gatun.engine.config.LenientNumberParser;
 import org.gatun.engine.config.Value;
 
 /** Measures the 15-minute load average: the number of processes that are runnable or waiting for disk I/O. */
-final class LoadGauge implements Gauge {
+final class LoadGauge implements ResourceGauge {
     private final DoubleSupplier source;
 
     /**
@@ -40,6 +40,6 @@ final class LoadGauge implements Gauge {
 
     @Override
     public OptionalDouble limit(final String text) {
-        return LeadingNumbers.real(text);
+        return LenientNumberParser.real(text);
     }
 }

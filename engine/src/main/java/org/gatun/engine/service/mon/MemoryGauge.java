@@ -5,13 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
-import org.gatun.engine.config.LeadingNumbers;
+import org.gatun.engine.config.LenientNumberParser;
 import org.gatun.engine.config.Value;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Measures used memory plus swap as an integer percentage. The page cache counts as free. */
-final class MemoryGauge implements Gauge {
+final class MemoryGauge implements ResourceGauge {
     private static final Logger LOGGER = LoggerFactory.getLogger("MON");
     private static final int PER_CENT = 100;
 
@@ -64,7 +64,7 @@ final class MemoryGauge implements Gauge {
 
     @Override
     public OptionalDouble limit(final String text) {
-        final OptionalLong number = LeadingNumbers.integer(text);
+        final OptionalLong number = LenientNumberParser.integer(text);
         return number.isPresent() ? OptionalDouble.of((int)number.getAsLong()) : OptionalDouble.empty();
     }
 }

@@ -14,21 +14,21 @@ public final class MonService extends Service {
     /** The service id. */
     public static final int ID = 6;
 
-    private final List<Gauge> gauges;
+    private final List<ResourceGauge> gauges;
 
     /** Creates a service that monitors this host's memory and load. */
     public MonService() {
         this(new MemoryGauge(Path.of("/proc/meminfo")), new LoadGauge(Machine::loadAverage15));
     }
 
-    MonService(final Gauge... gauges) {
+    MonService(final ResourceGauge... gauges) {
         super(ID, "mon", "corosync resource monitoring service", null);
         this.gauges = List.of(gauges);
     }
 
     @Override
     public void start(final ServiceContext context) {
-        for (final Gauge gauge : gauges) {
+        for (final ResourceGauge gauge : gauges) {
             new MonitoredResource(gauge, context).start();
         }
     }

@@ -3,7 +3,7 @@ package org.gatun.engine.service.mon;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.LeadingNumbers;
+import org.gatun.engine.config.LenientNumberParser;
 import org.gatun.engine.config.Value;
 import org.gatun.engine.config.ValueType;
 import org.gatun.engine.service.ResourceState;
@@ -31,7 +31,7 @@ final class MonitoredResource {
     private static final long PERIOD_DEFAULT_MS = 3000;
     private static final long NANOS_PER_MS = 1_000_000;
 
-    private final Gauge gauge;
+    private final ResourceGauge gauge;
     private final ConfigMap config;
     private final Timers timers;
     private final String path;
@@ -40,7 +40,7 @@ final class MonitoredResource {
     private long periodMs = PERIOD_DEFAULT_MS;
     private double limit = Integer.MAX_VALUE;
 
-    MonitoredResource(final Gauge gauge, final ServiceContext context) {
+    MonitoredResource(final ResourceGauge gauge, final ServiceContext context) {
         this.gauge = gauge;
         this.config = context.config();
         this.timers = context.timers();
@@ -53,12 +53,12 @@ final class MonitoredResource {
     void start() {
         config.put(path + "current", gauge.initial());
         config.put(path + "last_updated", Value.ofU64(0));
-        config.put(path + "state", Value.ofString(State.STOPPED.word()));
+        config.put(path + "state", Value.ofString(State.STOPPED.label()));
         final String period = config.getString(path + "poll_period");
-        final OptionalLong number = period == null ? OptionalLong.empty() : LeadingNumbers.integer(period);
+        final OptionalLong number = period == null ? OptionalLong.empty() : LenientNumberParser.integer(period);
         if (number.isEmpty()) {
             config.put(path + "poll_period", Value.ofU64(periodMs));
-        } else if (state.isPeriod(number.getAsLong())) {
+        } else if (state.isValidPeriod(number.getAsLong())) {
             periodMs = number.getAsLong();
         }
         keysChanged(config.getString(path + "poll_period"), config.getString(path + "max"));
@@ -102,10 +102,10 @@ final class MonitoredResource {
     }
 
     private void usePeriod(final String text) {
-        final OptionalLong number = LeadingNumbers.integer(text);
+        final OptionalLong number = LenientNumberParser.integer(text);
         if (number.isEmpty()) {
             LOGGER.warn("Could NOT use poll_period: {} (not uint64 type) for resource {}", text, gauge.name());
-        } else if (state.isPeriod(number.getAsLong())) {
+        } else if (state.isValidPeriod(number.getAsLong())) {
             LOGGER.debug("poll_period changing from:{} to {}.", periodMs, number.getAsLong());
             periodMs = number.getAsLong();
         }
@@ -123,9 +123,9 @@ final class MonitoredResource {
         poll.start(periodMs * NANOS_PER_MS);
     }
 
-    private void enter(final State next, final Event why) {
-        if (state.enter(next, why)) {
-            config.put(path + "state", Value.ofString(next.word()));
+    private void enter(final State next, final Event cause) {
+        if (state.enter(next, cause)) {
+            config.put(path + "state", Value.ofString(next.label()));
         }
     }
 }

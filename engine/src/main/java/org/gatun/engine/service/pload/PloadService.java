@@ -36,7 +36,7 @@ public final class PloadService extends Service {
     private ServiceContext context;
     private MemorySegment body = MemorySegment.NULL;
     private boolean started;
-    private int wanted;
+    private int targetCount;
     private int size;
     private int sent;
     private int delivered;
@@ -45,7 +45,7 @@ public final class PloadService extends Service {
     /** Creates the service without starting it. */
     public PloadService() {
         super(ID, "pload", "corosync profile loading service", null);
-        exec(this::onStart, this::onLoad);
+        registerExecHandlers(this::onStart, this::onLoad);
     }
 
     @Override
@@ -83,7 +83,7 @@ public final class PloadService extends Service {
             return;
         }
         started = true;
-        wanted = Marshal.getInt(message, offset + PloadExec.START_COUNT);
+        targetCount = Marshal.getInt(message, offset + PloadExec.START_COUNT);
         size = bytes;
         body = Arena.ofAuto().allocate(Math.max(0, size - ExecHeader.LENGTH));
         context.onNextToken(this::send);
@@ -99,8 +99,8 @@ public final class PloadService extends Service {
                 return;
             }
             sent++;
-        } while (Integer.compareUnsigned(sent, wanted) < 0);
-        if (sent != wanted) {
+        } while (Integer.compareUnsigned(sent, targetCount) < 0);
+        if (sent != targetCount) {
             // As in corosync, a count of 0 keeps sending until the counter wraps.
             context.onNextToken(this::send);
         }
@@ -111,7 +111,7 @@ public final class PloadService extends Service {
             firstNs = System.nanoTime();
         }
         delivered++;
-        if (delivered == wanted) {
+        if (delivered == targetCount) {
             report((System.nanoTime() - firstNs) / NANOS);
             LOGGER.warn("Stopping corosync the hard way");
             context.control().exitNow(EXIT_STATUS, "the pload test has finished");

@@ -1,6 +1,6 @@
 package org.gatun.engine.service.quorum;
 
-import static org.gatun.engine.service.LibraryRequest.free;
+import static org.gatun.engine.service.LibraryRequest.unthrottled;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * The quorum service (id 3): reports the quorum provider's state and the membership to clients. Confined to the service
  * thread.
  */
-public final class QuorumService extends Service implements QuorumVerdict {
+public final class QuorumService extends Service implements QuorumCallback {
     /** The service id. */
     public static final int ID = 3;
 
@@ -34,9 +34,9 @@ public final class QuorumService extends Service implements QuorumVerdict {
     private static final int[] NONE = {};
 
     private final ArrayDeque<QuorumTracker> trackers = new ArrayDeque<>();
-    private final MemorySegment answer = Arena.ofAuto().allocate(QuorumMessages.RESULT_RESPONSE_LENGTH, 8);
+    private final MemorySegment reply = Arena.ofAuto().allocate(QuorumMessages.RESULT_RESPONSE_LENGTH, 8);
     private ServiceContext context;
-    private boolean provided;
+    private boolean hasProvider;
     private boolean quorate;
     private int[] view = NONE;
     /**
@@ -53,20 +53,20 @@ public final class QuorumService extends Service implements QuorumVerdict {
     /** Creates the service without starting it. */
     public QuorumService() {
         super(ID, "quorum", "corosync cluster quorum service v0.1", "quorum");
-        library(
-            free(RequestHeader.LENGTH, (session, request, offset, length) ->
-            answer(session, QuorumMessages.GET_QUORATE_RESPONSE,
+        registerLibraryRequests(
+            unthrottled(RequestHeader.LENGTH, (session, request, offset, length) ->
+            reply(session, QuorumMessages.GET_QUORATE_RESPONSE,
                 quorate ? 1 : 0, CsError.OK)),
-            free(QuorumMessages.ARGUMENT_REQUEST_LENGTH, (session, request, offset, length) -> trackStart(session,
+            unthrottled(QuorumMessages.ARGUMENT_REQUEST_LENGTH, (session, request, offset, length) -> trackStart(session,
                 Marshal.getInt(request, offset + QuorumMessages.ARGUMENT))),
-            free(RequestHeader.LENGTH, (session, request, offset, length) -> {
+            unthrottled(RequestHeader.LENGTH, (session, request, offset, length) -> {
                 trackers.remove(tracker(session));
                 status(session, QuorumMessages.TRACK_STOP_RESPONSE, CsError.OK);
             }),
-            free(RequestHeader.LENGTH, (session, request, offset, length) ->
-            answer(session, QuorumMessages.GET_TYPE_RESPONSE,
-                provided ? 1 : 0, CsError.OK)),
-            free(QuorumMessages.ARGUMENT_REQUEST_LENGTH, (session, request, offset, length) -> modelGetType(session,
+            unthrottled(RequestHeader.LENGTH, (session, request, offset, length) ->
+            reply(session, QuorumMessages.GET_TYPE_RESPONSE,
+                hasProvider ? 1 : 0, CsError.OK)),
+            unthrottled(QuorumMessages.ARGUMENT_REQUEST_LENGTH, (session, request, offset, length) -> modelGetType(session,
                 Marshal.getInt(request, offset + QuorumMessages.ARGUMENT))));
     }
 
@@ -79,9 +79,9 @@ public final class QuorumService extends Service implements QuorumVerdict {
     public void start(final ServiceContext serviceContext) {
         context = serviceContext;
         final String provider = context.config().getString("quorum.provider");
-        provided = provider != null;
-        quorate = !provided;
-        if (provided) {
+        hasProvider = provider != null;
+        quorate = !hasProvider;
+        if (hasProvider) {
             if (!VOTEQUORUM.equals(provider)) {
                 throw new ServiceStartException("unknown quorum provider: quorum.provider=" + provider
                     + ", supported=" + VOTEQUORUM);
@@ -117,12 +117,12 @@ public final class QuorumService extends Service implements QuorumVerdict {
         }
     }
 
-    private static void log(final String what, final int[] nodeIds) {
+    private static void log(final String label, final int[] nodeIds) {
         final StringBuilder text = new StringBuilder();
         for (final int id : nodeIds) {
             text.append(' ').append(Integer.toUnsignedString(id));
         }
-        LOGGER.info(LogMarkers.NOTICE, "{}[{}]:{}", what, nodeIds.length, text);
+        LOGGER.info(LogMarkers.NOTICE, "{}[{}]:{}", label, nodeIds.length, text);
     }
 
     @Override
@@ -136,7 +136,7 @@ public final class QuorumService extends Service implements QuorumVerdict {
     }
 
     @Override
-    public void onVerdict(final boolean nowQuorate, final int[] nowMembers) {
+    public void onQuorumState(final boolean nowQuorate, final int[] nowMembers) {
         if (nowQuorate != quorate) {
             if (nowQuorate) {
                 LOGGER.info(LogMarkers.NOTICE, "This node is within the primary component and will provide service.");
@@ -157,11 +157,11 @@ public final class QuorumService extends Service implements QuorumVerdict {
 
     private void modelGetType(final ClientSession session, final int model) {
         if (model != 0 && model != 1) {
-            answer(session, QuorumMessages.MODEL_GET_TYPE_RESPONSE, provided ? 1 : 0, CsError.INVALID_PARAM);
+            reply(session, QuorumMessages.MODEL_GET_TYPE_RESPONSE, hasProvider ? 1 : 0, CsError.INVALID_PARAM);
             return;
         }
         tracker(session).model = model;
-        answer(session, QuorumMessages.MODEL_GET_TYPE_RESPONSE, provided ? 1 : 0, CsError.OK);
+        reply(session, QuorumMessages.MODEL_GET_TYPE_RESPONSE, hasProvider ? 1 : 0, CsError.OK);
     }
 
     private void trackStart(final ClientSession session, final int flags) {
@@ -226,15 +226,15 @@ public final class QuorumService extends Service implements QuorumVerdict {
         return at;
     }
 
-    private void answer(final ClientSession session, final int id, final int result, final CsError error) {
-        ResponseHeader.put(answer, 0, id, QuorumMessages.RESULT_RESPONSE_LENGTH, error);
-        Marshal.putLong(answer, QuorumMessages.RESULT, result);
-        session.respond(answer, 0, QuorumMessages.RESULT_RESPONSE_LENGTH);
+    private void reply(final ClientSession session, final int id, final int result, final CsError error) {
+        ResponseHeader.put(reply, 0, id, QuorumMessages.RESULT_RESPONSE_LENGTH, error);
+        Marshal.putLong(reply, QuorumMessages.RESULT, result);
+        session.respond(reply, 0, QuorumMessages.RESULT_RESPONSE_LENGTH);
     }
 
     private void status(final ClientSession session, final int id, final CsError error) {
-        ResponseHeader.put(answer, 0, id, ResponseHeader.LENGTH, error);
-        session.respond(answer, 0, ResponseHeader.LENGTH);
+        ResponseHeader.put(reply, 0, id, ResponseHeader.LENGTH, error);
+        session.respond(reply, 0, ResponseHeader.LENGTH);
     }
 
     private static QuorumTracker tracker(final ClientSession session) {

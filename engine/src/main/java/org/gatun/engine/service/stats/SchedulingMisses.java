@@ -21,11 +21,11 @@ public final class SchedulingMisses {
     }
 
     /** Records a stall. Only the ten most recent are kept. */
-    public void add(final long atMs, final float forMs) {
+    public void add(final long atMs, final float durationMs) {
         System.arraycopy(timestampMs, 0, timestampMs, 1, COUNT_MAX - 1);
         System.arraycopy(delayMs, 0, delayMs, 1, COUNT_MAX - 1);
         timestampMs[0] = atMs;
-        delayMs[0] = forMs;
+        delayMs[0] = durationMs;
         if (count < COUNT_MAX) {
             final int n = count++;
             map.addUntracked(key(n, "timestamp"), () -> Value.ofU64(timestampMs[n]));

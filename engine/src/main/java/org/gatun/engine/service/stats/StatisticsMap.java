@@ -45,7 +45,7 @@ public final class StatisticsMap {
             return (flags & event) != 0;
         }
 
-        private boolean isPrefixOf(final String changed) {
+        private boolean matches(final String changed) {
             return wants(ConfigMap.TRACK_PREFIX) ? changed.startsWith(key) : changed.equals(key);
         }
 
@@ -147,7 +147,7 @@ public final class StatisticsMap {
     }
 
     /** Returns the error for a client's attempt to delete or adjust a key. */
-    public CsError refuseChange(final String key) {
+    public CsError rejectChange(final String key) {
         return key.startsWith(CLEAR) ? CsError.NOT_SUPPORTED : CsError.ACCESS;
     }
 
@@ -185,7 +185,7 @@ public final class StatisticsMap {
 
     private void report(final String key, final int event, final Supplier<Value> source) {
         for (final Tracking tracking : List.copyOf(trackings)) {
-            if (tracking.wants(event) && tracking.isPrefixOf(key)) {
+            if (tracking.wants(event) && tracking.matches(key)) {
                 final Value now = source.get();
                 tracking.tracker.onChange(key, event, now, now);
             }

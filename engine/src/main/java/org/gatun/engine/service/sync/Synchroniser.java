@@ -36,7 +36,7 @@ public final class Synchroniser {
     private enum State { IDLE, BUILD, PROCESS, BARRIER }
 
     private static final Logger LOGGER = LoggerFactory.getLogger("SYNC");
-    private static final int[] NOBODY = {};
+    private static final int[] NO_NODES = {};
 
     private final Groups groups;
     private final SyncListener listener;
@@ -46,8 +46,8 @@ public final class Synchroniser {
 
     private State state = State.IDLE;
     private RingId ringId = RingId.NONE;
-    private int[] members = NOBODY;
-    private int[] transitional = NOBODY;
+    private int[] members = NO_NODES;
+    private int[] transitional = NO_NODES;
     private boolean[] received = {};
     private int current;
     private boolean inProgress = true;
@@ -74,7 +74,7 @@ public final class Synchroniser {
     /** Handles a configuration change reported by the ring. The member array is retained but not modified. */
     public void onConfigurationChange(final boolean isTransitional, final RingId newRingId, final int[] newMembers) {
         if (inProgress) {
-            breakOff();
+            abort();
         }
         inProgress = true;
         listener.onSyncStarted();
@@ -115,13 +115,13 @@ public final class Synchroniser {
         current = 0;
         state = State.BUILD;
         sendServiceBuild();
-        transitional = common(transitional, members);
+        transitional = intersection(transitional, members);
         for (int i = 0; i < local.size(); i++) {
             local.get(i).syncInit(transitional, members, ringId);
         }
     }
 
-    private void breakOff() {
+    private void abort() {
         if (state == State.PROCESS) {
             rounds.get(current).syncAbort();
         }
@@ -221,7 +221,7 @@ public final class Synchroniser {
         return all;
     }
 
-    private static int[] common(final int[] some, final int[] others) {
+    private static int[] intersection(final int[] some, final int[] others) {
         final int[] found = new int[some.length];
         int n = 0;
         for (final int nodeId : some) {

@@ -15,7 +15,7 @@ final class Qdevice {
 
     private final VoteCount count;
     private final VoteMessages messages;
-    private final VoteAnswers answers;
+    private final VoteResponder responder;
     private final ServiceContext context;
     private final Timers.Timer timer;
     private String name = "";
@@ -26,13 +26,13 @@ final class Qdevice {
     private int timeoutMs;
     private int syncTimeoutMs;
 
-    Qdevice(final VoteCount count, final VoteMessages messages, final VoteAnswers answers,
+    Qdevice(final VoteCount count, final VoteMessages messages, final VoteResponder responder,
         final ServiceContext context) {
         this.count = count;
         this.messages = messages;
-        this.answers = answers;
+        this.responder = responder;
         this.context = context;
-        this.timer = context.timers().create(this::lost);
+        this.timer = context.timers().create(this::onTimeout);
     }
 
     void configure(final boolean operate, final int timeout, final int syncTimeout) {
@@ -70,22 +70,22 @@ final class Qdevice {
         }
     }
 
-    void register(final ClientSession session, final String wanted) {
+    void register(final ClientSession session, final String deviceName) {
         if (!mayOperate) {
-            answers.status(session, CsError.ACCESS);
+            responder.status(session, CsError.ACCESS);
         } else if (count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED)) {
-            answers.status(session, wanted.equals(name) ? CsError.OK : CsError.EXIST);
-        } else if (isKnown() && !wanted.equals(name)) {
-            answers.status(session, CsError.EXIST);
-        } else if (requester != null || !messages.sendRegister(true, wanted)) {
-            answers.status(session, CsError.TRY_AGAIN);
+            responder.status(session, deviceName.equals(name) ? CsError.OK : CsError.EXIST);
+        } else if (isKnown() && !deviceName.equals(name)) {
+            responder.status(session, CsError.EXIST);
+        } else if (requester != null || !messages.sendRegister(true, deviceName)) {
+            responder.status(session, CsError.TRY_AGAIN);
         } else {
             requester = session;
-            requestedName = wanted;
+            requestedName = deviceName;
         }
     }
 
-    void onRegister(final boolean own, final boolean register, final String told) {
+    void onRegister(final boolean own, final boolean register, final String deviceName) {
         if (!register) {
             if (count.nodes.stream().noneMatch(node -> node.state == VoteNode.MEMBER
                 && node.is(VoteNode.FLAG_QDEVICE_REGISTERED))) {
@@ -94,7 +94,7 @@ final class Qdevice {
             return;
         }
         if (!isKnown()) {
-            name = told;
+            name = deviceName;
         }
         if (!own || requester == null || count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED)) {
             return;
@@ -106,7 +106,7 @@ final class Qdevice {
             messages.sendNodeInfo(count.us);
             result = CsError.OK;
         }
-        answers.status(requester, result);
+        responder.status(requester, result);
         requester = null;
     }
 
@@ -122,10 +122,10 @@ final class Qdevice {
         }
     }
 
-    void unregister(final ClientSession session, final String told) {
-        final CsError refusal = check(told);
-        if (refusal != null) {
-            answers.status(session, refusal);
+    void unregister(final ClientSession session, final String deviceName) {
+        final CsError error = check(deviceName);
+        if (error != null) {
+            responder.status(session, error);
             return;
         }
         timer.cancel();
@@ -133,18 +133,18 @@ final class Qdevice {
         count.us.set(VoteNode.FLAG_QDEVICE_REGISTERED | VoteNode.FLAG_QDEVICE_ALIVE | VoteNode.FLAG_QDEVICE_CAST_VOTE
             | VoteNode.FLAG_QDEVICE_MASTER_WINS, false);
         messages.sendNodeInfo(count.us);
-        answers.status(session, messages.sendRegister(false, name) ? CsError.OK : CsError.NO_RESOURCES);
+        responder.status(session, messages.sendRegister(false, name) ? CsError.OK : CsError.NO_RESOURCES);
     }
 
     void update(final ClientSession session, final String oldName, final String newName) {
-        final CsError refusal = check(oldName);
-        answers.status(session, refusal != null ? refusal
+        final CsError error = check(oldName);
+        responder.status(session, error != null ? error
             : messages.sendRename(oldName, newName) ? CsError.OK : CsError.NO_RESOURCES);
     }
 
-    void poll(final ClientSession session, final String told, final boolean castVote, final RingId ring,
+    void poll(final ClientSession session, final String deviceName, final boolean castVote, final RingId ring,
         final RingId current) {
-        CsError result = mayOperate ? check(told) : CsError.ACCESS;
+        CsError result = mayOperate ? check(deviceName) : CsError.ACCESS;
         if (result == null && !ring.equals(current)) {
             result = CsError.MESSAGE_ERROR;
         }
@@ -159,7 +159,7 @@ final class Qdevice {
             timer.start(timeoutMs * MS);
             endWait();
         }
-        answers.status(session, result);
+        responder.status(session, result);
     }
 
     /**
@@ -167,9 +167,9 @@ final class Qdevice {
      *
      * @return {@code null} on success, otherwise the error for the client
      */
-    CsError masterWins(final String told, final boolean allow) {
-        final CsError refusal = mayOperate ? check(told) : CsError.ACCESS;
-        if (refusal == null) {
+    CsError masterWins(final String deviceName, final boolean allow) {
+        final CsError error = mayOperate ? check(deviceName) : CsError.ACCESS;
+        if (error == null) {
             final int before = count.us.flags;
             count.us.set(VoteNode.FLAG_QDEVICE_MASTER_WINS, allow);
             if (count.us.flags != before) {
@@ -177,17 +177,17 @@ final class Qdevice {
             }
             count.masterWinsAllowed = allow;
         }
-        return refusal;
+        return error;
     }
 
-    private CsError check(final String told) {
+    private CsError check(final String deviceName) {
         if (!count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED)) {
             return CsError.NOT_EXIST;
         }
-        return told.equals(name) ? null : CsError.INVALID_PARAM;
+        return deviceName.equals(name) ? null : CsError.INVALID_PARAM;
     }
 
-    private void lost() {
+    private void onTimeout() {
         endWait();
         if (count.us.is(VoteNode.FLAG_QDEVICE_ALIVE)) {
             LOGGER.error("lost contact with quorum device {}", name);

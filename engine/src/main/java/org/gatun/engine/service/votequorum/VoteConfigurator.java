@@ -17,12 +17,12 @@ final class VoteConfigurator {
     private final ConfigMap config;
     private final VoteCount count;
     private final Qdevice qdevice;
-    private final TrackingFile trackingFile;
+    private final ExpectedVotesFile trackingFile;
     private boolean waitForAllConfigured;
     private int lastManStandingWindowMs;
 
     VoteConfigurator(final ConfigMap config, final VoteCount count, final Qdevice qdevice,
-        final TrackingFile trackingFile) {
+        final ExpectedVotesFile trackingFile) {
         this.config = config;
         this.count = count;
         this.qdevice = qdevice;
@@ -71,13 +71,13 @@ final class VoteConfigurator {
 
     private void apply(final VoteSettings s, final boolean starting) {
         if (s.nodes() == 0 && s.expectedVotes() == 0) {
-            contradiction(starting, "configuration error: nodelist or quorum.expected_votes must be configured!");
+            reportConflict(starting, "configuration error: nodelist or quorum.expected_votes must be configured!");
             return;
         }
         boolean operate = s.device();
         boolean twoNode = s.twoNode();
         if (twoNode && s.device()) {
-            contradiction(starting,
+            reportConflict(starting,
                 "configuration error: two_node and quorum device cannot be configured at the same time!");
             twoNode = !count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED);
             operate &= !twoNode;
@@ -92,14 +92,14 @@ final class VoteConfigurator {
         }
         if (count.tieBreaker.isOn() && s.nodelistVotes() % 2 != 0 && !count.waitForAll) {
             if (count.lastManStanding) {
-                contradiction(starting,
+                reportConflict(starting,
                     "configuration error: auto_tie_breaker with an odd number of votes and last_man_standing"
                     + " needs wait_for_all!");
             }
             count.tieBreaker = TieBreaker.NONE;
         }
         if (s.device() && (count.lastManStanding || count.tieBreaker.isOn() || count.allowDownscale)) {
-            contradiction(starting,
+            reportConflict(starting,
                 "configuration error: quorum device is incompatible with last_man_standing, auto_tie_breaker and allow_downscale!");
             operate = false;
         }
@@ -125,18 +125,18 @@ final class VoteConfigurator {
         if (!s.device()) {
             return false;
         }
-        String wrong = null;
+        String error = null;
         if (s.expectedVotes() > 0 && s.deviceVotes() < 0) {
-            wrong = "configuration error: quorum.device.votes must be specified when quorum.expected_votes is set!";
-        } else if (s.deviceVotes() < 0 && s.nodes() > 0 && !s.evenlyOne()) {
-            wrong = "configuration error: quorum.device.votes must be specified when not all nodes votes 1!";
+            error = "configuration error: quorum.device.votes must be specified when quorum.expected_votes is set!";
+        } else if (s.deviceVotes() < 0 && s.nodes() > 0 && !s.oneVotePerNode()) {
+            error = "configuration error: quorum.device.votes must be specified when not all nodes votes 1!";
         } else if (s.deviceVotes() > 0 && expected(s) - s.deviceVotes() < 2) {
-            wrong = "configuration error: quorum.device.votes is too high or expected_votes is too low!";
+            error = "configuration error: quorum.device.votes is too high or expected_votes is too low!";
         }
-        if (wrong != null) {
-            contradiction(starting, wrong);
+        if (error != null) {
+            reportConflict(starting, error);
         }
-        return wrong == null;
+        return error == null;
     }
 
     private static int expected(final VoteSettings s) {
@@ -147,12 +147,12 @@ final class VoteConfigurator {
         // Tracked expected votes replace the configured ones. On first start there are none, and the nodelist applies.
         final int configured = count.expectedVotesTracking && s.nodes() > 0 ? count.trackingBarrier : s.expectedVotes();
         final VoteSettings.Votes votes = s.votes(operate, configured);
-        count.device.votes = votes.ofDevice();
+        count.device.votes = votes.deviceShare();
         count.us.votes = s.ownVotes();
         count.us.expectedVotes = votes.expected();
     }
 
-    private static void contradiction(final boolean starting, final String text) {
+    private static void reportConflict(final boolean starting, final String text) {
         if (starting) {
             throw new ServiceStartException(text);
         }

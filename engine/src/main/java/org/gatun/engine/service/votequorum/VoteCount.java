@@ -29,7 +29,7 @@ final class VoteCount {
         void onTrackingBarrier(int expectedVotes);
 
         /** Called when this partition has gained or lost quorum. */
-        void onVerdictChanged();
+        void onQuorateChanged();
     }
 
     final List<VoteNode> nodes = new ArrayList<>();
@@ -101,13 +101,13 @@ final class VoteCount {
     }
 
     /** The votes required for quorum and the votes present. */
-    record Figures(int quorum, int totalVotes) {
+    record Tally(int quorum, int totalVotes) {
     }
 
     /**
      * Calculates the quorum for the current members. A positive {@code maximum} overrides the highest expected votes.
      */
-    Figures calculate(final boolean allowDecrease, final int maximum) {
+    Tally calculate(final boolean allowDecrease, final int maximum) {
         int most = maximum;
         if (allowDownscale && allowDecrease && most > 0) {
             most = Math.max(expectedVotesBarrier, most);
@@ -136,7 +136,7 @@ final class VoteCount {
         if (twoNode && count <= 2) {
             needed = 1;
         }
-        return new Figures(needed, total);
+        return new Tally(needed, total);
     }
 
     /** Returns the highest expected votes among the members. */
@@ -184,12 +184,12 @@ final class VoteCount {
             setTrackingBarrier(us.expectedVotes);
             listener.onTrackingBarrier(us.expectedVotes);
         }
-        final Figures figures = calculate(allowDecrease, maximum);
-        quorum = figures.quorum() & QUORUM_MASK;
+        final Tally tally = calculate(allowDecrease, maximum);
+        quorum = tally.quorum() & QUORUM_MASK;
         if (maximum > 0) {
             setExpectedOfMembers(maximum);
         }
-        decide(figures.totalVotes());
+        updateQuorate(tally.totalVotes());
     }
 
     void setExpectedOfMembers(final int votes) {
@@ -216,7 +216,7 @@ final class VoteCount {
         config.put("runtime.votequorum.wait_for_all_status", Value.ofU8(waiting ? 1 : 0));
     }
 
-    private void decide(final int total) {
+    private void updateQuorate(final int total) {
         final boolean before = quorate;
         if (waitForAll && waitForAllStatus && total != us.expectedVotes) {
             LOGGER.info(LogMarkers.NOTICE, "Waiting for all cluster members. Current votes: {} expected_votes: {}",
@@ -228,7 +228,7 @@ final class VoteCount {
             }
             quorate = quorum <= total;
             if (quorate) {
-                rememberExtremes();
+                recordLowestAndHighestIds();
             } else {
                 quorate = total == us.expectedVotes / 2 && previousMembers.length - members.length < quorum
                     && tieBreaker.favours(members, previousMembers, lowestId, highestId) || masterWins();
@@ -239,7 +239,7 @@ final class VoteCount {
             }
         }
         if (quorate != before) {
-            listener.onVerdictChanged();
+            listener.onQuorateChanged();
         }
     }
 
@@ -256,7 +256,7 @@ final class VoteCount {
         return false;
     }
 
-    private void rememberExtremes() {
+    private void recordLowestAndHighestIds() {
         lowestId = us.id;
         highestId = us.id;
         for (final VoteNode node : nodes) {

@@ -10,7 +10,7 @@ import org.gatun.engine.config.ConfigMap;
  * @param votes the votes that the partition has
  */
 public record VoteForecast(int quorum, int votes) {
-    private static final VoteCount.Listener NOBODY = new VoteCount.Listener() {
+    private static final VoteCount.Listener NO_OP_LISTENER = new VoteCount.Listener() {
         @Override
         public void onExpectedVotes(final int expectedVotes) {
             // A forecast has no side effects.
@@ -22,7 +22,7 @@ public record VoteForecast(int quorum, int votes) {
         }
 
         @Override
-        public void onVerdictChanged() {
+        public void onQuorateChanged() {
             // A forecast has no side effects.
         }
     };
@@ -39,7 +39,7 @@ public record VoteForecast(int quorum, int votes) {
         final boolean deviceVotes) {
         final VoteSettings settings = VoteSettings.read(config);
         final VoteSettings.Votes votes = settings.votes(settings.device(), settings.expectedVotes());
-        final VoteCount count = new VoteCount(ownId, config, NOBODY);
+        final VoteCount count = new VoteCount(ownId, config, NO_OP_LISTENER);
         for (final String position : VoteSettings.positions(config)) {
             final String prefix = "nodelist.node." + position + '.';
             final int id = (int)config.getU32(prefix + "nodeid", 0);
@@ -50,10 +50,10 @@ public record VoteForecast(int quorum, int votes) {
                 node.expectedVotes = votes.expected();
             }
         }
-        count.device.votes = votes.ofDevice();
+        count.device.votes = votes.deviceShare();
         count.us.set(VoteNode.FLAG_QDEVICE_CAST_VOTE, deviceVotes && settings.device());
         count.twoNode = settings.twoNode() && !settings.device();
-        final VoteCount.Figures figures = count.calculate(true, 0);
-        return new VoteForecast(figures.quorum(), figures.totalVotes());
+        final VoteCount.Tally tally = count.calculate(true, 0);
+        return new VoteForecast(tally.quorum(), tally.totalVotes());
     }
 }

@@ -77,8 +77,8 @@ final class VoteMessages {
     }
 
     /** Reads a quorum device name at the given offset. */
-    static String name(final MemorySegment m, final long o) {
-        return Marshal.getText(m, o, NAME_CAPACITY);
+    static String name(final MemorySegment segment, final long offset) {
+        return Marshal.getText(segment, offset, NAME_CAPACITY);
     }
 
     private void begin(final int function, final int length) {

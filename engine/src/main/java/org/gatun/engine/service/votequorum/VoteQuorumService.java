@@ -10,7 +10,7 @@ import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.Timers;
-import org.gatun.engine.service.quorum.QuorumVerdict;
+import org.gatun.engine.service.quorum.QuorumCallback;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RingId;
 import org.slf4j.Logger;
@@ -27,15 +27,15 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
     private static final long MS = 1_000_000L;
     private static final int STOP_PRIORITY = 2;
 
-    private final QuorumVerdict verdict;
-    private final VoteAnswers answers = new VoteAnswers();
-    private final VoteRequests requests = new VoteRequests(answers);
+    private final QuorumCallback quorumCallback;
+    private final VoteResponder responder = new VoteResponder();
+    private final VoteRequestHandler requests = new VoteRequestHandler(responder);
     private ConfigMap config;
     private VoteCount count;
     private VoteMessages messages;
     private VoteTrackers trackers;
     private Qdevice qdevice;
-    private TrackingFile trackingFile;
+    private ExpectedVotesFile trackingFile;
     private VoteConfigurator configurator;
     private Timers.Timer lastManStandingTimer;
     private boolean synchronising;
@@ -43,11 +43,11 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
     private boolean registerSent;
 
     /** Creates the service without starting it. */
-    public VoteQuorumService(final QuorumVerdict verdict) {
+    public VoteQuorumService(final QuorumCallback quorumCallback) {
         super(ID, "votequorum", "corosync vote quorum service v1.0", "votequorum");
-        this.verdict = verdict;
-        exec(this::onNodeInfo, this::onReconfigure, this::onRegister, this::onRename);
-        library(requests.all());
+        this.quorumCallback = quorumCallback;
+        registerExecHandlers(this::onNodeInfo, this::onReconfigure, this::onRegister, this::onRename);
+        registerLibraryRequests(requests.all());
     }
 
     @Override
@@ -71,10 +71,10 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
         count = new VoteCount(context.localNodeId(), config, this);
         messages = new VoteMessages(this, context);
         trackers = new VoteTrackers(count);
-        qdevice = new Qdevice(count, messages, answers, context);
+        qdevice = new Qdevice(count, messages, responder, context);
         requests.start(config, count, messages, trackers, qdevice);
         trackingFile =
-            new TrackingFile(context.control().stateDirectory(), context.control().background("ev-tracking"));
+            new ExpectedVotesFile(context.control().stateDirectory(), context.control().background("ev-tracking"));
         configurator = new VoteConfigurator(config, count, qdevice, trackingFile);
         config.put("runtime.votequorum.this_node_id", Value.ofU32(Integer.toUnsignedLong(context.localNodeId())));
         configurator.start();
@@ -136,14 +136,14 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
 
     // ---- executive messages
 
-    private void onNodeInfo(final int from, final MemorySegment m, final long o, final int length) {
+    private void onNodeInfo(final int from, final MemorySegment message, final long offset, final int length) {
         if (length < VoteMessages.NODE_INFO_LENGTH) {
             return;
         }
-        final int id = Marshal.getInt(m, o + 16);
-        final int votes = Marshal.getInt(m, o + 20);
-        final int expected = Marshal.getInt(m, o + 24);
-        final int flags = Marshal.getInt(m, o + 28);
+        final int id = Marshal.getInt(message, offset + 16);
+        final int votes = Marshal.getInt(message, offset + 20);
+        final int expected = Marshal.getInt(message, offset + 24);
+        final int flags = Marshal.getInt(message, offset + 28);
         if (id == 0) {
             onDeviceInfo(from, votes);
         } else if (id != from) {
@@ -158,8 +158,8 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
     private void onDeviceInfo(final int from, final int votes) {
         final VoteNode sender = count.find(from);
         final int before = count.device.votes;
-        final boolean senderKnows = !count.quorate && sender != null && sender.is(VoteNode.FLAG_QUORATE);
-        count.device.votes = senderKnows ? votes : Math.max(before, votes);
+        final boolean senderIsAuthoritative = !count.quorate && sender != null && sender.is(VoteNode.FLAG_QUORATE);
+        count.device.votes = senderIsAuthoritative ? votes : Math.max(before, votes);
         if (count.device.votes != before) {
             count.recalculate(false, false);
         }
@@ -210,12 +210,12 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
         }
     }
 
-    private void onReconfigure(final int from, final MemorySegment m, final long o, final int length) {
+    private void onReconfigure(final int from, final MemorySegment message, final long offset, final int length) {
         if (length < VoteMessages.RECONFIGURE_LENGTH) {
             return;
         }
-        final int value = Marshal.getInt(m, o + 20);
-        switch (Marshal.getU8(m, o + 24)) {
+        final int value = Marshal.getInt(message, offset + 20);
+        switch (Marshal.getU8(message, offset + 24)) {
             case VoteMessages.PARAM_EXPECTED_VOTES -> {
                 count.setExpectedOfMembers(value);
                 trackers.sendExpectedVotesToAll(value);
@@ -226,7 +226,7 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
                 count.recalculate(true, false);
             }
             case VoteMessages.PARAM_VOTES -> {
-                final int id = Marshal.getInt(m, o + 16);
+                final int id = Marshal.getInt(message, offset + 16);
                 final VoteNode node = id == 0 ? count.device : count.find(id);
                 if (node != null) {
                     node.votes = value;
@@ -244,17 +244,17 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
         }
     }
 
-    private void onRegister(final int from, final MemorySegment m, final long o, final int length) {
+    private void onRegister(final int from, final MemorySegment message, final long offset, final int length) {
         if (length >= VoteMessages.REGISTER_LENGTH) {
-            qdevice.onRegister(from == count.us.id, Marshal.getInt(m, o + 16) != 0,
-                VoteMessages.name(m, o + VoteMessages.REGISTER_NAME));
+            qdevice.onRegister(from == count.us.id, Marshal.getInt(message, offset + 16) != 0,
+                VoteMessages.name(message, offset + VoteMessages.REGISTER_NAME));
         }
     }
 
-    private void onRename(final int from, final MemorySegment m, final long o, final int length) {
+    private void onRename(final int from, final MemorySegment message, final long offset, final int length) {
         if (length >= VoteMessages.RENAME_LENGTH) {
-            qdevice.onRename(VoteMessages.name(m, o + VoteMessages.RENAME_OLD),
-                VoteMessages.name(m, o + VoteMessages.RENAME_NEW));
+            qdevice.onRename(VoteMessages.name(message, offset + VoteMessages.RENAME_OLD),
+                VoteMessages.name(message, offset + VoteMessages.RENAME_NEW));
         }
     }
 
@@ -315,7 +315,7 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
     public void syncActivate() {
         count.recalculate(false, false);
         synchronising = false;
-        verdict.onVerdict(count.quorate, count.members);
+        quorumCallback.onQuorumState(count.quorate, count.members);
         trackers.sendQuorumToAll();
     }
 
@@ -330,9 +330,9 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
     }
 
     @Override
-    public void onVerdictChanged() {
+    public void onQuorateChanged() {
         if (!synchronising) {
-            verdict.onVerdict(count.quorate, count.members);
+            quorumCallback.onQuorumState(count.quorate, count.members);
             trackers.sendQuorumToAll();
         }
     }

@@ -11,7 +11,7 @@ import org.gatun.engine.config.KeyCursor;
  *
  * @param nodes the number of nodelist entries, 0 if there is no nodelist
  * @param nodelistVotes the total votes of the nodelist
- * @param evenlyOne whether every node in the nodelist has exactly one vote
+ * @param oneVotePerNode whether every node in the nodelist has exactly one vote
  * @param ownVotes this node's votes
  * @param expectedVotes the configured expected votes, or 0 if unset
  * @param waitForAll the wait_for_all setting, or {@code null} if it is unset and follows two_node
@@ -21,7 +21,7 @@ import org.gatun.engine.config.KeyCursor;
 record VoteSettings(
     int nodes,
     int nodelistVotes,
-    boolean evenlyOne,
+    boolean oneVotePerNode,
     int ownVotes,
     int expectedVotes,
     boolean twoNode,
@@ -38,7 +38,7 @@ record VoteSettings(
     int deviceSyncTimeout) {
 
     /** The expected votes of the nodes and quorum device together, and the device's share. */
-    record Votes(int expected, int ofDevice) {
+    record Votes(int expected, int deviceShare) {
     }
 
     /**
@@ -58,19 +58,19 @@ record VoteSettings(
         final List<String> positions = positions(config);
         final long local = config.getU32("nodelist.local_node_pos", -1);
         int votes = 0;
-        boolean evenlyOne = true;
+        boolean oneVotePerNode = true;
         int own = (int)config.getU32("quorum.votes", 1);
         for (final String position : positions) {
             final int nodeVotes = (int)config.getU32("nodelist.node." + position + ".quorum_votes", 1);
             votes += nodeVotes;
-            evenlyOne &= nodeVotes == 1;
+            oneVotePerNode &= nodeVotes == 1;
             if (position.equals(Long.toString(local))) {
                 own = nodeVotes;
             }
         }
         final boolean downscale = config.getU8("quorum.allow_downscale", 0) != 0;
         final String model = config.getString("quorum.device.model");
-        return new VoteSettings(positions.size(), votes, evenlyOne, own, (int)config.getU32("quorum.expected_votes", 0),
+        return new VoteSettings(positions.size(), votes, oneVotePerNode, own, (int)config.getU32("quorum.expected_votes", 0),
             config.getU8("quorum.two_node", 0) != 0,
             config.get("quorum.wait_for_all") == null ? null : config.getU8("quorum.wait_for_all", 0) != 0,
             config.getU8("quorum.last_man_standing", 0) != 0,

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Accesses the real host's watchdog device and reboot system call. */
-final class SystemHardware implements Hardware {
+final class SystemHardware implements WatchdogHardware {
     private static final Logger LOGGER = LoggerFactory.getLogger("WD");
 
     @Override
@@ -34,16 +34,16 @@ final class SystemHardware implements Hardware {
 
     @Override
     public void reboot() {
-        end("restart", Machine.RB_AUTOBOOT);
+        callReboot("restart", Machine.RB_AUTOBOOT);
     }
 
     @Override
     public void powerOff() {
-        end("power off", Machine.RB_POWER_OFF);
+        callReboot("power off", Machine.RB_POWER_OFF);
     }
 
-    private static void end(final String what, final int command) {
-        LOGGER.error("Could not {} the machine: {}", what, Errno.describe("reboot", Machine.reboot(command)));
+    private static void callReboot(final String action, final int command) {
+        LOGGER.error("Could not {} the machine: {}", action, Errno.describe("reboot", Machine.reboot(command)));
     }
 
     /**
@@ -60,12 +60,12 @@ final class SystemHardware implements Hardware {
 
         @Override
         public String identity() {
-            return support() ? Marshal.getText(argument, Watchdog.IDENTITY, Watchdog.IDENTITY_LENGTH) : "";
+            return querySupport() ? Marshal.getText(argument, Watchdog.IDENTITY, Watchdog.IDENTITY_LENGTH) : "";
         }
 
         @Override
-        public boolean hasTimeout() {
-            return support() && (argument.get(ValueLayout.JAVA_INT, 0) & Watchdog.WDIOF_SETTIMEOUT) != 0;
+        public boolean supportsSetTimeout() {
+            return querySupport() && (argument.get(ValueLayout.JAVA_INT, 0) & Watchdog.WDIOF_SETTIMEOUT) != 0;
         }
 
         @Override
@@ -76,30 +76,30 @@ final class SystemHardware implements Hardware {
 
         @Override
         public void setTimeout(final int seconds) {
-            tell(Watchdog.WDIOC_SETTIMEOUT, seconds);
+            ioctlSet(Watchdog.WDIOC_SETTIMEOUT, seconds);
         }
 
         @Override
         public void enable() {
-            tell(Watchdog.WDIOC_SETOPTIONS, Watchdog.WDIOS_ENABLECARD);
+            ioctlSet(Watchdog.WDIOC_SETOPTIONS, Watchdog.WDIOS_ENABLECARD);
         }
 
         @Override
         public void keepAlive() {
-            tell(Watchdog.WDIOC_KEEPALIVE, 1);
+            ioctlSet(Watchdog.WDIOC_KEEPALIVE, 1);
         }
 
         @Override
-        public int sayGoodbye() {
+        public int magicClose() {
             argument.set(ValueLayout.JAVA_BYTE, 0, (byte)'V');
             return (int)Files.write(fd, argument, 0, 1);
         }
 
-        private boolean support() {
+        private boolean querySupport() {
             return Files.ioctl(fd, Watchdog.WDIOC_GETSUPPORT, argument) >= 0;
         }
 
-        private void tell(final long request, final int value) {
+        private void ioctlSet(final long request, final int value) {
             argument.set(ValueLayout.JAVA_INT, 0, value);
             Files.ioctl(fd, request, argument);
         }

@@ -67,7 +67,7 @@ final class WatchedResource {
                 LOGGER.warn("resource {} is not monitored: its name is too long to form the poll_period key.", name);
                 return false;
             }
-        } else if (state.isPeriod(period.asLong())) {
+        } else if (state.isValidPeriod(period.asLong())) {
             periodMs = period.asLong();
         }
         track = config.track(path, ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY
@@ -113,7 +113,7 @@ final class WatchedResource {
             return;
         }
         check.cancel();
-        if (config.getString(path + "state").equals(State.STOPPED.word())) {
+        if (config.getString(path + "state").equals(State.STOPPED.label())) {
             state.enter(State.STOPPED, Event.CONFIG_CHANGED);
         } else {
             check.start(periodMs * NANOS_PER_MS);
@@ -122,7 +122,7 @@ final class WatchedResource {
     }
 
     private void check() {
-        if (isInOrder()) {
+        if (isHealthy()) {
             check.start(periodMs * NANOS_PER_MS);
         } else if (state.get() == State.RUNNING) {
             LOGGER.error(LogMarkers.CRIT, "{} resource \"{}\" failed!", recovery, name);
@@ -131,10 +131,10 @@ final class WatchedResource {
         }
     }
 
-    private boolean isInOrder() {
+    private boolean isHealthy() {
         final Value updated = config.get(path + "last_updated");
-        final String word = config.getString(path + "state");
-        if (updated == null || updated.type() != ValueType.U64 || word == null || word.equals("disabled")) {
+        final String stateName = config.getString(path + "state");
+        if (updated == null || updated.type() != ValueType.U64 || stateName == null || stateName.equals("disabled")) {
             return false;
         }
         if (updated.asLong() == 0) {
@@ -145,6 +145,6 @@ final class WatchedResource {
             LOGGER.error("last_updated {} ms too late, period:{}.", lateNs / NANOS_PER_MS, periodMs);
             return false;
         }
-        return !word.equals(State.FAILED.word());
+        return !stateName.equals(State.FAILED.label());
     }
 }

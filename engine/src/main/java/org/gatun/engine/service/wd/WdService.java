@@ -29,16 +29,16 @@ public final class WdService extends Service {
     private static final int TIMEOUT_MAX_S = 120;
     private static final Pattern RESOURCE = Pattern.compile("(resources\\.[^.]+\\.([^.]+)\\.)([^.]+)");
 
-    private final Hardware hardware;
+    private final WatchdogHardware hardware;
     private ServiceContext context;
-    private Tickler tickler;
+    private WatchdogKeepAlive tickler;
 
     /** Creates a service that controls the real host. */
     public WdService() {
         this(new SystemHardware());
     }
 
-    WdService(final Hardware hardware) {
+    WdService(final WatchdogHardware hardware) {
         super(ID, "wd", "corosync watchdog service", null);
         this.hardware = hardware;
     }
@@ -46,8 +46,8 @@ public final class WdService extends Service {
     @Override
     public void start(final ServiceContext serviceContext) {
         context = serviceContext;
-        tickler = new Tickler(context.timers(), TIMEOUT_DEFAULT_S);
-        firstTimeout();
+        tickler = new WatchdogKeepAlive(context.timers(), TIMEOUT_DEFAULT_S);
+        initTimeout();
         openDevice();
         findResources();
     }
@@ -57,9 +57,9 @@ public final class WdService extends Service {
         tickler.stop();
     }
 
-    private void firstTimeout() {
+    private void initTimeout() {
         final Value value = timeout();
-        if (isTimeout(value)) {
+        if (isValidTimeout(value)) {
             tickler.useTimeout((int)value.asLong());
         } else {
             if (value != null) {
@@ -78,13 +78,13 @@ public final class WdService extends Service {
         return value != null && value.type() == ValueType.U32 ? value : null;
     }
 
-    private static boolean isTimeout(final Value value) {
+    private static boolean isValidTimeout(final Value value) {
         return value != null && value.asLong() >= TIMEOUT_MIN_S && value.asLong() <= TIMEOUT_MAX_S;
     }
 
     private void timeoutChanged() {
         final Value value = timeout();
-        if (isTimeout(value)) {
+        if (isValidTimeout(value)) {
             tickler.useTimeout((int)value.asLong());
         } else {
             LOGGER.warn("Set watchdog_timeout is out of range ({}..{}).", TIMEOUT_MIN_S, TIMEOUT_MAX_S);
@@ -101,7 +101,7 @@ public final class WdService extends Service {
         } else if (!hardware.isWritable(path)) {
             LOGGER.warn("No watchdog {}, try modprobe <a watchdog>", path);
         } else {
-            final Hardware.Device device = hardware.open(path);
+            final WatchdogHardware.Device device = hardware.open(path);
             if (device == null) {
                 LOGGER.warn("Watchdog {} exists but couldn't be opened.", path);
                 return;
@@ -143,7 +143,7 @@ public final class WdService extends Service {
 
     private void recover(final String recovery) {
         switch (recovery) {
-            case "watchdog", "quit" -> tickler.giveUp();
+            case "watchdog", "quit" -> tickler.allowExpiry();
             case "reboot" -> context.control().flushLogs(hardware::reboot);
             case "shutdown" -> context.control().flushLogs(hardware::powerOff);
             default -> { }

@@ -9,62 +9,62 @@ import java.util.Arrays;
 final class AssemblyTable {
     private static final int PHASES = 2;
     /** A power of two above twice the maximum number of nodes, which keeps probe sequences short. */
-    private static final int PLACES = 1024;
-    private static final int MASK = PLACES - 1;
-    private static final int MOST = 512;
+    private static final int SLOTS = 1024;
+    private static final int MASK = SLOTS - 1;
+    private static final int ORIGINATORS_MAX = 512;
 
-    private final int[] ids = new int[PLACES];
-    private final Reassembly[][] places = new Reassembly[PLACES][];
+    private final int[] ids = new int[SLOTS];
+    private final Reassembly[][] slots = new Reassembly[SLOTS][];
     private int size;
 
     /** Returns a node's partially reassembled message in the given phase, or {@code null} if there is none. */
     Reassembly unfinished(final int nodeId, final int phase) {
-        final Reassembly[] both = places[place(nodeId)];
+        final Reassembly[] both = slots[slot(nodeId)];
         final Reassembly assembly = both == null ? null : both[phase];
         return assembly != null && assembly.isInUse() ? assembly : null;
     }
 
     /** Returns a node's reassembly buffer for the given phase, creating it if necessary. */
-    Reassembly use(final int nodeId, final int phase) {
-        int place = place(nodeId);
-        if (places[place] == null) {
-            if (size == MOST) {
+    Reassembly getOrCreate(final int nodeId, final int phase) {
+        int slot = slot(nodeId);
+        if (slots[slot] == null) {
+            if (size == ORIGINATORS_MAX) {
                 // More originators than a ring can have: drop the stale entries of non-members by clearing the table.
                 clear();
-                place = place(nodeId);
+                slot = slot(nodeId);
             }
-            ids[place] = nodeId;
-            places[place] = new Reassembly[PHASES];
+            ids[slot] = nodeId;
+            slots[slot] = new Reassembly[PHASES];
             size++;
         }
-        if (places[place][phase] == null) {
-            places[place][phase] = new Reassembly();
+        if (slots[slot][phase] == null) {
+            slots[slot][phase] = new Reassembly();
         }
-        return places[place][phase];
+        return slots[slot][phase];
     }
 
     /** Discards a node's partial messages in both phases. */
     void discard(final int nodeId) {
-        final Reassembly[] both = places[place(nodeId)];
+        final Reassembly[] both = slots[slot(nodeId)];
         if (both != null) {
             for (final Reassembly assembly : both) {
                 if (assembly != null) {
-                    assembly.forget();
+                    assembly.reset();
                 }
             }
         }
     }
 
     private void clear() {
-        Arrays.fill(places, null);
+        Arrays.fill(slots, null);
         size = 0;
     }
 
-    private int place(final int nodeId) {
-        int place = nodeId * 0x9E3779B9 >>> 22;
-        while (places[place] != null && ids[place] != nodeId) {
-            place = place + 1 & MASK;
+    private int slot(final int nodeId) {
+        int slot = nodeId * 0x9E3779B9 >>> 22;
+        while (slots[slot] != null && ids[slot] != nodeId) {
+            slot = slot + 1 & MASK;
         }
-        return place;
+        return slot;
     }
 }

@@ -111,7 +111,7 @@ public final class GroupLayer implements Groups, RingListener {
     }
 
     /** Returns the number of send queue units that are free and not reserved. */
-    public int room() {
+    public int freeUnits() {
         return Math.max(0, ring.available() - reserved);
     }
 
@@ -235,7 +235,7 @@ public final class GroupLayer implements Groups, RingListener {
 
     @Override
     public void onDeliver(final int nodeId, final MemorySegment s, final long offset, final int length,
-        final boolean big) {
-        packets.onPacket(nodeId, s, offset, length, big);
+        final boolean bigEndian) {
+        packets.onPacket(nodeId, s, offset, length, bigEndian);
     }
 }

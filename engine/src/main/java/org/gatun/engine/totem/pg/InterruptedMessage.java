@@ -46,7 +46,7 @@ final class InterruptedMessage implements MessageRestart {
         final int fragmented = Packet.fragmented(packet, offset);
         final int count = Packet.count(packet, offset, false);
         if (fragmented == 0 || count > 1 || Packet.continuation(packet, offset) == 0) {
-            sent.forget();
+            sent.reset();
         }
         if (fragmented != 0) {
             long last = offset + Packet.HEADER_LENGTH + (long)Short.BYTES * count;

@@ -21,7 +21,7 @@ final class Packer {
     /** Whether the pending packet contains part of a safe message. */
     private boolean safe;
     private boolean messageIsSafe;
-    private int open;
+    private int openPieceLength;
     private int nextFragment = 1;
     private int continuation;
     private int planned;
@@ -49,10 +49,10 @@ final class Packer {
      * Returns exactly how many packets {@link #append} will emit for a message of three blocks, given the pending data.
      */
     int packetsFor(final MessageKind kind, final int first, final int second, final int third) {
-        final boolean sendsWaiting = kind == MessageKind.APART && count > 0;
-        planned = sendsWaiting ? 1 : 0;
-        plannedUsed = sendsWaiting ? 0 : used;
-        plannedMax = packetMax - BYTES_OF_LENGTH * (sendsWaiting ? 1 : count + 1);
+        final boolean flushesPending = kind == MessageKind.NEW_PACKET && count > 0;
+        planned = flushesPending ? 1 : 0;
+        plannedUsed = flushesPending ? 0 : used;
+        plannedMax = packetMax - BYTES_OF_LENGTH * (flushesPending ? 1 : count + 1);
         plan(first);
         plan(second);
         plan(third);
@@ -63,7 +63,7 @@ final class Packer {
         if (length == 0) {
             return;
         }
-        if (staysWhole(length, plannedUsed, plannedMax)) {
+        if (fitsUnfragmented(length, plannedUsed, plannedMax)) {
             plannedUsed += length;
             return;
         }
@@ -71,7 +71,7 @@ final class Packer {
         planned++;
         plannedUsed = 0;
         plannedMax = packetMax - BYTES_OF_LENGTH;
-        if (staysWhole(length, 0, plannedMax)) {
+        if (fitsUnfragmented(length, 0, plannedMax)) {
             plannedUsed = rest;
         } else {
             planned += (rest + plannedMax - 1) / plannedMax;
@@ -82,17 +82,17 @@ final class Packer {
      * Like C corosync, tests the length of the whole block rather than its remainder, so the tail of a large block
      * never shares a packet.
      */
-    private static boolean staysWhole(final int length, final int filled, final int max) {
+    private static boolean fitsUnfragmented(final int length, final int filled, final int max) {
         return length + filled < max - BYTES_OF_LENGTH;
     }
 
     /**
-     * Starts a message. For {@link MessageKind#APART}, first emits the pending packet, which ends with a complete
+     * Starts a message. For {@link MessageKind#NEW_PACKET}, first emits the pending packet, which ends with a complete
      * message, so that this message starts a packet that is not a continuation.
      */
     void begin(final MessageKind kind) {
-        open = 0;
-        if (kind == MessageKind.APART && count > 0) {
+        openPieceLength = 0;
+        if (kind == MessageKind.NEW_PACKET && count > 0) {
             emit(0, data, 0, 0);
         }
         messageIsSafe = kind == MessageKind.SAFE;
@@ -107,16 +107,16 @@ final class Packer {
         int max = packetMax - BYTES_OF_LENGTH * (count + 1);
         int done = 0;
         while (done < length) {
-            if (staysWhole(length, used, max)) {
+            if (fitsUnfragmented(length, used, max)) {
                 final int rest = length - done;
                 MemorySegment.copy(s, offset + done, data, used, rest);
                 used += rest;
-                open += rest;
+                openPieceLength += rest;
                 nextFragment = 1;
                 return;
             }
             final int piece = Math.min(length - done, max - used);
-            open += piece;
+            openPieceLength += piece;
             int fragmented = 0;
             if (!(last && done + piece == length)) {
                 if (nextFragment == 0) {
@@ -125,8 +125,8 @@ final class Packer {
                 fragmented = nextFragment;
                 nextFragment = nextFragment + 1 & 0xff;
             }
-            lengths[count++] = open;
-            open = 0;
+            lengths[count++] = openPieceLength;
+            openPieceLength = 0;
             emit(fragmented, s, offset + done, piece);
             done += piece;
             max = packetMax - BYTES_OF_LENGTH;
@@ -136,9 +136,9 @@ final class Packer {
     /** Finishes the current message. Its unsent remainder stays in the pending packet. */
     void end() {
         messageIsSafe = false;
-        if (open > 0) {
-            lengths[count++] = open;
-            open = 0;
+        if (openPieceLength > 0) {
+            lengths[count++] = openPieceLength;
+            openPieceLength = 0;
             // Reserves the frame for flush().
             ring.claim();
         } else {

@@ -45,33 +45,33 @@ final class Packet {
         return s.get(ValueLayout.JAVA_BYTE, o + 5) & 0xff;
     }
 
-    static int count(final MemorySegment s, final long o, final boolean big) {
-        return getShort(s, o + 6, big);
+    static int count(final MemorySegment s, final long o, final boolean bigEndian) {
+        return getShort(s, o + 6, bigEndian);
     }
 
-    static int pieceLength(final MemorySegment s, final long o, final int index, final boolean big) {
-        return getShort(s, o + HEADER_LENGTH + 2L * index, big);
+    static int pieceLength(final MemorySegment s, final long o, final int index, final boolean bigEndian) {
+        return getShort(s, o + HEADER_LENGTH + 2L * index, bigEndian);
     }
 
     /** Returns whether the piece count and piece lengths are consistent with the packet length. */
-    static boolean isValid(final MemorySegment s, final long o, final int length, final boolean big) {
+    static boolean isValid(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
         if (length < HEADER_LENGTH) {
             return false;
         }
-        final int count = count(s, o, big);
+        final int count = count(s, o, bigEndian);
         if (count == 0 || length < HEADER_LENGTH + 2 * count) {
             return false;
         }
         int total = HEADER_LENGTH + 2 * count;
         for (int i = 0; i < count; i++) {
-            total += pieceLength(s, o, i, big);
+            total += pieceLength(s, o, i, bigEndian);
         }
         return total == length;
     }
 
-    static int getShort(final MemorySegment s, final long o, final boolean big) {
+    static int getShort(final MemorySegment s, final long o, final boolean bigEndian) {
         final short value = s.get(SHORT, o);
-        return (big ? Short.reverseBytes(value) : value) & 0xffff;
+        return (bigEndian ? Short.reverseBytes(value) : value) & 0xffff;
     }
 
     static void putShort(final MemorySegment s, final long o, final int value) {

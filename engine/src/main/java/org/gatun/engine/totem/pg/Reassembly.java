@@ -61,7 +61,7 @@ final class Reassembly {
     }
 
     /** Clears the buffered bytes after the message has been delivered or abandoned. */
-    void empty() {
+    void clearData() {
         length = 0;
     }
 
@@ -70,7 +70,7 @@ final class Reassembly {
         return length > 0 || lastFragment != 0 || throwAway;
     }
 
-    void forget() {
+    void reset() {
         length = 0;
         lastFragment = 0;
         throwAway = false;

@@ -51,48 +51,48 @@ public final class Unpacker implements PacketListener {
 
     @Override
     public void onPacket(final int nodeId, final MemorySegment s, final long offset, final int length,
-        final boolean big) {
-        if (!Packet.isValid(s, offset, length, big)) {
+        final boolean bigEndian) {
+        if (!Packet.isValid(s, offset, length, bigEndian)) {
             counters.packetsDropped++;
             return;
         }
         final int fragmented = Packet.fragmented(s, offset);
         final int continuation = Packet.continuation(s, offset);
-        final int count = Packet.count(s, offset, big);
+        final int count = Packet.count(s, offset, bigEndian);
         final long pieces = offset + Packet.HEADER_LENGTH + 2L * count;
         final Reassembly assembly = assemblies.unfinished(nodeId, phase);
         if (assembly == null && fragmented == 0 && continuation == 0) {
-            deliverPieces(nodeId, s, offset, pieces, 0, count, big);
+            deliverPieces(nodeId, s, offset, pieces, 0, count, bigEndian);
             return;
         }
-        deliverFragments(assembly == null ? assemblies.use(nodeId, phase) : assembly, nodeId,
-            s, offset, pieces, fragmented, continuation, count, big);
+        deliverFragments(assembly == null ? assemblies.getOrCreate(nodeId, phase) : assembly, nodeId,
+            s, offset, pieces, fragmented, continuation, count, bigEndian);
     }
 
     private void deliverFragments(final Reassembly assembly, final int nodeId, final MemorySegment s, final long offset,
-        final long pieces, final int fragmented, final int continuation, final int count, final boolean big) {
+        final long pieces, final int fragmented, final int continuation, final int count, final boolean bigEndian) {
         if (assembly.throwsAway()) {
-            throwAway(assembly, s, offset, pieces, fragmented, count, big);
+            throwAway(assembly, s, offset, pieces, fragmented, count, bigEndian);
             return;
         }
         if (continuation != assembly.lastFragment()) {
             if (fragmented == 0) {
-                assembly.forget();
+                assembly.reset();
             } else {
-                assembly.empty();
+                assembly.clearData();
                 assembly.setThrowAway(true);
             }
             return;
         }
         assembly.setLastFragment(fragmented);
-        final int first = Packet.pieceLength(s, offset, 0, big);
+        final int first = Packet.pieceLength(s, offset, 0, bigEndian);
         int from = 0;
         long at = pieces;
         final boolean firstUnfinished = count == 1 && fragmented != 0;
         if (assembly.length() > 0 || firstUnfinished) {
             if (!assembly.append(s, pieces, first)) {
                 counters.messagesTooLong++;
-                assembly.forget();
+                assembly.reset();
                 assembly.setThrowAway(fragmented != 0);
                 return;
             }
@@ -101,17 +101,17 @@ public final class Unpacker implements PacketListener {
             }
             final int total = assembly.length();
             final MemorySegment buffer = assembly.buffer();
-            assembly.empty();
-            deliverMessage(nodeId, buffer, 0, total, big);
+            assembly.clearData();
+            deliverMessage(nodeId, buffer, 0, total, bigEndian);
             from = 1;
             at += first;
         }
         final int complete = fragmented == 0 ? count : count - 1;
-        at = deliverPieces(nodeId, s, offset, at, from, complete, big);
+        at = deliverPieces(nodeId, s, offset, at, from, complete, bigEndian);
         if (fragmented != 0) {
-            assembly.append(s, at, Packet.pieceLength(s, offset, count - 1, big));
+            assembly.append(s, at, Packet.pieceLength(s, offset, count - 1, bigEndian));
         } else {
-            assembly.forget();
+            assembly.reset();
         }
     }
 
@@ -121,34 +121,34 @@ public final class Unpacker implements PacketListener {
      * including the first unfragmented packet.
      */
     private static void throwAway(final Reassembly assembly, final MemorySegment s,
-        final long offset, final long pieces, final int fragmented, final int count, final boolean big) {
+        final long offset, final long pieces, final int fragmented, final int count, final boolean bigEndian) {
         if (fragmented == 0) {
-            assembly.forget();
+            assembly.reset();
         } else if (fragmented == 1) {
             assembly.setThrowAway(false);
-            assembly.empty();
+            assembly.clearData();
             long at = pieces;
             for (int i = 0; i < count - 1; i++) {
-                at += Packet.pieceLength(s, offset, i, big);
+                at += Packet.pieceLength(s, offset, i, bigEndian);
             }
-            assembly.append(s, at, Packet.pieceLength(s, offset, count - 1, big));
+            assembly.append(s, at, Packet.pieceLength(s, offset, count - 1, bigEndian));
         }
     }
 
     private long deliverPieces(final int nodeId, final MemorySegment s, final long offset,
-        final long from, final int first, final int end, final boolean big) {
+        final long from, final int first, final int end, final boolean bigEndian) {
         long at = from;
         for (int i = first; i < end; i++) {
-            final int length = Packet.pieceLength(s, offset, i, big);
-            deliverMessage(nodeId, s, at, length, big);
+            final int length = Packet.pieceLength(s, offset, i, bigEndian);
+            deliverMessage(nodeId, s, at, length, bigEndian);
             at += length;
         }
         return at;
     }
 
     private void deliverMessage(final int nodeId, final MemorySegment s, final long offset, final int length,
-        final boolean big) {
-        final int groups = length < 2 ? 0 : Packet.getShort(s, offset, big);
+        final boolean bigEndian) {
+        final int groups = length < 2 ? 0 : Packet.getShort(s, offset, bigEndian);
         if (groups == 0 || 2 + 2 * groups > length) {
             counters.packetsDropped++;
             return;
@@ -156,15 +156,15 @@ public final class Unpacker implements PacketListener {
         final long names = offset + 2 + 2L * groups;
         long body = names;
         for (int i = 0; i < groups; i++) {
-            body += Packet.getShort(s, offset + 2 + 2L * i, big);
+            body += Packet.getShort(s, offset + 2 + 2L * i, bigEndian);
         }
         if (body - offset > length) {
             counters.packetsDropped++;
             return;
         }
         for (final GroupName name : groupNames) {
-            if (isAddressed(name, s, offset, groups, names, big)) {
-                listener.onDeliver(name, nodeId, s, body, length - (int)(body - offset), big);
+            if (isAddressed(name, s, offset, groups, names, bigEndian)) {
+                listener.onDeliver(name, nodeId, s, body, length - (int)(body - offset), bigEndian);
             }
         }
     }
@@ -174,10 +174,10 @@ public final class Unpacker implements PacketListener {
      * delivered only once.
      */
     private static boolean isAddressed(final GroupName name, final MemorySegment s, final long offset, final int groups,
-        final long names, final boolean big) {
+        final long names, final boolean bigEndian) {
         long at = names;
         for (int i = 0; i < groups; i++) {
-            final int nameLength = Packet.getShort(s, offset + 2 + 2L * i, big);
+            final int nameLength = Packet.getShort(s, offset + 2 + 2L * i, bigEndian);
             if (matches(name, s, at, nameLength)) {
                 return true;
             }

@@ -50,22 +50,22 @@ final class CommitToken {
      * @return {@code false} if a count, the member order, the length or the representative is invalid. The contents are
      *     then undefined.
      */
-    boolean decode(final MemorySegment s, final long o, final int length, final boolean big) {
+    boolean decode(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
         if (length < LENGTH) {
             return false;
         }
-        final int count = Wire.getInt(s, o + 37, big);
-        index = Wire.getInt(s, o + 33, big);
+        final int count = Wire.getInt(s, o + 37, bigEndian);
+        index = Wire.getInt(s, o + 33, bigEndian);
         if (count < 1 || count > NodeSet.MAX || index < 0 || index > count
             || length < LENGTH + (4 + ENTRY_LENGTH) * count) {
             return false;
         }
-        tokenSeq = Wire.getInt(s, o + 13, big);
-        ringRep = Wire.getInt(s, o + 17, big);
-        ringSeq = Wire.getLong(s, o + 21, big);
+        tokenSeq = Wire.getInt(s, o + 13, bigEndian);
+        ringRep = Wire.getInt(s, o + 17, bigEndian);
+        ringSeq = Wire.getLong(s, o + 21, bigEndian);
         members.clear();
         for (int i = 0; i < count; i++) {
-            final int id = Wire.getInt(s, o + LENGTH + 4L * i, big);
+            final int id = Wire.getInt(s, o + LENGTH + 4L * i, bigEndian);
             if (i > 0 && Integer.compareUnsigned(members.get(i - 1), id) >= 0) {
                 return false;
             }
@@ -76,15 +76,15 @@ final class CommitToken {
         }
         for (int i = 0; i < count; i++) {
             final long entry = o + LENGTH + 4L * count + (long)ENTRY_LENGTH * i;
-            oldRep[i] = Wire.getInt(s, entry, big);
-            oldSeq[i] = Wire.getLong(s, entry + 4, big);
-            aru[i] = Wire.getInt(s, entry + 12, big);
-            highDelivered[i] = Wire.getInt(s, entry + 16, big);
-            received[i] = Wire.getInt(s, entry + 20, big);
+            oldRep[i] = Wire.getInt(s, entry, bigEndian);
+            oldSeq[i] = Wire.getLong(s, entry + 4, bigEndian);
+            aru[i] = Wire.getInt(s, entry + 12, bigEndian);
+            highDelivered[i] = Wire.getInt(s, entry + 16, bigEndian);
+            received[i] = Wire.getInt(s, entry + 20, bigEndian);
         }
         final int end = LENGTH + (4 + ENTRY_LENGTH) * count;
         final int commitmentsLength = ExitNotice.COMMITMENT_LENGTH * count;
-        capabilities = Envelope.capabilities(s, o + end, length - end - commitmentsLength, big);
+        capabilities = Envelope.capabilities(s, o + end, length - end - commitmentsLength, bigEndian);
         if (capabilities != 0) {
             MemorySegment.copy(s, ValueLayout.JAVA_BYTE, o + end + Envelope.CAPABILITIES_LENGTH, commitments, 0,
                 commitmentsLength);

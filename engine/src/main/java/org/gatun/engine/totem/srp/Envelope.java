@@ -51,8 +51,8 @@ final class Envelope {
     }
 
     /** Returns the type of the envelope in a received hold cancel, or {@link #NONE} for an ordinary hold cancel. */
-    static int frameType(final MemorySegment s, final long o, final int length, final boolean big) {
-        return typeAt(s, o + HoldCancel.LENGTH, length - HoldCancel.LENGTH, big);
+    static int frameType(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
+        return typeAt(s, o + HoldCancel.LENGTH, length - HoldCancel.LENGTH, bigEndian);
     }
 
     /**
@@ -70,9 +70,9 @@ final class Envelope {
     }
 
     /** Returns the capabilities in the {@code remaining} bytes after a Totem frame, or 0 if there are none. */
-    static int capabilities(final MemorySegment s, final long o, final int remaining, final boolean big) {
-        return remaining >= CAPABILITIES_LENGTH && typeAt(s, o, remaining, big) == CAPABILITIES
-            ? Wire.getInt(s, o + HEADER_LENGTH, big) : 0;
+    static int capabilities(final MemorySegment s, final long o, final int remaining, final boolean bigEndian) {
+        return remaining >= CAPABILITIES_LENGTH && typeAt(s, o, remaining, bigEndian) == CAPABILITIES
+            ? Wire.getInt(s, o + HEADER_LENGTH, bigEndian) : 0;
     }
 
     private static void writeHeader(final MemorySegment s, final long o, final int type) {
@@ -82,8 +82,8 @@ final class Envelope {
         Wire.putShort(s, o + 6, 0);
     }
 
-    private static int typeAt(final MemorySegment s, final long o, final int remaining, final boolean big) {
-        return remaining >= HEADER_LENGTH && Wire.getInt(s, o, big) == MAGIC && Wire.getByte(s, o + 4) == VERSION
+    private static int typeAt(final MemorySegment s, final long o, final int remaining, final boolean bigEndian) {
+        return remaining >= HEADER_LENGTH && Wire.getInt(s, o, bigEndian) == MAGIC && Wire.getByte(s, o + 4) == VERSION
             ? Wire.getByte(s, o + 5) : NONE;
     }
 }

@@ -61,7 +61,7 @@ final class FailureDetector {
         private int capabilities;
     }
 
-    private final Ring ring;
+    private final RingContext ring;
     private final Map<Integer, Peer> peers = new TreeMap<>();
     private final NodeSet departed = new NodeSet();
     /** Exit notice commitments of the installed ring's members, in member order. */
@@ -70,7 +70,7 @@ final class FailureDetector {
     /** True once a pause has deferred the running timeouts. */
     private boolean deferred;
 
-    FailureDetector(final Ring ring) {
+    FailureDetector(final RingContext ring) {
         this.ring = ring;
     }
 

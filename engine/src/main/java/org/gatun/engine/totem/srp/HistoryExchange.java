@@ -15,7 +15,7 @@ public final class HistoryExchange {
     /** Replies bypass flow control, and one reply serves all requesters. */
     private static final long MIN_REPLY_INTERVAL_NS = 100_000_000;
 
-    private final Ring ring;
+    private final RingContext ring;
     private final Listener listener;
     private final MemorySegment request;
     private final MemorySegment reply;
@@ -31,7 +31,7 @@ public final class HistoryExchange {
         void onHistory(int nodeId, byte[] history);
     }
 
-    HistoryExchange(final Ring ring, final Listener listener) {
+    HistoryExchange(final RingContext ring, final Listener listener) {
         this.ring = ring;
         this.listener = listener;
         this.request = ring.options.arena().allocate(Envelope.BODY);
@@ -40,7 +40,7 @@ public final class HistoryExchange {
 
     /** Requests the history of all other members. Does nothing under back pressure. */
     public void request() {
-        if (!ring.transport.isWaiting()) {
+        if (!ring.transport.isBackPressured()) {
             send(request, Envelope.HISTORY_REQUEST, Envelope.BODY);
         }
     }
@@ -53,7 +53,7 @@ public final class HistoryExchange {
         if (Envelope.frameType(s, o, length, big) == Envelope.HISTORY_REPLY) {
             final MemorySegment body = s.asSlice(o + Envelope.BODY, length - Envelope.BODY);
             listener.onHistory(sender, body.toArray(ValueLayout.JAVA_BYTE));
-        } else if ((!replied || nowNs - lastReplyNs >= MIN_REPLY_INTERVAL_NS) && !ring.transport.isWaiting()) {
+        } else if ((!replied || nowNs - lastReplyNs >= MIN_REPLY_INTERVAL_NS) && !ring.transport.isBackPressured()) {
             replied = true;
             lastReplyNs = nowNs;
             final byte[] history = listener.localHistory();

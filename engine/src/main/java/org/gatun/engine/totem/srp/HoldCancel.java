@@ -27,11 +27,11 @@ final class HoldCancel {
         return LENGTH;
     }
 
-    static int ringRep(final MemorySegment s, final long o, final boolean big) {
-        return Wire.getInt(s, o + RING_REP, big);
+    static int ringRep(final MemorySegment s, final long o, final boolean bigEndian) {
+        return Wire.getInt(s, o + RING_REP, bigEndian);
     }
 
-    static long ringSeq(final MemorySegment s, final long o, final boolean big) {
-        return Wire.getLong(s, o + RING_SEQ, big);
+    static long ringSeq(final MemorySegment s, final long o, final boolean bigEndian) {
+        return Wire.getLong(s, o + RING_SEQ, bigEndian);
     }
 }

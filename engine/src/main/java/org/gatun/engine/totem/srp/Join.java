@@ -38,24 +38,24 @@ final class Join {
      *
      * @return {@code false} if its entry counts are inconsistent with its length
      */
-    boolean decode(final MemorySegment s, final long o, final int length, final boolean big) {
+    boolean decode(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
         if (length < LENGTH) {
             return false;
         }
-        final int procEntries = Wire.getInt(s, o + 17, big);
-        final int failedEntries = Wire.getInt(s, o + 21, big);
+        final int procEntries = Wire.getInt(s, o + 17, bigEndian);
+        final int failedEntries = Wire.getInt(s, o + 21, bigEndian);
         if (procEntries < 0 || procEntries > NodeSet.MAX || failedEntries < 0 || failedEntries > NodeSet.MAX
             || length < LENGTH + 4 * (procEntries + failedEntries)) {
             return false;
         }
-        leave = TotemHeader.nodeId(s, o, big) == 0;
-        systemFrom = Wire.getInt(s, o + 13, big);
-        ringSeq = Wire.getLong(s, o + 25, big);
-        proc.read(s, o + LENGTH, procEntries, big);
-        failed.read(s, o + LENGTH + 4L * procEntries, failedEntries, big);
-        lastFailed = failedEntries == 0 ? 0 : Wire.getInt(s, o + LENGTH + 4L * (procEntries + failedEntries - 1), big);
+        leave = TotemHeader.nodeId(s, o, bigEndian) == 0;
+        systemFrom = Wire.getInt(s, o + 13, bigEndian);
+        ringSeq = Wire.getLong(s, o + 25, bigEndian);
+        proc.read(s, o + LENGTH, procEntries, bigEndian);
+        failed.read(s, o + LENGTH + 4L * procEntries, failedEntries, bigEndian);
+        lastFailed = failedEntries == 0 ? 0 : Wire.getInt(s, o + LENGTH + 4L * (procEntries + failedEntries - 1), bigEndian);
         final int end = LENGTH + 4 * (procEntries + failedEntries);
-        capabilities = Envelope.capabilities(s, o + end, length - end, big);
+        capabilities = Envelope.capabilities(s, o + end, length - end, bigEndian);
         return true;
     }
 

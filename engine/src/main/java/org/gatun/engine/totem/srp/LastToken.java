@@ -7,13 +7,13 @@ import java.lang.foreign.MemorySegment;
  * Confined to the ring thread; does not allocate.
  */
 final class LastToken {
-    private final Ring ring;
+    private final RingContext ring;
     private final MemorySegment bytes;
     private int length;
     private int target;
     private TokenState state = TokenState.NONE;
 
-    LastToken(final Ring ring) {
+    LastToken(final RingContext ring) {
         this.ring = ring;
         this.bytes = ring.options.arena().allocate(CommitToken.LENGTH_MAX, 8);
     }
@@ -35,7 +35,7 @@ final class LastToken {
     }
 
     /** Replaces the stored token with one that is addressed to the given member, which may be this node. */
-    void remember(final int to, final MemorySegment token, final int tokenLength) {
+    void store(final int to, final MemorySegment token, final int tokenLength) {
         enter(TokenState.VISITING);
         MemorySegment.copy(token, 0, bytes, 0, tokenLength);
         length = tokenLength;
@@ -43,7 +43,7 @@ final class LastToken {
     }
 
     /** Decodes the stored token, which must be an ORF token; returns false if it is malformed. */
-    boolean recall(final OrfToken token) {
+    boolean decodeInto(final OrfToken token) {
         return token.decode(bytes, 0, length, false);
     }
 

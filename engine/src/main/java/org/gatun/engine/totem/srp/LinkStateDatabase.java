@@ -24,10 +24,10 @@ final class LinkStateDatabase {
         private long changedNs;
     }
 
-    private final Ring ring;
+    private final RingContext ring;
     private final Map<Integer, Entry> entries = new TreeMap<>();
 
-    LinkStateDatabase(final Ring ring) {
+    LinkStateDatabase(final RingContext ring) {
         this.ring = ring;
     }
 

@@ -24,7 +24,7 @@ final class LinkStatePolicy {
     private static final int TICKS_PER_INTERVAL = 8;
     private static final long NANOS_PER_MS = 1_000_000;
 
-    private final Ring ring;
+    private final RingContext ring;
     private final FailureDetector detector;
     private final Prober prober;
     private final NodeSet candidates = new NodeSet();
@@ -40,7 +40,7 @@ final class LinkStatePolicy {
     private long missingSinceNs;
     private String reportedLinks = "";
 
-    LinkStatePolicy(final Ring ring) {
+    LinkStatePolicy(final RingContext ring) {
         this.ring = ring;
         this.detector = ring.detector;
         this.prober = new Prober(ring);

@@ -52,8 +52,8 @@ final class Mcast {
         Wire.putInt(s, o + GUARANTEE, guarantee);
     }
 
-    static boolean isSafe(final MemorySegment s, final long o, final boolean big) {
-        return (Wire.getInt(s, o + GUARANTEE, big) & SAFE) != 0;
+    static boolean isSafe(final MemorySegment s, final long o, final boolean bigEndian) {
+        return (Wire.getInt(s, o + GUARANTEE, bigEndian) & SAFE) != 0;
     }
 
     /** Downgrades a message to agreed delivery, regardless of the requested guarantee. */
@@ -61,13 +61,13 @@ final class Mcast {
         Wire.putInt(s, o + GUARANTEE, AGREED);
     }
 
-    static boolean isOwed(final MemorySegment s, final long o, final boolean big) {
-        return (Wire.getInt(s, o + GUARANTEE, big) & OWED) != 0;
+    static boolean isOwed(final MemorySegment s, final long o, final boolean bigEndian) {
+        return (Wire.getInt(s, o + GUARANTEE, bigEndian) & OWED) != 0;
     }
 
-    static void setOwed(final MemorySegment s, final long o, final boolean big) {
-        final int guarantee = Wire.getInt(s, o + GUARANTEE, big) | OWED;
-        Wire.putInt(s, o + GUARANTEE, big ? Integer.reverseBytes(guarantee) : guarantee);
+    static void setOwed(final MemorySegment s, final long o, final boolean bigEndian) {
+        final int guarantee = Wire.getInt(s, o + GUARANTEE, bigEndian) | OWED;
+        Wire.putInt(s, o + GUARANTEE, bigEndian ? Integer.reverseBytes(guarantee) : guarantee);
     }
 
     static void stamp(final MemorySegment s, final long o, final int seq, final int thisSeqno, final int rep,
@@ -77,20 +77,20 @@ final class Mcast {
         setRing(s, o, rep, ringSeq);
     }
 
-    static int systemFrom(final MemorySegment s, final long o, final boolean big) {
-        return Wire.getInt(s, o + SYSTEM_FROM, big);
+    static int systemFrom(final MemorySegment s, final long o, final boolean bigEndian) {
+        return Wire.getInt(s, o + SYSTEM_FROM, bigEndian);
     }
 
-    static int seq(final MemorySegment s, final long o, final boolean big) {
-        return Wire.getInt(s, o + SEQ, big);
+    static int seq(final MemorySegment s, final long o, final boolean bigEndian) {
+        return Wire.getInt(s, o + SEQ, bigEndian);
     }
 
-    static int ringRep(final MemorySegment s, final long o, final boolean big) {
-        return Wire.getInt(s, o + RING_REP, big);
+    static int ringRep(final MemorySegment s, final long o, final boolean bigEndian) {
+        return Wire.getInt(s, o + RING_REP, bigEndian);
     }
 
-    static long ringSeq(final MemorySegment s, final long o, final boolean big) {
-        return Wire.getLong(s, o + RING_SEQ, big);
+    static long ringSeq(final MemorySegment s, final long o, final boolean bigEndian) {
+        return Wire.getLong(s, o + RING_SEQ, bigEndian);
     }
 
     private static void setRing(final MemorySegment s, final long o, final int rep, final long ringSeq) {

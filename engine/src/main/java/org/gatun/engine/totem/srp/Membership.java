@@ -25,22 +25,22 @@ final class Membership {
      * Upper bound of the random increment used when the next ring sequence number is not yet on disk, as after most
      * crashes. Keep it small: DLM 4.0 and older hang once the number exceeds 2^32.
      */
-    private static final int LOTS = 1 << 20;
+    private static final int MAX_RANDOM_SKIP = 1 << 20;
     /**
      * Minimum interval between joins. Nodes discovered within it are batched into one join. Otherwise n nodes that
      * start together would multicast n² joins.
      */
-    private static final int JOIN_PAUSE_MS = 1;
+    private static final int JOIN_BATCH_MS = 1;
     /**
      * A gather that link state has not resolved within this multiple of token + consensus falls back to C corosync's
      * rules. For example, nodes whose nodelists assign different votes may never choose the same ring.
      */
     private static final int LINK_STATE_TIMEOUTS = 2;
 
-    private final Ring ring;
-    private final Reception reception;
+    private final RingContext ring;
+    private final ReceiveWindow receiveWindow;
     private final Recovery recovery;
-    private final OldRing oldRing;
+    private final OldRingState oldRing;
     private final FailureDetector detector;
     private final LinkStatePolicy linkState;
     private final MemorySegment joinBytes;
@@ -64,7 +64,7 @@ final class Membership {
     /** When this node entered gather from another state, or resumed after a pause. */
     private long gatherStartNs;
     /** The last ring sequence number rejected as implausible, or 0 if none was. */
-    private long doubtedRingSeq;
+    private long rejectedRingSeq;
     private boolean failedToReceive;
     private long lastJoinNs;
     /** True for one join interval from {@link #resumedNs}, while the backlog of a pause is read. */
@@ -78,9 +78,9 @@ final class Membership {
     /** Whether this node, as the representative, has originated the new ring's first ORF token. */
     private boolean originatedOrfToken;
 
-    Membership(final Ring ring, final Reception reception, final Recovery recovery) {
+    Membership(final RingContext ring, final ReceiveWindow receiveWindow, final Recovery recovery) {
         this.ring = ring;
-        this.reception = reception;
+        this.receiveWindow = receiveWindow;
         this.recovery = recovery;
         this.oldRing = ring.oldRing;
         this.detector = ring.detector;
@@ -101,7 +101,7 @@ final class Membership {
     }
 
     /** Continues without link state until the next ring is installed. This node's joins make the others follow. */
-    private void fallBackToRulesOfC(final long nowNs) {
+    private void fallBackToCorosyncRules(final long nowNs) {
         capabilities = 0;
         if (ring.state() == RingState.GATHER) {
             ring.timers.arm(RingTimers.CONSENSUS, ring.parameters().consensus(), nowNs);
@@ -115,8 +115,8 @@ final class Membership {
         if (ring.state() != RingState.GATHER) {
             gatherStartNs = nowNs;
         }
-        breakOffRecovery();
-        reception.restoreOld();
+        abortRecovery();
+        receiveWindow.restoreOld();
         procList.add(ring.myId);
         sendJoin(nowNs);
         final TotemParameters p = ring.parameters();
@@ -153,10 +153,10 @@ final class Membership {
      */
     private void sendJoin(final long nowNs) {
         final int pause = ring.parameters().sendJoin();
-        if (pause == 0 && (ring.state() == RingState.OPERATIONAL || nowNs - lastJoinNs >= JOIN_PAUSE_MS * 1_000_000L)) {
+        if (pause == 0 && (ring.state() == RingState.OPERATIONAL || nowNs - lastJoinNs >= JOIN_BATCH_MS * 1_000_000L)) {
             sendJoinNow(nowNs);
         } else if (!ring.timers.isArmed(RingTimers.SEND_JOIN)) {
-            ring.timers.arm(RingTimers.SEND_JOIN, pause == 0 ? JOIN_PAUSE_MS : ring.options.random().applyAsInt(pause),
+            ring.timers.arm(RingTimers.SEND_JOIN, pause == 0 ? JOIN_BATCH_MS : ring.options.random().applyAsInt(pause),
                 nowNs);
         }
     }
@@ -165,7 +165,7 @@ final class Membership {
         lastJoinNs = nowNs;
         ring.timers.cancel(RingTimers.SEND_JOIN);
         ring.counters.membJoinTx++;
-        ring.transport.giveUpWaiting();
+        ring.transport.discardPendingSends();
         ring.multicastControl(joinBytes, encodeJoin(false, procList));
     }
 
@@ -184,7 +184,7 @@ final class Membership {
         }
         ring.counters.membJoinTx++;
         final int length = encodeJoin(true, others);
-        ring.transport.giveUpWaiting();
+        ring.transport.discardPendingSends();
         ring.transport.multicast(joinBytes, 0, length);
         ring.transport.flush();
     }
@@ -220,7 +220,7 @@ final class Membership {
             }
         }
         if (failedList.isFull()) {
-            shedStrangers();
+            resetToLastMembership();
         }
         enterGather(GatherReason.CONSENSUS_TIMEOUT, nowNs);
     }
@@ -260,7 +260,7 @@ final class Membership {
         ring.trace.failedToReceive();
         failedToReceive = true;
         // Link state cannot detect this fault: short probes may pass where large messages do not.
-        fallBackToRulesOfC(nowNs);
+        fallBackToCorosyncRules(nowNs);
         failedList.add(ring.myId);
         enterGather(GatherReason.FAILED_TO_RECEIVE, nowNs);
     }
@@ -274,9 +274,9 @@ final class Membership {
         }
     }
 
-    void onProbe(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
+    void onProbe(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
         if (usesLinkState()) {
-            linkState.onProbe(s, o, length, big, nowNs);
+            linkState.onProbe(s, o, length, bigEndian, nowNs);
         }
     }
 
@@ -290,7 +290,7 @@ final class Membership {
         }
         linkState.onTick(procList, nowNs);
         if (ring.state() == RingState.GATHER && nowNs - gatherStartNs >= LINK_STATE_TIMEOUTS * detector.timeoutNs()) {
-            fallBackToRulesOfC(nowNs);
+            fallBackToCorosyncRules(nowNs);
             enterGather(GatherReason.CONSENSUS_TIMEOUT, nowNs);
             return;
         }
@@ -331,7 +331,7 @@ final class Membership {
 
     private void onForeignFrame(final int systemFrom, final GatherReason inOperational, final GatherReason inGather,
         final long nowNs) {
-        if (isStranger(systemFrom) || !admits(systemFrom, nowNs)) {
+        if (isUnconfigured(systemFrom) || !admits(systemFrom, nowNs)) {
             return;
         }
         if (usesLinkState() && ring.members().contains(systemFrom)) {
@@ -348,13 +348,13 @@ final class Membership {
         return !usesLinkState() || procList.contains(nodeId) || linkState.admits(nodeId, nowNs);
     }
 
-    void onJoin(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
-        if (!join.decode(s, o, length, big) || join.systemFrom == 0 || !isCredibleInJoin(join.ringSeq)) {
+    void onJoin(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
+        if (!join.decode(s, o, length, bigEndian) || join.systemFrom == 0 || !isPlausibleInJoin(join.ringSeq)) {
             ring.counters.rxMsgDropped++;
             return;
         }
         // A node that was removed from the nodelist may still send a leave for its current ring.
-        if (!(join.leave && ring.members().contains(join.systemFrom)) && isStranger(join.systemFrom)) {
+        if (!(join.leave && ring.members().contains(join.systemFrom)) && isUnconfigured(join.systemFrom)) {
             return;
         }
         detector.onCapabilities(join.systemFrom, join.capabilities, nowNs);
@@ -362,7 +362,7 @@ final class Membership {
             return;
         }
         if (Long.compareUnsigned(ring.tokenRingSeq(), join.ringSeq) < 0) {
-            ring.noteRingSeq(join.ringSeq);
+            ring.recordRingSeq(join.ringSeq);
         }
         switch (ring.state()) {
             case OPERATIONAL -> {
@@ -381,7 +381,7 @@ final class Membership {
             }
             case RECOVERY -> {
                 if (concernsNewRing()) {
-                    if (tellsOfInstallation()) {
+                    if (senderHasInstalledRing()) {
                         procList.set(ring.newMembers());
                         failedList.clear();
                         consensus.clear();
@@ -399,19 +399,19 @@ final class Membership {
      * can be sent to such a node, so a ring with it could never form. This happens when a node keeps running after it
      * was removed from the list or given another id.
      */
-    private boolean isStranger(final int nodeId) {
-        final boolean isStranger = !ring.network.isConfigured(nodeId);
-        if (isStranger) {
+    private boolean isUnconfigured(final int nodeId) {
+        final boolean isUnconfigured = !ring.network.isConfigured(nodeId);
+        if (isUnconfigured) {
             ring.counters.rxMsgDropped++;
         }
-        return isStranger;
+        return isUnconfigured;
     }
 
     /**
      * Returns whether a ring sequence number is plausible. Every node accepts every number below
      * {@link #RING_SEQ_HIGH}, so that all continue from the same one, even if a corrupt frame has raised it.
      */
-    private boolean isCredible(final long ringSeq) {
+    private boolean isPlausible(final long ringSeq) {
         return ringSeq >= 0 && (ringSeq < RING_SEQ_HIGH || ringSeq - ring.tokenRingSeq() <= RING_SEQ_NEAR);
     }
 
@@ -419,13 +419,13 @@ final class Membership {
      * Returns whether a join's ring sequence number is plausible or close to the one last rejected. The latter lets a
      * node with an empty state directory join a ring with very high numbers.
      */
-    private boolean isCredibleInJoin(final long ringSeq) {
-        if (isCredible(ringSeq)) {
+    private boolean isPlausibleInJoin(final long ringSeq) {
+        if (isPlausible(ringSeq)) {
             return true;
         }
         final boolean isRepeated = ringSeq > 0 && ringSeq < RING_SEQ_HIGHEST
-            && Math.abs(ringSeq - doubtedRingSeq) <= RING_SEQ_NEAR;
-        doubtedRingSeq = ringSeq;
+            && Math.abs(ringSeq - rejectedRingSeq) <= RING_SEQ_NEAR;
+        rejectedRingSeq = ringSeq;
         return isRepeated;
     }
 
@@ -440,7 +440,7 @@ final class Membership {
      * <p>C corosync keeps them. If a ring is interrupted after some members have installed it, the others again fail
      * the nodes outside it, and two rings that both do so can interrupt each other forever.
      */
-    private boolean tellsOfInstallation() {
+    private boolean senderHasInstalledRing() {
         return join.ringSeq == ring.seq() && !failedList.isSubsetOf(join.failed);
     }
 
@@ -449,19 +449,19 @@ final class Membership {
      * their probes, and the joins that fail this node, are kept. These make it give up its quorum at once.
      */
     private boolean isStaleAfterPause(final long nowNs) {
-        final long pauseNs = ring.standstill.lengthNs(nowNs);
+        final long pauseNs = ring.pauseDetector.pauseNs(nowNs);
         if (pauseNs == 0) {
             ignoresJoins &= nowNs - resumedNs < ring.parameters().join() * 1_000_000L;
             return ignoresJoins && !join.failed.contains(ring.myId);
         }
         ring.trace.pauseDetected(pauseNs / 1_000_000);
-        ring.standstill.forget(nowNs);
+        ring.pauseDetector.clear(nowNs);
         resumedNs = nowNs;
         ignoresJoins = linkState.othersHaveMajority();
         return ignoresJoins || ring.transport.discardPending();
     }
 
-    private void noteLeaving() {
+    private void recordLeave() {
         if (join.leave && join.lastFailed != 0) {
             leaving.add(join.lastFailed);
         }
@@ -469,9 +469,9 @@ final class Membership {
 
     private void process(final long nowNs) {
         final int from = join.systemFrom;
-        noteLeaving();
+        recordLeave();
         if (usesLinkState() && from != ring.myId && !Capability.LINK_STATE.isIn(join.capabilities)) {
-            fallBackToRulesOfC(nowNs);
+            fallBackToCorosyncRules(nowNs);
         }
         if (usesLinkState()) {
             processByLinkState(from, nowNs);
@@ -488,17 +488,17 @@ final class Membership {
                 join.proc.retain(procList);
                 join.failed.retain(procList);
             }
-            final boolean mayCome = procList.merge(join.proc);
-            final boolean news = mergeFailed(from) || mayCome;
+            final boolean gainedNodes = procList.merge(join.proc);
+            final boolean changed = mergeFailed(from) || gainedNodes;
             if (!join.proc.isSubsetOf(procList) || failedList.isFull()) {
-                shedStrangers();
+                resetToLastMembership();
             }
             // C corosync re-enters gather even if the lists are unchanged. Two nodes that ignore each other's failed
             // list then respond to each other's joins forever, and neither consensus timer expires.
-            if (news) {
-                final boolean forms = isForming();
+            if (changed) {
+                final boolean wasForming = isForming();
                 enterGather(GatherReason.MERGE_DURING_JOIN, nowNs);
-                if (!mayCome && !forms && hasSameLists()) {
+                if (!gainedNodes && !wasForming && hasSameLists()) {
                     // Only the failed list changed, and it now matches the sender's, so count its agreement without
                     // another join.
                     agree(nowNs);
@@ -557,7 +557,7 @@ final class Membership {
         if (isAgreed()) {
             if (failedToReceive) {
                 failedToReceive = false;
-                forgetOthers();
+                resetToSelf();
                 createRing(nowNs);
                 return true;
             }
@@ -576,7 +576,7 @@ final class Membership {
         return ring.members().contains(from) && failedList.merge(join.failed);
     }
 
-    private void forgetOthers() {
+    private void resetToSelf() {
         procList.clear();
         procList.add(ring.myId);
         failedList.clear();
@@ -587,7 +587,7 @@ final class Membership {
      * last ring's members and ignores nodes mentioned only by others until a ring, possibly a singleton, is installed.
      * Otherwise nodes that have reset and nodes that have not would keep changing each other's lists forever.
      */
-    private void shedStrangers() {
+    private void resetToLastMembership() {
         listsClosed = true;
         ring.counters.rxMsgDropped++;
         procList.set(ring.members());
@@ -618,22 +618,22 @@ final class Membership {
         if (!ring.store.reserve(ringSeq)) {
             // The number is not on disk, or not yet. Instead of blocking, skip ahead at random, which also makes reuse
             // unlikely.
-            ringSeq += ring.options.random().applyAsInt(LOTS);
+            ringSeq += ring.options.random().applyAsInt(MAX_RANDOM_SKIP);
         }
         token.create(ring.myId, ringSeq, candidates);
         token.capabilities = ring.ownCapabilities;
         enterCommit(nowNs);
     }
 
-    private void breakOffRecovery() {
+    private void abortRecovery() {
         if (ring.state() == RingState.RECOVERY) {
-            recovery.breakOff();
+            recovery.abort();
         }
     }
 
     private void enterCommit(final long nowNs) {
-        breakOffRecovery();
-        reception.saveOld();
+        abortRecovery();
+        receiveWindow.saveOld();
         ring.form(token.ringRep, token.ringSeq, token.members);
         fillMyEntry();
         ring.timers.cancel(RingTimers.JOIN);
@@ -650,7 +650,7 @@ final class Membership {
         token.oldRep[mine] = oldRing.rep();
         token.oldSeq[mine] = oldRing.seq();
         token.aru[mine] = oldRing.aru();
-        token.highDelivered[mine] = reception.highDelivered();
+        token.highDelivered[mine] = receiveWindow.highDelivered();
         token.received[mine] = oldRing.aru() == oldRing.highSeq() ? 1 : 0;
         int highest = oldRing.aru();
         for (int i = 0; i <= mine; i++) {
@@ -670,9 +670,9 @@ final class Membership {
 
     private void sendToken(final long nowNs) {
         token.tokenSeq++;
-        ring.lastToken.remember(ring.successor(), commitBytes, token.encode(commitBytes, ring.myId));
+        ring.lastToken.store(ring.successor(), commitBytes, token.encode(commitBytes, ring.myId));
         ring.counters.membCommitTokenTx++;
-        ring.transport.giveUpWaiting();
+        ring.transport.discardPendingSends();
         ring.timers.arm(RingTimers.TOKEN_RETRANSMIT, ring.parameters().tokenRetransmit(), nowNs);
         ring.lastToken.send();
     }
@@ -681,14 +681,14 @@ final class Membership {
      * Returns whether the returning commit token still has this node's entry unchanged. Otherwise the node would be
      * missing from its own transitional configuration.
      */
-    private boolean saysWhereThisNodeComesFrom() {
+    private boolean isOwnEntryIntact() {
         final int mine = incoming.members.indexOf(ring.myId);
         return oldRing.isOriginOf(incoming, mine) && incoming.aru[mine] == oldRing.aru();
     }
 
-    void onCommitToken(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs,
-        final TokenPass tokenPass) {
-        if (!incoming.decode(s, o, length, big) || !isCredible(incoming.ringSeq)) {
+    void onCommitToken(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs,
+        final TokenHandler tokenHandler) {
+        if (!incoming.decode(s, o, length, bigEndian) || !isPlausible(incoming.ringSeq)) {
             ring.counters.rxMsgDropped++;
             return;
         }
@@ -697,23 +697,23 @@ final class Membership {
                 candidates.setDifference(procList, failedList);
                 if (incoming.members.isEqualTo(candidates) && Long.compareUnsigned(incoming.ringSeq, ring.seq()) > 0
                     && incoming.index < incoming.members.size() && incoming.members.get(incoming.index) == ring.myId) {
-                    token.decode(s, o, length, big);
+                    token.decode(s, o, length, bigEndian);
                     enterCommit(nowNs);
                 }
             }
             case COMMIT -> {
                 if (ring.isMyRing(incoming.ringRep, incoming.ringSeq) && incoming.index == incoming.members.size()
-                    && incoming.members.isEqualTo(ring.newMembers()) && saysWhereThisNodeComesFrom()) {
-                    token.decode(s, o, length, big);
+                    && incoming.members.isEqualTo(ring.newMembers()) && isOwnEntryIntact()) {
+                    token.decode(s, o, length, bigEndian);
                     sendToken(nowNs);
-                    tokenPass.beginRing();
+                    tokenHandler.beginRing();
                     recovery.enter(token, nowNs);
                 }
             }
             case RECOVERY -> {
                 if (ring.isRep() && !originatedOrfToken && ring.isMyRing(incoming.ringRep, incoming.ringSeq)) {
                     originatedOrfToken = true;
-                    tokenPass.originate(nowNs);
+                    tokenHandler.originate(nowNs);
                 }
             }
             default -> {
@@ -734,6 +734,6 @@ final class Membership {
         consensus.clear();
         leaving.clear();
         listsClosed = false;
-        ring.standstill.passOver(nowNs);
+        ring.pauseDetector.restart(nowNs);
     }
 }

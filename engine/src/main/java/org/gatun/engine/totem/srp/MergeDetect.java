@@ -31,15 +31,15 @@ final class MergeDetect {
         return LENGTH;
     }
 
-    static int systemFrom(final MemorySegment s, final long o, final boolean big) {
-        return Wire.getInt(s, o + SYSTEM_FROM, big);
+    static int systemFrom(final MemorySegment s, final long o, final boolean bigEndian) {
+        return Wire.getInt(s, o + SYSTEM_FROM, bigEndian);
     }
 
-    static int ringRep(final MemorySegment s, final long o, final boolean big) {
-        return Wire.getInt(s, o + RING_REP, big);
+    static int ringRep(final MemorySegment s, final long o, final boolean bigEndian) {
+        return Wire.getInt(s, o + RING_REP, bigEndian);
     }
 
-    static long ringSeq(final MemorySegment s, final long o, final boolean big) {
-        return Wire.getLong(s, o + RING_SEQ, big);
+    static long ringSeq(final MemorySegment s, final long o, final boolean bigEndian) {
+        return Wire.getLong(s, o + RING_SEQ, bigEndian);
     }
 }

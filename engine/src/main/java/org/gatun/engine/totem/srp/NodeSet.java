@@ -157,10 +157,10 @@ final class NodeSet {
     }
 
     /** Replaces the contents with {@code count} 4-byte ids read from a frame. */
-    void read(final MemorySegment s, final long o, final int count, final boolean big) {
+    void read(final MemorySegment s, final long o, final int count, final boolean bigEndian) {
         clear();
         for (int i = 0; i < count; i++) {
-            add(Wire.getInt(s, o + 4L * i, big));
+            add(Wire.getInt(s, o + 4L * i, bigEndian));
         }
     }
 

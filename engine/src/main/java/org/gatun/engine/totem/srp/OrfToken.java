@@ -65,29 +65,29 @@ final class OrfToken {
      *
      * @return {@code false} if its lengths are invalid, in which case this object is unchanged
      */
-    boolean decode(final MemorySegment s, final long o, final int length, final boolean big) {
+    boolean decode(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
         if (length < LENGTH) {
             return false;
         }
-        final int count = Wire.getInt(s, o + ENTRIES, big);
+        final int count = Wire.getInt(s, o + ENTRIES, bigEndian);
         if (count < 0 || count > ENTRIES_MAX || length < LENGTH + count * ENTRY_LENGTH) {
             return false;
         }
-        seq = Wire.getInt(s, o + SEQ, big);
-        tokenSeq = Wire.getInt(s, o + TOKEN_SEQ, big);
-        aru = Wire.getInt(s, o + ARU, big);
-        aruAddr = Wire.getInt(s, o + ARU_ADDR, big);
-        ringRep = Wire.getInt(s, o + RING_REP, big);
-        ringSeq = Wire.getLong(s, o + RING_SEQ, big);
-        backlog = Wire.getInt(s, o + BACKLOG, big);
-        fcc = Wire.getInt(s, o + FCC, big);
-        retransFlg = Wire.getInt(s, o + RETRANS_FLG, big);
+        seq = Wire.getInt(s, o + SEQ, bigEndian);
+        tokenSeq = Wire.getInt(s, o + TOKEN_SEQ, bigEndian);
+        aru = Wire.getInt(s, o + ARU, bigEndian);
+        aruAddr = Wire.getInt(s, o + ARU_ADDR, bigEndian);
+        ringRep = Wire.getInt(s, o + RING_REP, bigEndian);
+        ringSeq = Wire.getLong(s, o + RING_SEQ, bigEndian);
+        backlog = Wire.getInt(s, o + BACKLOG, bigEndian);
+        fcc = Wire.getInt(s, o + FCC, bigEndian);
+        retransFlg = Wire.getInt(s, o + RETRANS_FLG, bigEndian);
         entries = count;
         for (int i = 0; i < count; i++) {
             final long entry = o + LENGTH + (long)i * ENTRY_LENGTH;
-            entryRep[i] = Wire.getInt(s, entry, big);
-            entryRing[i] = Wire.getLong(s, entry + 4, big);
-            entrySeq[i] = Wire.getInt(s, entry + 12, big);
+            entryRep[i] = Wire.getInt(s, entry, bigEndian);
+            entryRing[i] = Wire.getLong(s, entry + 4, bigEndian);
+            entrySeq[i] = Wire.getInt(s, entry + 12, bigEndian);
         }
         return true;
     }

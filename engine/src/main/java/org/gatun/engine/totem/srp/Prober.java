@@ -32,7 +32,7 @@ final class Prober {
     private static final int ADVERTISEMENTS = Envelope.BODY + Integer.BYTES;
     private static final long NANOS_PER_MS = 1_000_000;
 
-    private final Ring ring;
+    private final RingContext ring;
     private final FailureDetector detector;
     private final LinkStateDatabase database;
     private final MemorySegment bytes;
@@ -48,7 +48,7 @@ final class Prober {
     private long installedNs;
     private int incarnation;
 
-    Prober(final Ring ring) {
+    Prober(final RingContext ring) {
         this.ring = ring;
         this.detector = ring.detector;
         this.database = new LinkStateDatabase(ring);
@@ -131,7 +131,7 @@ final class Prober {
         final boolean changed = !own.hasSameContent(sent)
             || relayed.stream().anyMatch(other -> changedOrigins.contains(other.origin()));
         // Under back pressure a probe would only lengthen the queue.
-        if ((changed || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isWaiting()) {
+        if ((changed || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isBackPressured()) {
             send(own, relayed, nowNs);
         }
         changedOrigins.clear();
@@ -215,7 +215,7 @@ final class Prober {
 
     /** Announces this node with a frame that makes no ring gather. */
     void sendBeacon() {
-        if (!ring.transport.isWaiting()) {
+        if (!ring.transport.isBackPressured()) {
             Envelope.beginFrame(bytes, ring.myId, Envelope.BEACON);
             multicast(Envelope.BODY);
         }

@@ -8,15 +8,15 @@ import org.gatun.ipc.message.RingId;
  * enters the operational state. Confined to the ring thread.
  */
 final class Recovery {
-    private final Ring ring;
-    private final Reception reception;
-    private final Sending sending;
-    private final OldRing oldRing;
+    private final RingContext ring;
+    private final ReceiveWindow receiveWindow;
+    private final McastSender sender;
+    private final OldRingState oldRing;
     /** The transitional members: those that move from this node's old ring to the new one. */
     private final NodeSet transMembers = new NodeSet();
     private final NodeSet left = new NodeSet();
     private final NodeSet joined = new NodeSet();
-    private final NodeSet silent = new NodeSet();
+    private final NodeSet failed = new NodeSet();
     /**
      * The highest old-ring sequence number that any transitional member has delivered. All old members had received the
      * safe messages up to it.
@@ -35,16 +35,16 @@ final class Recovery {
      */
     private int flagVisits;
 
-    Recovery(final Ring ring, final Reception reception, final Sending sending) {
+    Recovery(final RingContext ring, final ReceiveWindow receiveWindow, final McastSender sender) {
         this.ring = ring;
-        this.reception = reception;
-        this.sending = sending;
+        this.receiveWindow = receiveWindow;
+        this.sender = sender;
         this.oldRing = ring.oldRing;
     }
 
     void enter(final CommitToken token, final long nowNs) {
-        reception.beginRecovery();
-        sending.beginRecovery();
+        receiveWindow.beginRecovery();
+        sender.beginRecovery();
         ring.network.membershipSize(token.members.size());
         capabilities = token.capabilities;
         final boolean mixed = capabilities == 0;
@@ -57,7 +57,7 @@ final class Recovery {
         }
         boolean allReceived = true;
         int low = oldRing.highSeq();
-        highDelivered = reception.highDelivered();
+        highDelivered = receiveWindow.highDelivered();
         for (int i = 0; i < token.members.size(); i++) {
             if (transMembers.contains(token.members.get(i)) && oldRing.isOriginOf(token, i)) {
                 allReceived &= token.received[i] != 0;
@@ -70,7 +70,7 @@ final class Recovery {
             }
         }
         if (!allReceived) {
-            ring.trace.recoveryOriginates(sending.originate(low, oldRing.highSeq(), transMembers.size(), mixed));
+            ring.trace.recoveryOriginates(sender.originate(low, oldRing.highSeq(), transMembers.size(), mixed));
         }
         installSeq = ring.firstSeq;
         retransFlgCount = 0;
@@ -83,7 +83,7 @@ final class Recovery {
 
     /** Returns the retransmission flag for the representative's first token on the new ring. */
     boolean announceRetransmission() {
-        setRetransFlg = flagVisits > 0 || sending.hasToSendAgain();
+        setRetransFlg = flagVisits > 0 || sender.hasRecoveryBacklog();
         flagVisits = 0;
         return setRetransFlg;
     }
@@ -95,7 +95,7 @@ final class Recovery {
      * @return true if the ring becomes operational with this visit
      */
     boolean onTokenVisit(final OrfToken token, final boolean holds) {
-        if (flagVisits > 0 || sending.hasToSendAgain()) {
+        if (flagVisits > 0 || sender.hasRecoveryBacklog()) {
             flagVisits = Math.max(0, flagVisits - 1);
             if (token.retransFlg == 0) {
                 flagVisits = 0;
@@ -125,10 +125,10 @@ final class Recovery {
      * Aborts recovery without installing the ring. Recovered messages are kept only if safe delivery requires it.
      * Otherwise they are dropped, as in C corosync.
      */
-    void breakOff() {
+    void abort() {
         if (ring.supports(Capability.SAFE_DELIVERY) && retransFlgCount >= 2
-            && SequenceNumbers.lessOrEqual(installSeq, reception.aru())) {
-            reception.keepRecovered(transMembers);
+            && SequenceNumbers.lessOrEqual(installSeq, receiveWindow.aru())) {
+            receiveWindow.keepRecovered(transMembers);
         }
     }
 
@@ -139,22 +139,22 @@ final class Recovery {
      * @param leaving the nodes that have sent a leave message
      */
     void enterOperational(final NodeSet leaving) {
-        reception.unpackRecovered();
-        reception.deliver(oldRing.highSeq(), highDelivered, null);
+        receiveWindow.unpackRecovered();
+        receiveWindow.deliver(oldRing.highSeq(), highDelivered, null);
         left.setDifference(ring.members(), transMembers);
         joined.setDifference(ring.newMembers(), transMembers);
-        silent.setDifference(left, leaving);
+        failed.setDifference(left, leaving);
         ring.install(capabilities);
         final RingId id = ring.id();
         ring.listener.onConfigurationChange(true, id, transMembers.toArray(), left.toArray(), new int[0]);
-        sending.synchronising();
+        sender.synchronising();
         // All transitional members have the remaining messages, but the departed members may not.
-        reception.deliver(oldRing.highSeq(), oldRing.highSeq(), null);
-        reception.deliver(oldRing.highSeq(), oldRing.highSeq(), transMembers);
+        receiveWindow.deliver(oldRing.highSeq(), oldRing.highSeq(), null);
+        receiveWindow.deliver(oldRing.highSeq(), oldRing.highSeq(), transMembers);
         ring.listener.onWaitingTransAck(true);
         ring.listener.onConfigurationChange(false, id, ring.newMembers().toArray(), new int[0], joined.toArray());
-        reception.adoptRecoveryQueue();
-        ring.trace.membershipFormed(id, ring.members().toArray(), joined.toArray(), left.toArray(), silent.toArray());
+        receiveWindow.adoptRecoveryQueue();
+        ring.trace.membershipFormed(id, ring.members().toArray(), joined.toArray(), left.toArray(), failed.toArray());
         ring.enter(RingState.OPERATIONAL, null);
     }
 }

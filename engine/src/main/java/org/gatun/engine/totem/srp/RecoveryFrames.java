@@ -11,11 +11,11 @@ import java.util.Arrays;
 final class RecoveryFrames {
     private static final int MASK = SortQueue.SIZE - 1;
     /** Maximum number of rebuilt frames per token visit. */
-    private static final int LENT_CAPACITY = 256;
+    private static final int BORROWED_CAPACITY = 256;
 
-    private final Ring ring;
+    private final RingContext ring;
     private final FrameStore frames;
-    private final OldRing oldRing;
+    private final OldRingState oldRing;
     /** The sort queue of the new ring. */
     private SortQueue recovery;
     /** The sort queue of the old ring. */
@@ -30,25 +30,25 @@ final class RecoveryFrames {
      * Whether another member has already retransmitted a message, indexed by old sequence number modulo the window
      * size.
      */
-    private final boolean[] sentAgain = new boolean[SortQueue.SIZE];
+    private final boolean[] retransmitted = new boolean[SortQueue.SIZE];
     /** Rebuilt frames that the transport may read until the next flush. */
-    private final FrameQueue lent = new FrameQueue(LENT_CAPACITY);
+    private final FrameQueue borrowed = new FrameQueue(BORROWED_CAPACITY);
     private int next;
-    private int left;
+    private int remaining;
     private boolean skipsResent;
 
-    RecoveryFrames(final Ring ring) {
+    RecoveryFrames(final RingContext ring) {
         this.ring = ring;
         this.frames = ring.frames;
         this.oldRing = ring.oldRing;
     }
 
-    void begin(final SortQueue ofNewRing, final SortQueue ofOldRing) {
-        recovery = ofNewRing;
-        old = ofOldRing;
+    void begin(final SortQueue newRingQueue, final SortQueue oldRingQueue) {
+        recovery = newRingQueue;
+        old = oldRingQueue;
         Arrays.fill(isHeader, false);
-        Arrays.fill(sentAgain, false);
-        left = 0;
+        Arrays.fill(retransmitted, false);
+        remaining = 0;
     }
 
     /**
@@ -62,23 +62,23 @@ final class RecoveryFrames {
         skipsResent = skipResent;
         next = low + 1;
         for (int seq = next; seq - 1 != high; seq++) {
-            left += old.contains(seq) ? 1 : 0;
+            remaining += old.contains(seq) ? 1 : 0;
         }
-        return left;
+        return remaining;
     }
 
     /** Returns the number of messages still to be retransmitted. */
-    int left() {
-        return left;
+    int remaining() {
+        return remaining;
     }
 
     /**
      * Skips messages that another member has already retransmitted. That copy reaches all members, or the recovery
      * fails.
      */
-    void passSentAgain() {
-        while (left > 0 && (!old.contains(next) || skipsResent && sentAgain[next & MASK])) {
-            left -= old.contains(next) ? 1 : 0;
+    void skipRetransmitted() {
+        while (remaining > 0 && (!old.contains(next) || skipsResent && retransmitted[next & MASK])) {
+            remaining -= old.contains(next) ? 1 : 0;
             next++;
         }
     }
@@ -89,8 +89,8 @@ final class RecoveryFrames {
      * @return the frame, or {@link FrameStore#NONE} if no message is left or no buffer is available
      */
     int wrapNext() {
-        passSentAgain();
-        final int frame = left == 0 ? FrameStore.NONE : whole(old.get(next));
+        skipRetransmitted();
+        final int frame = remaining == 0 ? FrameStore.NONE : copyWithHeaderSpace(old.get(next));
         if (frame != FrameStore.NONE) {
             Mcast.write(frames.segment(frame), frames.offset(frame), TotemHeader.ENCAPSULATED, ring.myId, Mcast.AGREED);
         }
@@ -101,7 +101,7 @@ final class RecoveryFrames {
     void sent(final int seq, final int frame) {
         keepHeader(seq, frames.segment(frame), frames.offset(frame), next);
         next++;
-        left--;
+        remaining--;
     }
 
     /**
@@ -109,13 +109,13 @@ final class RecoveryFrames {
      *
      * @return {@code false} for any other frame, which is not stored
      */
-    boolean takeKnown(final int seq, final MemorySegment s, final long o, final int length) {
+    boolean storeIfKnown(final int seq, final MemorySegment s, final long o, final int length) {
         if (!carriesOld(s, o, length) || !old.contains(innerSeq(s, o))) {
             return false;
         }
         final int inner = innerSeq(s, o);
         keepHeader(seq, s, o, inner);
-        sentAgain[inner & MASK] |= takeOwed(s, o + Mcast.LENGTH, inner);
+        retransmitted[inner & MASK] |= mergeOwedFlag(s, o + Mcast.LENGTH, inner);
         return true;
     }
 
@@ -124,16 +124,16 @@ final class RecoveryFrames {
      *
      * @return false if only the local copy is marked as owed
      */
-    private boolean takeOwed(final MemorySegment s, final long o, final int seq) {
+    private boolean mergeOwedFlag(final MemorySegment s, final long o, final int seq) {
         final int handle = old.get(seq);
         final MemorySegment mine = frames.segment(handle);
         final long at = frames.offset(handle);
-        final boolean big = TotemHeader.isBig(mine, at);
-        if (Mcast.isOwed(s, o, TotemHeader.isBig(s, o))) {
-            Mcast.setOwed(mine, at, big);
+        final boolean bigEndian = TotemHeader.isBigEndian(mine, at);
+        if (Mcast.isOwed(s, o, TotemHeader.isBigEndian(s, o))) {
+            Mcast.setOwed(mine, at, bigEndian);
             return true;
         }
-        return !Mcast.isOwed(mine, at, big);
+        return !Mcast.isOwed(mine, at, bigEndian);
     }
 
     /**
@@ -145,7 +145,7 @@ final class RecoveryFrames {
         if (kept == FrameStore.NONE || !isHeader[seq & MASK]) {
             return kept;
         }
-        final int frame = whole(old.get(carried[seq & MASK]));
+        final int frame = copyWithHeaderSpace(old.get(carried[seq & MASK]));
         if (frame != FrameStore.NONE) {
             MemorySegment.copy(frames.segment(kept), frames.offset(kept), frames.segment(frame),
                 frames.offset(frame), Mcast.LENGTH);
@@ -155,7 +155,7 @@ final class RecoveryFrames {
 
     /** Frees the rebuilt frames after the transport has been flushed. */
     void flushed() {
-        lent.clear(frames);
+        borrowed.clear(frames);
     }
 
     /** Moves the recovered old-ring messages, up to the given aru, into the old ring's queue. */
@@ -177,7 +177,7 @@ final class RecoveryFrames {
         }
         final int inner = innerSeq(s, o);
         if (old.contains(inner)) {
-            takeOwed(s, o + Mcast.LENGTH, inner);
+            mergeOwedFlag(s, o + Mcast.LENGTH, inner);
             return;
         }
         recovery.take(seq);
@@ -185,15 +185,15 @@ final class RecoveryFrames {
         MemorySegment.copy(s, o + Mcast.LENGTH, s, o, length - Mcast.LENGTH);
         frames.setLength(handle, length - Mcast.LENGTH);
         old.put(inner, frames.compact(handle));
-        oldRing.raise(inner);
+        oldRing.raiseHighSeq(inner);
     }
 
     /** Copies a message into a new frame with space for an outer header. The frame is valid until {@link #flushed}. */
-    private int whole(final int message) {
+    private int copyWithHeaderSpace(final int message) {
         final int length = Mcast.LENGTH + frames.length(message);
-        final int frame = lent.isFull() ? FrameStore.NONE : frames.allocateUrgent(length);
+        final int frame = borrowed.isFull() ? FrameStore.NONE : frames.allocateUrgent(length);
         if (frame != FrameStore.NONE) {
-            lent.add(frame);
+            borrowed.add(frame);
             MemorySegment.copy(frames.segment(message), frames.offset(message), frames.segment(frame),
                 frames.offset(frame) + Mcast.LENGTH, length - Mcast.LENGTH);
         }
@@ -220,12 +220,12 @@ final class RecoveryFrames {
             || TotemHeader.type(s, o) != TotemHeader.MCAST) {
             return false;
         }
-        final boolean big = TotemHeader.isBig(s, o);
-        return oldRing.is(Mcast.ringRep(s, o, big), Mcast.ringSeq(s, o, big)) && old.inRange(Mcast.seq(s, o, big));
+        final boolean bigEndian = TotemHeader.isBigEndian(s, o);
+        return oldRing.is(Mcast.ringRep(s, o, bigEndian), Mcast.ringSeq(s, o, bigEndian)) && old.inRange(Mcast.seq(s, o, bigEndian));
     }
 
     private static int innerSeq(final MemorySegment s, final long frame) {
         final long o = frame + Mcast.LENGTH;
-        return Mcast.seq(s, o, TotemHeader.isBig(s, o));
+        return Mcast.seq(s, o, TotemHeader.isBigEndian(s, o));
     }
 }

@@ -36,7 +36,7 @@ public final class RingCounters {
     /** Clock value of the last token received, in nanoseconds; 0 before the first. */
     public long lastTokenRxNs;
     /** Histogram of token rotation times, including intervals that span a membership change. */
-    public final DurationCounts tokenRotations = new DurationCounts();
+    public final LatencyHistogram tokenRotations = new LatencyHistogram();
 
     private final LongSupplier clock;
     private final long[] rxNs = new long[TOKENS];

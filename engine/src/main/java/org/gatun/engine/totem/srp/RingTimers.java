@@ -37,7 +37,7 @@ final class RingTimers {
     }
 
     /** Disarms and returns the timer that expired first, or returns -1 if none has expired. */
-    int takeDue(final long nowNs) {
+    int pollExpired(final long nowNs) {
         final int timer = earliest();
         if (timer < 0 || deadlines[timer] - nowNs > 0) {
             return -1;

@@ -58,9 +58,9 @@ public interface RingTrace {
      * while.
      *
      * @param pairs the links, such as {@code 1-3 2-4}, or an empty string if none remain
-     * @param companions the nodes of this node's clique
+     * @param clique the nodes of this node's clique
      */
-    default void linksMissing(final String pairs, final String companions) {
+    default void linksMissing(final String pairs, final String clique) {
     }
 
     /** Reports that two running hosts send probes with the same node id. */

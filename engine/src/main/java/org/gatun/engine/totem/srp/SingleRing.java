@@ -29,13 +29,13 @@ import org.gatun.ipc.message.RingId;
  * </pre>
  */
 public final class SingleRing implements TokenHolder {
-    private static final int LOOPED_AT_ONCE = 32;
+    private static final int LOOPBACK_BATCH = 32;
 
-    private final Ring ring;
-    private final Reception reception;
-    private final Sending sending;
+    private final RingContext ring;
+    private final ReceiveWindow receiveWindow;
+    private final McastSender sender;
     private final Membership membership;
-    private final TokenPass tokenPass;
+    private final TokenHandler tokenHandler;
     private final ExitNotice.Hasher noticeHasher = new ExitNotice.Hasher();
     private HistoryExchange history;
     private boolean begun;
@@ -45,18 +45,18 @@ public final class SingleRing implements TokenHolder {
     /** Creates a ring, which stays inactive until {@link #start} and the first interface report. */
     public SingleRing(final TotemParameters parameters, final TotemTransport transport, final RingIdStore store,
         final RingListener listener, final RingCounters counters, final RingTrace trace, final RingOptions options) {
-        this.ring = new Ring(parameters, transport, store, listener, counters, trace, options);
+        this.ring = new RingContext(parameters, transport, store, listener, counters, trace, options);
         final RecoveryFrames recoveryFrames = new RecoveryFrames(ring);
-        this.reception = new Reception(ring, recoveryFrames);
-        this.sending = new Sending(ring, reception, recoveryFrames);
-        final Recovery recovery = new Recovery(ring, reception, sending);
-        this.membership = new Membership(ring, reception, recovery);
-        this.tokenPass = new TokenPass(ring, reception, sending, membership, recovery);
+        this.receiveWindow = new ReceiveWindow(ring, recoveryFrames);
+        this.sender = new McastSender(ring, receiveWindow, recoveryFrames);
+        final Recovery recovery = new Recovery(ring, receiveWindow, sender);
+        this.membership = new Membership(ring, receiveWindow, recovery);
+        this.tokenHandler = new TokenHandler(ring, receiveWindow, sender, membership, recovery);
     }
 
     /** Starts the background timers. The protocol itself starts with the first interface report. */
     public void start(final long nowNs) {
-        ring.standstill.start(nowNs);
+        ring.pauseDetector.start(nowNs);
         ring.onPeerHeard(nowNs);
         membership.start(nowNs);
     }
@@ -86,44 +86,44 @@ public final class SingleRing implements TokenHolder {
             ring.trace.badFrame(length);
             return;
         }
-        final boolean big = TotemHeader.isBig(s, o);
-        if (TotemHeader.nodeId(s, o, big) != ring.myId) {
+        final boolean bigEndian = TotemHeader.isBigEndian(s, o);
+        if (TotemHeader.nodeId(s, o, bigEndian) != ring.myId) {
             ring.onPeerHeard(nowNs);
         }
         switch (TotemHeader.type(s, o)) {
             case TotemHeader.ORF_TOKEN -> {
                 ring.counters.orfTokenRx++;
-                tokenPass.onToken(s, o, length, big, nowNs);
+                tokenHandler.onToken(s, o, length, bigEndian, nowNs);
             }
             case TotemHeader.MCAST -> {
                 ring.counters.mcastRx++;
-                onMcast(s, o, length, big, nowNs);
+                onMcast(s, o, length, bigEndian, nowNs);
             }
             case TotemHeader.MERGE_DETECT -> {
                 ring.counters.membMergeDetectRx++;
-                tokenPass.onMergeDetect(s, o, length, big, nowNs);
+                tokenHandler.onMergeDetect(s, o, length, bigEndian, nowNs);
             }
             case TotemHeader.JOIN -> {
                 ring.counters.membJoinRx++;
-                membership.onJoin(s, o, length, big, nowNs);
+                membership.onJoin(s, o, length, bigEndian, nowNs);
             }
             case TotemHeader.COMMIT_TOKEN -> {
                 ring.counters.membCommitTokenRx++;
-                membership.onCommitToken(s, o, length, big, nowNs, tokenPass);
+                membership.onCommitToken(s, o, length, bigEndian, nowNs, tokenHandler);
             }
             case TotemHeader.HOLD_CANCEL -> {
-                switch (Envelope.frameType(s, o, length, big)) {
+                switch (Envelope.frameType(s, o, length, bigEndian)) {
                     case Envelope.NONE -> {
                         ring.counters.tokenHoldCancelRx++;
-                        tokenPass.onHoldCancel(s, o, length, big, nowNs);
+                        tokenHandler.onHoldCancel(s, o, length, bigEndian, nowNs);
                     }
                     case Envelope.HISTORY_REQUEST, Envelope.HISTORY_REPLY -> {
                         if (history != null) {
-                            history.onFrame(s, o, length, big, nowNs);
+                            history.onFrame(s, o, length, bigEndian, nowNs);
                         }
                     }
-                    case Envelope.PROBE -> membership.onProbe(s, o, length, big, nowNs);
-                    case Envelope.TOKEN_RELAY -> tokenPass.onRelay(s, o, length, big, nowNs);
+                    case Envelope.PROBE -> membership.onProbe(s, o, length, bigEndian, nowNs);
+                    case Envelope.TOKEN_RELAY -> tokenHandler.onRelay(s, o, length, bigEndian, nowNs);
                     default -> {
                         // Either a beacon, which needs no further processing, or an extension of a later version.
                     }
@@ -146,10 +146,10 @@ public final class SingleRing implements TokenHolder {
         if (!TotemHeader.isValid(s, o, length)) {
             return 0;
         }
-        final boolean big = TotemHeader.isBig(s, o);
+        final boolean bigEndian = TotemHeader.isBigEndian(s, o);
         // The header of a leave has no node ID.
         return TotemHeader.type(s, o) == TotemHeader.JOIN && length >= Join.LENGTH
-            ? Wire.getInt(s, o + TotemHeader.LENGTH, big) : TotemHeader.nodeId(s, o, big);
+            ? Wire.getInt(s, o + TotemHeader.LENGTH, bigEndian) : TotemHeader.nodeId(s, o, bigEndian);
     }
 
     @Override
@@ -164,23 +164,23 @@ public final class SingleRing implements TokenHolder {
 
     @Override
     public boolean isHealthyMember(final int nodeId) {
-        return ring.state() == RingState.OPERATIONAL && ring.members().contains(nodeId) && tokenPass.isAruAdvancing();
+        return ring.state() == RingState.OPERATIONAL && ring.members().contains(nodeId) && tokenHandler.isAruAdvancing();
     }
 
-    private void onMcast(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
+    private void onMcast(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
         if (length < Mcast.LENGTH || length > FrameStore.FRAME_MAX) {
             ring.counters.rxMsgDropped++;
             return;
         }
-        final int from = Mcast.systemFrom(s, o, big);
-        final boolean isOurs = ring.isMyRing(Mcast.ringRep(s, o, big), Mcast.ringSeq(s, o, big));
+        final int from = Mcast.systemFrom(s, o, bigEndian);
+        final boolean isOurs = ring.isMyRing(Mcast.ringRep(s, o, bigEndian), Mcast.ringSeq(s, o, bigEndian));
         // Drop frames from non-members that carry our ring id. Services would treat the sender as a member that no
         // membership change ever removes.
         if (isOurs ? !ring.members().contains(from) && !ring.newMembers().contains(from) : from == 0) {
             ring.counters.rxMsgDropped++;
         } else if (isOurs) {
-            tokenPass.onMessage(Mcast.seq(s, o, big));
-            reception.onMcast(s, o, length, big);
+            tokenHandler.onMessage(Mcast.seq(s, o, bigEndian));
+            receiveWindow.onMcast(s, o, length, bigEndian);
         } else {
             membership.onForeignMcast(from, nowNs);
         }
@@ -193,14 +193,14 @@ public final class SingleRing implements TokenHolder {
      */
     public int doWork(final long nowNs) {
         int work = 0;
-        while (work < LOOPED_AT_ONCE && !ring.loopBack.isEmpty()) {
+        while (work < LOOPBACK_BATCH && !ring.loopBack.isEmpty()) {
             final int handle = ring.loopBack.remove();
             onFrame(ring.frames.segment(handle), ring.frames.offset(handle), ring.frames.length(handle), nowNs);
             ring.frames.free(handle);
             work++;
         }
-        if (tokenPass.isResuming()) {
-            tokenPass.continueVisit(nowNs);
+        if (tokenHandler.isResuming()) {
+            tokenHandler.continueVisit(nowNs);
             work++;
         }
         if (gatherForced) {
@@ -208,7 +208,7 @@ public final class SingleRing implements TokenHolder {
             membership.onTokenTimeout(nowNs);
         }
         int timer;
-        while (work < 2 * LOOPED_AT_ONCE && (timer = ring.timers.takeDue(nowNs)) >= 0) {
+        while (work < 2 * LOOPBACK_BATCH && (timer = ring.timers.pollExpired(nowNs)) >= 0) {
             onTimer(timer, nowNs);
             work++;
         }
@@ -219,22 +219,22 @@ public final class SingleRing implements TokenHolder {
         switch (timer) {
             case RingTimers.TOKEN, RingTimers.HEARTBEAT -> membership.onTokenTimeout(nowNs);
             case RingTimers.TOKEN_WARNING -> ring.tokenTimers.onWarning(nowNs);
-            case RingTimers.TOKEN_RETRANSMIT -> tokenPass.onRetransmitTimer(nowNs);
-            case RingTimers.HOLD_RETRANSMIT -> tokenPass.onHoldTimer(nowNs);
-            case RingTimers.MERGE_DETECT -> tokenPass.onMergeTimer(nowNs);
-            case RingTimers.TOKEN_RELAY -> tokenPass.onRelayTimer(nowNs);
+            case RingTimers.TOKEN_RETRANSMIT -> tokenHandler.onRetransmitTimer(nowNs);
+            case RingTimers.HOLD_RETRANSMIT -> tokenHandler.onHoldTimer(nowNs);
+            case RingTimers.MERGE_DETECT -> tokenHandler.onMergeTimer(nowNs);
+            case RingTimers.TOKEN_RELAY -> tokenHandler.onRelayTimer(nowNs);
             case RingTimers.JOIN -> membership.onJoinTimer(nowNs);
             case RingTimers.CONSENSUS -> membership.onConsensusTimer(nowNs);
             case RingTimers.SEND_JOIN -> membership.sendJoinNow(nowNs);
             case RingTimers.PROBE -> membership.onProbeTimer(nowNs);
-            case RingTimers.PAUSE -> ring.standstill.onTick(nowNs);
+            case RingTimers.PAUSE -> ring.pauseDetector.onTick(nowNs);
             default -> throw new IllegalStateException("unknown timer: timer=" + timer);
         }
     }
 
     /** Returns the earliest timer deadline, or {@code nowNs} if work is already pending. */
     public long nextDeadlineNs(final long nowNs) {
-        return ring.loopBack.isEmpty() && !gatherForced && !tokenPass.isResuming()
+        return ring.loopBack.isEmpty() && !gatherForced && !tokenHandler.isResuming()
             ? ring.timers.next(nowNs + 3_600_000_000_000L) : nowNs;
     }
 
@@ -244,12 +244,12 @@ public final class SingleRing implements TokenHolder {
      * @return the offset of its payload in {@link #sendSegment}, or -1 if the queue is full
      */
     public long claim() {
-        return sending.claim() ? sending.claimedPayload() : -1;
+        return sender.claim() ? sender.claimedPayload() : -1;
     }
 
     /** Returns the segment that contains the frame from the last {@link #claim}. */
     public MemorySegment sendSegment() {
-        return sending.claimedSegment();
+        return sender.claimedSegment();
     }
 
     /**
@@ -258,12 +258,12 @@ public final class SingleRing implements TokenHolder {
      * @throws IllegalStateException if no frame has been claimed
      */
     public void commitFrame(final int payloadLength, final boolean safe) {
-        sending.commit(payloadLength, safe);
+        sender.commit(payloadLength, safe);
     }
 
     /** Sets the source of packets that precede the ordinary send queue. Call it before the ring starts. */
     public void setMessageRestart(final MessageRestart restart) {
-        sending.setMessageRestart(restart);
+        sender.setMessageRestart(restart);
     }
 
     /** Makes this node take part in the exchange of membership histories, which it ignores otherwise. */
@@ -274,43 +274,43 @@ public final class SingleRing implements TokenHolder {
 
     /** Returns how many more frames can be queued now. */
     public int available() {
-        return sending.available();
+        return sender.available();
     }
 
     /** Returns the capacity of the send queue in frames. */
     public int queueCapacity() {
-        return sending.queueCapacity();
+        return sender.queueCapacity();
     }
 
     /** Cancels any token hold. Must be called before a message is queued. */
     public void cancelHold() {
-        tokenPass.cancelHold();
+        tokenHandler.cancelHold();
     }
 
     @Override
-    public void keepToken(final boolean keeps) {
-        tokenPass.allowLinger(keeps);
+    public void allowLinger(final boolean allowed) {
+        tokenHandler.allowLinger(allowed);
     }
 
     @Override
     public boolean hasToken() {
-        return tokenPass.isLingering();
+        return tokenHandler.isLingering();
     }
 
     @Override
-    public void passToken(final boolean keepsAgain, final long nowNs) {
-        tokenPass.endLinger(keepsAgain, nowNs);
+    public void passToken(final boolean lingerAgain, final long nowNs) {
+        tokenHandler.endLinger(lingerAgain, nowNs);
     }
 
     /** Reports that service synchronisation has completed, so that ordinary messages flow again. */
     public void synchronisationComplete() {
-        sending.synchronised();
+        sender.synchronised();
         ring.listener.onWaitingTransAck(false);
     }
 
     /** Requests one {@link RingListener#onTokenSent} call at the next token visit. */
     public void requestTokenCallback() {
-        tokenPass.requestCallback();
+        tokenHandler.requestCallback();
     }
 
     /** Makes the next {@link #doWork} treat the token as lost. */
@@ -350,7 +350,7 @@ public final class SingleRing implements TokenHolder {
 
     @Override
     public boolean expectsToken(final long nowNs, final long withinNs) {
-        return ring.state() == RingState.OPERATIONAL && !tokenPass.isHoldExpected()
+        return ring.state() == RingState.OPERATIONAL && !tokenHandler.isHoldExpected()
             && nowNs - ring.counters.lastTokenRxNs < withinNs;
     }
 

@@ -22,10 +22,10 @@ final class TokenRelay {
     static final int CONTENT = TARGET + 16;
     private static final int LENGTH_MAX = CONTENT + OrfToken.LENGTH_MAX;
 
-    private final Ring ring;
+    private final RingContext ring;
     private final MemorySegment frame;
 
-    TokenRelay(final Ring ring) {
+    TokenRelay(final RingContext ring) {
         this.ring = ring;
         this.frame = ring.options.arena().allocate(LENGTH_MAX, 8);
     }
@@ -41,10 +41,10 @@ final class TokenRelay {
     }
 
     /** Returns whether a received relay frame is well formed and addressed to a member of this ring. */
-    boolean isValid(final MemorySegment s, final long o, final int length, final boolean big) {
+    boolean isValid(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
         return length <= LENGTH_MAX && TotemHeader.isValid(s, o + CONTENT, length - CONTENT)
-            && ring.isMyRing(Wire.getInt(s, o + RING_REP, big), Wire.getLong(s, o + RING_SEQ, big))
-            && ring.newMembers().contains(Wire.getInt(s, o + TARGET, big));
+            && ring.isMyRing(Wire.getInt(s, o + RING_REP, bigEndian), Wire.getLong(s, o + RING_SEQ, bigEndian))
+            && ring.newMembers().contains(Wire.getInt(s, o + TARGET, bigEndian));
     }
 
     /**
@@ -52,8 +52,8 @@ final class TokenRelay {
      *
      * @return false if this node is the target
      */
-    boolean forward(final MemorySegment s, final long o, final int length, final boolean big) {
-        if (Wire.getInt(s, o + TARGET, big) == ring.myId) {
+    boolean forward(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
+        if (Wire.getInt(s, o + TARGET, bigEndian) == ring.myId) {
             return false;
         }
         MemorySegment.copy(s, o, frame, 0, length);

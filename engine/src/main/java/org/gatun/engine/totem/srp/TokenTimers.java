@@ -5,18 +5,18 @@ package org.gatun.engine.totem.srp;
  * ring thread.
  */
 final class TokenTimers {
-    private final Ring ring;
+    private final RingContext ring;
     private long armedNs;
-    private boolean doubted;
+    private boolean overdueReported;
 
-    TokenTimers(final Ring ring) {
+    TokenTimers(final RingContext ring) {
         this.ring = ring;
     }
 
     /** Arms the timers when the token is forwarded or this node starts waiting for it. */
     void arm(final long nowNs) {
         armedNs = nowNs;
-        doubted = false;
+        overdueReported = false;
         ring.timers.arm(RingTimers.TOKEN, ring.parameters().token(), nowNs);
         if (ring.parameters().tokenWarning() > 0) {
             armWarning(nowNs);
@@ -35,11 +35,11 @@ final class TokenTimers {
     }
 
     /** Returns true, once per token, when the token has been missing for half the token timeout. */
-    boolean becomesDoubtful(final long nowNs) {
-        if (doubted || nowNs - armedNs < ring.halfTokenNs()) {
+    boolean becomesOverdue(final long nowNs) {
+        if (overdueReported || nowNs - armedNs < ring.halfTokenNs()) {
             return false;
         }
-        doubted = true;
+        overdueReported = true;
         return true;
     }
 }

@@ -55,7 +55,7 @@ final class TotemHeader {
     }
 
     /** Returns whether a valid header was sent by a big-endian node. */
-    static boolean isBig(final MemorySegment s, final long offset) {
+    static boolean isBigEndian(final MemorySegment s, final long offset) {
         return Wire.getShort(s, offset) == SWAPPED_MAGIC;
     }
 
@@ -67,7 +67,7 @@ final class TotemHeader {
         return Wire.getByte(s, offset + 4);
     }
 
-    static int nodeId(final MemorySegment s, final long offset, final boolean big) {
-        return Wire.getInt(s, offset + 5, big);
+    static int nodeId(final MemorySegment s, final long offset, final boolean bigEndian) {
+        return Wire.getInt(s, offset + 5, bigEndian);
     }
 }

@@ -33,7 +33,7 @@ final class VisitBudget {
     private int bytes;
     private int left;
     private boolean first;
-    private boolean isUsedUp;
+    private boolean exhausted;
     private long visitedNs;
     private long emptyNs;
     private long emptyBeforeNs;
@@ -51,31 +51,31 @@ final class VisitBudget {
      * Computes the budget for a new token visit.
      *
      * @param maxMessages {@code totem.max_messages}
-     * @param room the bytes that other nodes can safely buffer
+     * @param receiveBufferBytes the bytes that other nodes can safely buffer
      * @param rotation the rotation count, which is the same on all nodes
-     * @param othersWait whether other nodes had a backlog at their last visits
-     * @param waited whether the token may have been held since the last visit, which makes the elapsed time meaningless
+     * @param othersHaveBacklog whether other nodes had a backlog at their last visits
+     * @param mayHaveBeenHeld whether the token may have been held since the last visit, which makes the elapsed time meaningless
      */
-    void begin(final int maxMessages, final int room, final int rotation, final boolean othersWait,
-        final boolean waited, final long nowNs) {
-        final int least = maxMessages * PACKET;
+    void begin(final int maxMessages, final int receiveBufferBytes, final int rotation, final boolean othersHaveBacklog,
+        final boolean mayHaveBeenHeld, final long nowNs) {
+        final int minBytes = maxMessages * PACKET;
         final int phase = Integer.remainderUnsigned(rotation, ROTATIONS);
         final long elapsedNs = nowNs - visitedNs;
         visitedNs = nowNs;
-        if (waited || bytes < least) {
-            bytes = least;
+        if (mayHaveBeenHeld || bytes < minBytes) {
+            bytes = minBytes;
         } else if (phase == EMPTY - 1) {
             // Use the shorter of the last two samples, because one may include a pause.
             emptyNs = emptyBeforeNs == 0 ? elapsedNs : Math.min(elapsedNs, emptyBeforeNs);
             emptyBeforeNs = elapsedNs;
-        } else if (phase > EMPTY && elapsedNs > (othersWait ? STRETCH : STRETCH_ALONE) * emptyNs) {
-            bytes = Math.max(least, bytes / 2);
-        } else if (phase > EMPTY && isUsedUp) {
-            bytes = (int)Math.max(least, Math.min(2L * bytes, Math.min(room, (long)maxMessages * frameLength)));
+        } else if (phase > EMPTY && elapsedNs > (othersHaveBacklog ? STRETCH : STRETCH_ALONE) * emptyNs) {
+            bytes = Math.max(minBytes, bytes / 2);
+        } else if (phase > EMPTY && exhausted) {
+            bytes = (int)Math.max(minBytes, Math.min(2L * bytes, Math.min(receiveBufferBytes, (long)maxMessages * frameLength)));
         }
-        first = waited || phase >= EMPTY;
+        first = mayHaveBeenHeld || phase >= EMPTY;
         left = first ? bytes : PACKET;
-        isUsedUp = false;
+        exhausted = false;
     }
 
     /**
@@ -83,9 +83,9 @@ final class VisitBudget {
      *
      * @return false if the frame does not fit into this visit
      */
-    boolean take(final int length) {
+    boolean tryConsume(final int length) {
         if (length > left && !first) {
-            isUsedUp = true;
+            exhausted = true;
             return false;
         }
         first = false;

@@ -17,18 +17,18 @@ final class Wire {
     private Wire() {
     }
 
-    static int getInt(final MemorySegment segment, final long offset, final boolean big) {
+    static int getInt(final MemorySegment segment, final long offset, final boolean bigEndian) {
         final int value = segment.get(INT, offset);
-        return big ? Integer.reverseBytes(value) : value;
+        return bigEndian ? Integer.reverseBytes(value) : value;
     }
 
     static void putInt(final MemorySegment segment, final long offset, final int value) {
         segment.set(INT, offset, value);
     }
 
-    static long getLong(final MemorySegment segment, final long offset, final boolean big) {
+    static long getLong(final MemorySegment segment, final long offset, final boolean bigEndian) {
         final long value = segment.get(LONG, offset);
-        return big ? Long.reverseBytes(value) : value;
+        return bigEndian ? Long.reverseBytes(value) : value;
     }
 
     static void putLong(final MemorySegment segment, final long offset, final long value) {

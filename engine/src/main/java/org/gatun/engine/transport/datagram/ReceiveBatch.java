@@ -26,7 +26,7 @@ public final class ReceiveBatch {
     private static final int CONTROL = 64;
     private static final int CONTROL_DATA = MessageHeaders.CMSGHDR_SIZE;
 
-    private final MemorySegment area;
+    private final MemorySegment buffer;
     private final MemorySegment names;
     private final MemorySegment controls;
     private final MemorySegment vector;
@@ -34,16 +34,16 @@ public final class ReceiveBatch {
     private int next;
 
     public ReceiveBatch(final SegmentAllocator allocator) {
-        this.area = allocator.allocate((long) STRIDE * DATAGRAMS, 64);
+        this.buffer = allocator.allocate((long) STRIDE * DATAGRAMS, 64);
         this.names = allocator.allocate((long) NAME * DATAGRAMS, 8);
         this.controls = allocator.allocate((long) CONTROL * DATAGRAMS, 8);
         this.vector = allocator.allocate((long) MessageHeaders.MMSGHDR_SIZE * DATAGRAMS, 64);
         final MemorySegment iovecs = allocator.allocate((long) MessageHeaders.IOVEC_SIZE * DATAGRAMS, 64);
         for (int i = 0; i < DATAGRAMS; i++) {
             final long iovec = (long) i * MessageHeaders.IOVEC_SIZE;
-            MessageHeaders.setIovec(iovecs, iovec, area, offset(i), SLOT);
+            MessageHeaders.setIovec(iovecs, iovec, buffer, offset(i), SLOT);
             MessageHeaders.setIovecs(vector, header(i), iovecs.address() + iovec, 1);
-            resetRooms(i);
+            resetBufferSizes(i);
         }
     }
 
@@ -55,7 +55,7 @@ public final class ReceiveBatch {
     public int receive(final int fd) {
         // The kernel overwrote the name and control buffer sizes of the previous messages with the actual lengths.
         for (int i = 0; i < count; i++) {
-            resetRooms(i);
+            resetBufferSizes(i);
         }
         final int n = Sockets.recvmmsg(fd, vector, DATAGRAMS, Sockets.MSG_DONTWAIT);
         count = Math.max(n, 0);
@@ -69,7 +69,7 @@ public final class ReceiveBatch {
     }
 
     /** Returns the number of messages after the current one. */
-    public int left() {
+    public int remaining() {
         return count - next;
     }
 
@@ -83,8 +83,8 @@ public final class ReceiveBatch {
         return next > count;
     }
 
-    public MemorySegment area() {
-        return area;
+    public MemorySegment buffer() {
+        return buffer;
     }
 
     public long offset(final int index) {
@@ -121,7 +121,7 @@ public final class ReceiveBatch {
         return (long) NAME * index;
     }
 
-    private void resetRooms(final int index) {
+    private void resetBufferSizes(final int index) {
         MessageHeaders.setName(vector, header(index), names.address() + nameOffset(index), NAME);
         MessageHeaders.setControl(vector, header(index), controls.address() + (long) CONTROL * index, CONTROL);
     }

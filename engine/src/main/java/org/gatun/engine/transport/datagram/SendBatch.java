@@ -22,9 +22,9 @@ import org.gatun.natives.linux.Sockets;
 public final class SendBatch {
     /** Listener for datagrams that the kernel rejected. */
     @FunctionalInterface
-    public interface Refusals {
+    public interface FailureListener {
         /** @param address the native address of the destination's {@code sockaddr} */
-        void onRefused(long address, int errno);
+        void onSendFailure(long address, int errno);
     }
 
     /** Maximum number of frames and tokens per flush. */
@@ -41,13 +41,13 @@ public final class SendBatch {
     /**
      * Number of messages sent without segmentation before it is retried. This amortizes the cost of a rejected call.
      */
-    private static final int SINGLY = 4096;
+    private static final int SEGMENTATION_RETRY_MESSAGES = 4096;
 
     private final MemorySegment vector;
     private final MemorySegment iovecs;
     private final MemorySegment controls;
     private final SendCounters counters;
-    private final Refusals refusals;
+    private final FailureListener failureListener;
     private final SocketErrors errors;
     private final int[] lengths = new int[CAPACITY];
     private final long[] tokenAddresses = new long[CAPACITY];
@@ -57,7 +57,7 @@ public final class SendBatch {
     private final long[] messageAddresses = new long[MESSAGES];
     private final long[] destinations = new long[DESTINATIONS];
     private int segmentLengthMax = SEGMENT_LENGTH_MAX;
-    private int singlyLeft;
+    private int messagesUntilSegmentation;
     private int destinationCount;
     private int addressLength;
     private boolean toGroup;
@@ -67,17 +67,17 @@ public final class SendBatch {
     private int groupMessages;
     /** Index of the first unsent message. */
     private int next;
-    private boolean stalled;
-    private int repeats;
+    private boolean backPressured;
+    private int retries;
 
     /** Creates a batch whose native buffers come from the given allocator. */
-    public SendBatch(final SegmentAllocator allocator, final SendCounters counters, final Refusals refusals,
+    public SendBatch(final SegmentAllocator allocator, final SendCounters counters, final FailureListener failureListener,
         final SocketErrors errors) {
         this.vector = allocator.allocate((long) MESSAGES * MessageHeaders.MMSGHDR_SIZE, 64);
         this.iovecs = allocator.allocate((long) CAPACITY * MessageHeaders.IOVEC_SIZE, 64);
         this.controls = allocator.allocate((long) CAPACITY * CONTROL_SPACE, 8);
         this.counters = counters;
-        this.refusals = refusals;
+        this.failureListener = failureListener;
         this.errors = errors;
     }
 
@@ -93,7 +93,7 @@ public final class SendBatch {
         destinations[destinationCount++] = address;
     }
 
-    public int room() {
+    public int remainingCapacity() {
         return CAPACITY - count;
     }
 
@@ -102,13 +102,13 @@ public final class SendBatch {
         return Math.min(CAPACITY, MESSAGES / Math.max(1, receivers));
     }
 
-    /** Appends a frame for all destinations. Requires {@link #room} to be positive and no token in the batch. */
+    /** Appends a frame for all destinations. Requires {@link #remainingCapacity} to be positive and no token in the batch. */
     public void addFrame(final MemorySegment frame, final long offset, final int length) {
         append(frame, offset, length);
         frames = count;
     }
 
-    /** Appends a token for one destination. Requires {@link #room} to be positive. */
+    /** Appends a token for one destination. Requires {@link #remainingCapacity} to be positive. */
     public void addToken(final long address, final MemorySegment token, final long offset, final int length) {
         tokenAddresses[count] = address;
         append(token, offset, length);
@@ -133,7 +133,7 @@ public final class SendBatch {
      * retransmission.
      *
      * @return false if the socket buffer or the interface queue is full. The unsent messages and the memory they refer
-     *     to must then be kept until {@link #resume} or {@link #giveUp}, and nothing may be added in the meantime
+     *     to must then be kept until {@link #resume} or {@link #discardPending}, and nothing may be added in the meantime
      */
     public boolean flush(final int fd) {
         final int runs = planRuns();
@@ -156,16 +156,16 @@ public final class SendBatch {
      * @return true if everything has been sent
      */
     public boolean resume(final int fd) {
-        stalled = !send(fd, true);
-        if (!stalled) {
+        backPressured = !send(fd, true);
+        if (!backPressured) {
             clear();
         }
-        return !stalled;
+        return !backPressured;
     }
 
     /** Returns whether unsent messages are waiting for buffer space. */
-    public boolean isStalled() {
-        return stalled;
+    public boolean isBackPressured() {
+        return backPressured;
     }
 
     /** Makes a last attempt to send the remaining messages, and counts those that do not fit as failed. */
@@ -175,17 +175,17 @@ public final class SendBatch {
     }
 
     /** Discards the remaining messages and counts them as failed. */
-    public void giveUp() {
+    public void discardPending() {
         while (next < messages) {
-            refused(next++, Errno.EAGAIN);
+            recordFailure(next++, Errno.EAGAIN);
         }
         clear();
     }
 
-    /** Suspends segmentation offload for the next {@link #SINGLY} messages. */
-    public void sendSingly() {
+    /** Suspends segmentation offload for the next {@link #SEGMENTATION_RETRY_MESSAGES} messages. */
+    public void suspendSegmentation() {
         segmentLengthMax = 0;
-        singlyLeft = SINGLY;
+        messagesUntilSegmentation = SEGMENTATION_RETRY_MESSAGES;
     }
 
     /** Empties the batch. */
@@ -195,7 +195,7 @@ public final class SendBatch {
         next = 0;
         messages = 0;
         groupMessages = 0;
-        stalled = false;
+        backPressured = false;
     }
 
     private int planRuns() {
@@ -259,27 +259,27 @@ public final class SendBatch {
                     counters.continuousFailures = 0;
                 }
                 next += sent;
-                repeats = 0;
-            } else if (UdpSockets.isNoRoom(sent) && mayWait) {
-                repeats = 0;
+                retries = 0;
+            } else if (UdpSockets.isBackPressure(sent) && mayWait) {
+                retries = 0;
                 return false;
-            } else if (sent != -Errno.EINTR && repeats < (errors.read(fd) ? SocketErrors.ERRORS_MAX : 1)) {
+            } else if (sent != -Errno.EINTR && retries < (errors.read(fd) ? SocketErrors.ERRORS_MAX : 1)) {
                 // The error may belong to an earlier packet, so retry.
-                repeats++;
+                retries++;
             } else if (sent != -Errno.EINTR) {
-                repeats = 0;
+                retries = 0;
                 // The error belongs to the first message: handle it and continue with the next.
                 if (isSegmented(next) && (sent == -Errno.EINVAL || sent == -Errno.EIO || sent == -Errno.EMSGSIZE)) {
                     sendOneByOne(fd, next);
                 } else {
-                    refused(next, -sent);
+                    recordFailure(next, -sent);
                 }
                 next++;
             }
         }
-        if (singlyLeft > 0) {
-            singlyLeft = Math.max(0, singlyLeft - messages);
-            segmentLengthMax = singlyLeft == 0 ? SEGMENT_LENGTH_MAX : segmentLengthMax;
+        if (messagesUntilSegmentation > 0) {
+            messagesUntilSegmentation = Math.max(0, messagesUntilSegmentation - messages);
+            segmentLengthMax = messagesUntilSegmentation == 0 ? SEGMENT_LENGTH_MAX : segmentLengthMax;
         }
         next = 0;
         messages = 0;
@@ -287,13 +287,13 @@ public final class SendBatch {
         return true;
     }
 
-    private void refused(final int message, final int errno) {
+    private void recordFailure(final int message, final int errno) {
         counters.failures++;
         counters.lastError = errno;
         if (message < groupMessages) {
             counters.continuousFailures++;
         }
-        refusals.onRefused(messageAddresses[message], errno);
+        failureListener.onSendFailure(messageAddresses[message], errno);
     }
 
     private boolean isSegmented(final int message) {
@@ -316,9 +316,9 @@ public final class SendBatch {
             if (sent == 1) {
                 counters.sent++;
                 segmentLengthMax = Math.min(segmentLengthMax, lengths[start] - 1);
-                singlyLeft = SINGLY;
+                messagesUntilSegmentation = SEGMENTATION_RETRY_MESSAGES;
             } else {
-                refused(message, -sent);
+                recordFailure(message, -sent);
             }
         }
     }

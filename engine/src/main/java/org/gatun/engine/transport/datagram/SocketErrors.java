@@ -7,7 +7,7 @@ import org.gatun.natives.linux.MessageHeaders;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * Drains the error queue of a socket with {@link UdpSockets#tellDrops}. While the queue is not empty, epoll reports the
+ * Drains the error queue of a socket with {@link UdpSockets#enableErrorQueue}. While the queue is not empty, epoll reports the
  * socket as ready, and each entry makes one call fail. The entries are not inspected, because anyone can forge ICMP
  * errors. Allocates nothing after construction. Confined to the ring thread.
  */

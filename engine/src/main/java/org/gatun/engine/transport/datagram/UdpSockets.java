@@ -64,15 +64,15 @@ public final class UdpSockets {
             final boolean scoped = address.isLinkLocalAddress() || address.isMCLinkLocal();
             final int length = SocketAddresses.setInet(name, 0, address, port, scoped ? scopeId : 0);
             final int rc = Sockets.bind(fd, name, length);
-            return rc < 0 ? closed(fd, rc) : fd;
+            return rc < 0 ? closeOnError(fd, rc) : fd;
         }
     }
 
     /**
-     * Returns whether the address is not assigned to this host. A socket with {@link #wholePackets} can bind to such an
+     * Returns whether the address is not assigned to this host. A socket with {@link #setDontFragmentAndFreeBind} can bind to such an
      * address, but receives nothing.
      */
-    public static boolean isElsewhere(final InetAddress address) {
+    public static boolean isNonLocal(final InetAddress address) {
         final int fd = open(address instanceof Inet6Address);
         final int rc = fd < 0 ? fd : bind(fd, address, 0, scopeId(address));
         if (rc >= 0) {
@@ -85,7 +85,7 @@ public final class UdpSockets {
      * Requests send and receive buffers of the given size. A privileged process may exceed the system limit; otherwise
      * the kernel caps the size at that limit.
      */
-    public static void buffers(final int fd, final int bytes) {
+    public static void setBufferSizes(final int fd, final int bytes) {
         if (Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_RCVBUFFORCE, bytes) < 0) {
             Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_RCVBUF, bytes);
         }
@@ -95,7 +95,7 @@ public final class UdpSockets {
     }
 
     /** Raises the socket's priority in the host's queueing disciplines. Failure is ignored. */
-    public static void priority(final int fd) {
+    public static void setPriority(final int fd) {
         Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PRIORITY, PRIORITY_INTERACTIVE);
     }
 
@@ -103,7 +103,7 @@ public final class UdpSockets {
      * Marks outgoing IPv4 packets as low-delay, as libknet does, so that switches can prioritize them. C corosync marks
      * neither IPv6 packets nor those of the udp and udpu transports.
      */
-    public static void lowDelay(final int fd) {
+    public static void setLowDelay(final int fd) {
         Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_TOS, SocketOptions.IPTOS_LOWDELAY);
     }
 
@@ -111,12 +111,12 @@ public final class UdpSockets {
      * Enables {@code UDP_GRO}, so that one receive can return several datagrams from the same sender. Failure is
      * ignored.
      */
-    public static void coalesce(final int fd) {
+    public static void enableGro(final int fd) {
         Sockets.setsockopt(fd, SocketOptions.IPPROTO_UDP, SocketOptions.UDP_GRO, 1);
     }
 
     /** Disables IP fragmentation, and allows binding to an address that the host does not have yet. */
-    public static void wholePackets(final int fd, final boolean ipv6) {
+    public static void setDontFragmentAndFreeBind(final int fd, final boolean ipv6) {
         if (ipv6) {
             Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_V6ONLY, 1);
             Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_FREEBIND, 1);
@@ -133,7 +133,7 @@ public final class UdpSockets {
      * Makes sends fail when the interface queue is full; see {@link SocketOptions#IP_RECVERR}. The caller must then
      * drain the {@link SocketErrors}.
      */
-    public static void tellDrops(final int fd, final boolean ipv6) {
+    public static void enableErrorQueue(final int fd, final boolean ipv6) {
         if (ipv6) {
             Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_RECVERR, 1);
         } else {
@@ -174,16 +174,16 @@ public final class UdpSockets {
      *
      * @return 0, or -errno
      */
-    public static int multicastOut(final int fd, final InetAddress local, final int index, final int ttl) {
+    public static int configureMulticastSend(final int fd, final InetAddress local, final int index, final int ttl) {
         if (local instanceof Inet6Address) {
-            return first(
+            return firstError(
                 Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MULTICAST_IF, index),
                 Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MULTICAST_HOPS, ttl),
                 Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MULTICAST_LOOP, 0));
         }
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment address = arena.allocateFrom(ValueLayout.JAVA_BYTE, local.getAddress());
-            return first(
+            return firstError(
                 Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MULTICAST_IF, address),
                 Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MULTICAST_TTL, ttl),
                 Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MULTICAST_LOOP, 0));
@@ -196,31 +196,31 @@ public final class UdpSockets {
      * @return the number of messages discarded
      */
     public static int discard(final int fd) {
-        int thrown = 0;
+        int discarded = 0;
         int errors = 0;
         for (int i = 0; i < DISCARD_MAX && errors < SocketErrors.ERRORS_MAX; i++) {
             final long n = Sockets.recv(fd, DISCARDED, 0, DISCARDED.byteSize(), Sockets.MSG_DONTWAIT);
             if (n == -Errno.EAGAIN) {
                 break;
             }
-            thrown += n < 0 ? 0 : 1;
+            discarded += n < 0 ? 0 : 1;
             errors = n < 0 ? errors + 1 : 0;
         }
-        return thrown;
+        return discarded;
     }
 
     /** Returns whether a send result means that the socket buffer or the interface queue is full. */
-    public static boolean isNoRoom(final long sent) {
+    public static boolean isBackPressure(final long sent) {
         return sent == -Errno.EAGAIN || sent == -Errno.ENOBUFS;
     }
 
     /** Closes a socket whose setup failed, and returns the given error. */
-    public static int closed(final int fd, final int error) {
+    public static int closeOnError(final int fd, final int error) {
         Files.close(fd);
         return error;
     }
 
-    private static int first(final int a, final int b, final int c) {
+    private static int firstError(final int a, final int b, final int c) {
         return a < 0 ? a : b < 0 ? b : c;
     }
 }

@@ -3,8 +3,8 @@ package org.gatun.engine.transport.knet;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.function.Consumer;
-import org.gatun.engine.transport.knet.CryptoLibrary.BlockCipher;
-import org.gatun.engine.transport.knet.CryptoLibrary.Mac;
+import org.gatun.engine.transport.knet.CryptoProvider.BlockCipher;
+import org.gatun.engine.transport.knet.CryptoProvider.Mac;
 
 /**
  * The knet frame cipher: AES-CBC with HMAC (encrypt-then-MAC), or HMAC only.
@@ -24,7 +24,7 @@ import org.gatun.engine.transport.knet.CryptoLibrary.Mac;
  */
 final class CbcHmacCipher implements FrameCrypto {
     /** Maximum number of bytes that sealing adds to a frame: IV, padding and the longest MAC. */
-    static final int ADDED_MAX = 96;
+    static final int MAX_OVERHEAD = 96;
 
     private static final int BLOCK = 16;
 
@@ -33,8 +33,8 @@ final class CbcHmacCipher implements FrameCrypto {
     private final Mac hmac;
     private final byte[] hash;
     /** The secret block, followed by the frame being sealed. */
-    private final byte[] clear = new byte[KnetFrame.DATAGRAM_MAX + 2 * BLOCK];
-    private final byte[] opened = new byte[KnetFrame.DATAGRAM_MAX];
+    private final byte[] plaintext = new byte[KnetFrame.DATAGRAM_MAX + 2 * BLOCK];
+    private final byte[] decrypted = new byte[KnetFrame.DATAGRAM_MAX];
 
     /**
      * Creates a cipher.
@@ -45,12 +45,12 @@ final class CbcHmacCipher implements FrameCrypto {
      * @param random fills an array with cryptographically secure random bytes
      * @throws GeneralSecurityException if the provider does not support the cipher or the hash
      */
-    CbcHmacCipher(final CryptoLibrary library, final String cipherName, final String hashName, final byte[] key,
+    CbcHmacCipher(final CryptoProvider provider, final String cipherName, final String hashName, final byte[] key,
         final Consumer<byte[]> random) throws GeneralSecurityException {
         final byte[] secret = new byte[BLOCK];
         random.accept(secret);
-        System.arraycopy(secret, 0, clear, 0, BLOCK);
-        hmac = library.hash(hashName, key);
+        System.arraycopy(secret, 0, plaintext, 0, BLOCK);
+        hmac = provider.hash(hashName, key);
         hash = new byte[hmac.length()];
         final byte[] cipherKey = switch (cipherName) {
             case "aes128" -> Arrays.copyOf(key, 16);
@@ -58,8 +58,8 @@ final class CbcHmacCipher implements FrameCrypto {
             case "aes256" -> Arrays.copyOf(key, 32);
             default -> null;
         };
-        encryption = cipherKey == null ? null : library.cipher(true, cipherKey);
-        decryption = cipherKey == null ? null : library.cipher(false, cipherKey);
+        encryption = cipherKey == null ? null : provider.cipher(true, cipherKey);
+        decryption = cipherKey == null ? null : provider.cipher(false, cipherKey);
     }
 
     @Override
@@ -70,9 +70,9 @@ final class CbcHmacCipher implements FrameCrypto {
         } else {
             final int padding = BLOCK - length % BLOCK;
             body = BLOCK + length + padding;
-            System.arraycopy(frame, 0, clear, BLOCK, length);
-            Arrays.fill(clear, BLOCK + length, body, (byte)padding);
-            encryption.update(clear, body, sealed);
+            System.arraycopy(frame, 0, plaintext, BLOCK, length);
+            Arrays.fill(plaintext, BLOCK + length, body, (byte)padding);
+            encryption.update(plaintext, body, sealed);
         }
         hmac.compute(sealed, body, hash);
         System.arraycopy(hash, 0, sealed, body, hash.length);
@@ -89,12 +89,12 @@ final class CbcHmacCipher implements FrameCrypto {
             System.arraycopy(sealed, 0, frame, 0, body);
             return body;
         }
-        decryption.update(sealed, body, opened);
-        final int padding = opened[body - 1];
+        decryption.update(sealed, body, decrypted);
+        final int padding = decrypted[body - 1];
         if (padding < 1 || padding > BLOCK) {
             return -1;
         }
-        System.arraycopy(opened, BLOCK, frame, 0, body - BLOCK - padding);
+        System.arraycopy(decrypted, BLOCK, frame, 0, body - BLOCK - padding);
         return body - BLOCK - padding;
     }
 

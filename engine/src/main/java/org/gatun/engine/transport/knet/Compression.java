@@ -58,13 +58,13 @@ final class Compression {
 
     /** Statistics of one direction: compressed messages and their sizes before and after compression. */
     private static final class Counts {
-        private final Timing timing;
+        private final SampledTimer timing;
         private long packets;
         private long original;
         private long size;
 
         private Counts(final LongSupplier stopwatch) {
-            timing = new Timing(stopwatch);
+            timing = new SampledTimer(stopwatch);
         }
 
         private void add(final int originalBytes, final int sizeBytes) {
@@ -146,7 +146,7 @@ final class Compression {
             case LZ4, LZ4HC -> compress(new Lz4JavaCompressor(), length);
             case LZO -> compress(new LzoCompressor(), length);
             case ZSTD -> compress(new ZstdJavaCompressor(), length);
-            case LZMA -> write(length, to -> Xz.compressing(to, level));
+            case LZMA -> write(length, to -> Xz.newOutputStream(to, level));
             default -> write(length, to -> new BZip2HadoopStreams().createOutputStream(to));
         };
     }
@@ -168,13 +168,13 @@ final class Compression {
     }
 
     /** Factory for a compressing output stream. */
-    private interface Packer {
+    private interface StreamCompressor {
         OutputStream into(OutputStream to) throws IOException;
     }
 
-    private int write(final int length, final Packer packer) throws IOException {
+    private int write(final int length, final StreamCompressor streamCompressor) throws IOException {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream(length);
-        try (OutputStream stream = packer.into(bytes)) {
+        try (OutputStream stream = streamCompressor.into(bytes)) {
             stream.write(clear, 0, length);
         }
         if (bytes.size() >= length) {
@@ -187,17 +187,17 @@ final class Compression {
     /**
      * Decompresses a message from another node.
      *
-     * @param by the wire id of the algorithm
+     * @param methodId the wire id of the algorithm
      * @param to the destination, which may be the source segment
      * @return the decompressed length, or 0 if the message is invalid
      */
-    int decompress(final int by, final MemorySegment message, final int length, final MemorySegment to) {
+    int decompress(final int methodId, final MemorySegment message, final int length, final MemorySegment to) {
         allocateBuffers();
         final long beginNs = received.timing.begin();
         MemorySegment.copy(message, ValueLayout.JAVA_BYTE, 0, packed, 0, length);
         final int size;
         try {
-            size = decompress(by, length);
+            size = decompress(methodId, length);
         } catch (final IOException | DataFormatException | RuntimeException e) {
             // Malformed, or larger than the maximum message size.
             return 0;
@@ -210,14 +210,14 @@ final class Compression {
         return size;
     }
 
-    private int decompress(final int by, final int length) throws IOException, DataFormatException {
-        return switch (by) {
+    private int decompress(final int methodId, final int length) throws IOException, DataFormatException {
+        return switch (methodId) {
             case ZLIB -> inflate(length);
             case LZ4, LZ4HC -> decompress(new Lz4JavaDecompressor(), length);
             case LZO -> decompress(new LzoDecompressor(), length);
             case ZSTD -> decompress(new ZstdJavaDecompressor(), length);
-            case LZMA -> read(Xz.opening(packed, length));
-            case BZIP2 -> hasSecondBzip2(length) ? 0 : read(openingBzip2(length));
+            case LZMA -> read(Xz.newInputStream(packed, length));
+            case BZIP2 -> hasSecondBzip2(length) ? 0 : read(openBzip2(length));
             default -> 0;
         };
     }
@@ -241,7 +241,7 @@ final class Compression {
      * Opens a bzip2 stream with the smallest block size, which fits any message. The decoder would otherwise allocate
      * for the size in the header, up to 900,000 bytes.
      */
-    private InputStream openingBzip2(final int length) throws IOException {
+    private InputStream openBzip2(final int length) throws IOException {
         packed[BZIP2_BLOCKS] = '1';
         return new BZip2HadoopStreams().createInputStream(new ByteArrayInputStream(packed, 0, length));
     }
@@ -269,18 +269,18 @@ final class Compression {
     }
 
     /** Returns a statistic by its libknet name, such as {@code tx_compressed_packets}, or 0 if it is not supported. */
-    long figure(final String name) {
+    long statistic(final String name) {
         final Counts counts = name.startsWith("tx_") ? sent : received;
         return switch (name.substring(3)) {
             case "compressed_packets" -> counts.packets;
             case "compressed_original_bytes" -> counts.original;
             case "compressed_size_bytes" -> counts.size;
             case "uncompressed_packets" -> uncompressed;
-            default -> counts.timing.figure(name.substring(name.lastIndexOf('_') + 1));
+            default -> counts.timing.statistic(name.substring(name.lastIndexOf('_') + 1));
         };
     }
 
-    void clearFigures() {
+    void clearStatistics() {
         sent.clear();
         received.clear();
         uncompressed = 0;

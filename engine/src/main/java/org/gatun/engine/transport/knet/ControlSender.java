@@ -42,7 +42,7 @@ final class ControlSender {
      */
     long ping(final PeerLink link, final boolean timed, final long nowNs) {
         final long sentNs = link.health.ping(nowNs);
-        KnetFrame.begin(frame, KnetFrame.PING, nodeId);
+        KnetFrame.putHeader(frame, KnetFrame.PING, nodeId);
         frame[KnetFrame.LINK] = (byte)link.number();
         KnetFrame.putLong(frame, KnetFrame.TIME, sentNs);
         KnetFrame.putLong(frame, KnetFrame.INSTANCE, instance);
@@ -52,7 +52,7 @@ final class ControlSender {
         if (send(link, Kind.PING, KnetFrame.PING_LENGTH) != SendResult.BACK_PRESSURED) {
             link.backoff.reset();
         } else if (timed) {
-            link.health.pingAgain(nowNs + link.backoff.next(link.health.intervalNs()));
+            link.health.retryPingAt(nowNs + link.backoff.next(link.health.intervalNs()));
         }
         return sentNs;
     }
@@ -64,7 +64,7 @@ final class ControlSender {
     /** Sends an MTU probe that fills a datagram of {@code length} bytes as far as the cipher's block size allows. */
     SendResult probe(final PeerLink link, final int length) {
         final int clear = keys.inUse().payloadOf(length) + KnetFrame.PING_LENGTH;
-        KnetFrame.begin(frame, KnetFrame.PROBE, nodeId);
+        KnetFrame.putHeader(frame, KnetFrame.PROBE, nodeId);
         frame[KnetFrame.LINK] = (byte)link.number();
         KnetFrame.putShort(frame, KnetFrame.PROBE_SIZE, length);
         Arrays.fill(frame, KnetFrame.PROBE_LENGTH, clear, (byte)0);
@@ -72,13 +72,13 @@ final class ControlSender {
     }
 
     void probeReply(final PeerLink link, final byte[] probe) {
-        echo(link, probe, KnetFrame.PROBE_ANSWER, Kind.PMTU, KnetFrame.PROBE_LENGTH);
+        echo(link, probe, KnetFrame.PROBE_REPLY, Kind.PMTU, KnetFrame.PROBE_LENGTH);
     }
 
     private SendResult echo(final PeerLink link, final byte[] request, final int type, final Kind kind,
         final int length) {
         System.arraycopy(request, 0, frame, 0, length);
-        KnetFrame.begin(frame, type, nodeId);
+        KnetFrame.putHeader(frame, type, nodeId);
         return send(link, kind, length);
     }
 

@@ -1,7 +1,7 @@
 package org.gatun.engine.transport.knet;
 
 import org.gatun.engine.config.AddressText;
-import org.gatun.engine.config.RepeatLimit;
+import org.gatun.engine.config.RateLimiter;
 import org.gatun.engine.totem.IdConflict;
 import org.gatun.engine.totem.TotemInput;
 import org.slf4j.Logger;
@@ -30,7 +30,7 @@ final class DuplicateDetector {
         private static final int THRESHOLD = 3;
         private static final long EXPIRY_NS = 30 * NANOS_PER_S;
 
-        private final RepeatLimit logLimit = new RepeatLimit(60 * NANOS_PER_S);
+        private final RateLimiter logLimit = new RateLimiter(60 * NANOS_PER_S);
         private int count;
         private long lastNs;
 

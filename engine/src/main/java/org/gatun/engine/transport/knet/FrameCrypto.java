@@ -57,7 +57,7 @@ interface FrameCrypto {
      * for every frame.
      */
     default int payloadOf(final int datagram) {
-        final int room = datagram - overhead();
-        return (blockLength() == 0 ? room : room - room % blockLength() - 1) - KnetFrame.PING_LENGTH;
+        final int available = datagram - overhead();
+        return (blockLength() == 0 ? available : available - available % blockLength() - 1) - KnetFrame.PING_LENGTH;
     }
 }

@@ -5,7 +5,7 @@ import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
 import java.net.InetSocketAddress;
 import org.gatun.engine.config.AddressText;
-import org.gatun.engine.config.RepeatLimit;
+import org.gatun.engine.config.RateLimiter;
 import org.gatun.engine.transport.knet.LinkCounters.Kind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,11 +18,11 @@ import org.slf4j.LoggerFactory;
 final class FrameReceiver {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
     /** Number of undecryptable datagrams before an error is logged. A few are normal during key rotation. */
-    private static final int UNOPENED = 16;
-    private static final long TOLD_EVERY_NS = 10_000_000_000L;
+    private static final int DECRYPT_FAILURE_LOG_THRESHOLD = 16;
+    private static final long LOG_INTERVAL_NS = 10_000_000_000L;
 
     private final LinkTable table;
-    private final KeyRing sealing;
+    private final KeyRing keys;
     private final LinkMonitor monitor;
     private final Compression compression;
     private final KnetProtocol.ChannelListener listener;
@@ -31,15 +31,15 @@ final class FrameReceiver {
     private final UndecryptedFrames undecrypted = new UndecryptedFrames();
     private int keyGeneration;
     private boolean blocksUnlisted;
-    private long refused;
-    private int unopened;
-    private final RepeatLimit unopenedTold = new RepeatLimit(TOLD_EVERY_NS);
-    private final RepeatLimit rejectedTold = new RepeatLimit(TOLD_EVERY_NS);
+    private long dropped;
+    private int decryptFailures;
+    private final RateLimiter decryptFailureLogLimit = new RateLimiter(LOG_INTERVAL_NS);
+    private final RateLimiter rejectedLogLimit = new RateLimiter(LOG_INTERVAL_NS);
 
-    FrameReceiver(final SegmentAllocator memory, final LinkTable table, final KeyRing sealing,
+    FrameReceiver(final SegmentAllocator memory, final LinkTable table, final KeyRing keys,
         final LinkMonitor monitor, final Compression compression, final KnetProtocol.ChannelListener listener) {
         this.table = table;
-        this.sealing = sealing;
+        this.keys = keys;
         this.monitor = monitor;
         this.compression = compression;
         this.listener = listener;
@@ -52,18 +52,18 @@ final class FrameReceiver {
     }
 
     /** Returns the number of datagrams dropped because they were not valid frames from a configured node. */
-    long refused() {
-        return refused;
+    long dropped() {
+        return dropped;
     }
 
     /** Returns whether a key has been loaded since the last {@link #replay}. */
     boolean isReplayDue() {
-        return keyGeneration != sealing.generation();
+        return keyGeneration != keys.generation();
     }
 
     /** Tries the new key on the datagrams that arrived before it. */
     void replay(final long nowNs) {
-        keyGeneration = sealing.generation();
+        keyGeneration = keys.generation();
         undecrypted.replay(this, nowNs);
     }
 
@@ -71,26 +71,26 @@ final class FrameReceiver {
     void onDatagram(final MemorySegment bytes, final long offset, final int length, final Endpoint source,
         final long nowNs) {
         if (length > KnetFrame.DATAGRAM_MAX) {
-            refused++;
+            dropped++;
             return;
         }
-        final int opened = sealing.open(bytes, offset, length, frame);
-        final KnetPeer peer = opened > KnetFrame.LINK && frame[0] == KnetFrame.VERSION
+        final int decodedLength = keys.open(bytes, offset, length, frame);
+        final KnetPeer peer = decodedLength > KnetFrame.LINK && frame[0] == KnetFrame.VERSION
             ? table.peer(KnetFrame.node(frame)) : null;
         final PeerLink link = peer == null ? null : KnetFrame.type(frame) == KnetFrame.DATA
             ? linkFrom(peer, source)
             : linkOf(peer, frame[KnetFrame.LINK], source);
         if (link == null) {
-            refused++;
+            dropped++;
             // Without encryption every datagram passes decryption, so an encrypted one shows up as an unknown peer.
             if (peer == null) {
                 keepIfFromPeer(bytes, offset, length, source, nowNs);
             }
-            if (opened < 0) {
-                tellUnopened(source, nowNs);
-            } else if (peer != null && KnetFrame.type(frame) != KnetFrame.DATA && rejectedTold.permits(nowNs)) {
+            if (decodedLength < 0) {
+                logDecryptFailure(source, nowNs);
+            } else if (peer != null && KnetFrame.type(frame) != KnetFrame.DATA && rejectedLogLimit.permits(nowNs)) {
                 LOG.warn("rx: Packet rejected from {} ({} similar messages suppressed)", sender(source),
-                    rejectedTold.takeSuppressed());
+                    rejectedLogLimit.takeSuppressed());
             }
             return;
         }
@@ -100,8 +100,8 @@ final class FrameReceiver {
             case KnetFrame.DATA -> Kind.DATA;
             default -> Kind.PMTU;
         }, length);
-        if (!take(link, opened, nowNs)) {
-            refused++;
+        if (!dispatch(link, decodedLength, nowNs)) {
+            dropped++;
         }
     }
 
@@ -116,13 +116,13 @@ final class FrameReceiver {
         }
     }
 
-    private void tellUnopened(final Endpoint source, final long nowNs) {
-        unopened++;
-        if (unopened >= UNOPENED && unopenedTold.permits(nowNs)) {
+    private void logDecryptFailure(final Endpoint source, final long nowNs) {
+        decryptFailures++;
+        if (decryptFailures >= DECRYPT_FAILURE_LOG_THRESHOLD && decryptFailureLogLimit.permits(nowNs)) {
             // Same wording as libknet, which administrators search for.
             LOG.error("crypto: Digest does not match. Check crypto key and configuration.");
-            LOG.error("rx: Unable to decrypt packet from {} ({} packets since the last report)", sender(source), unopened);
-            unopened = 0;
+            LOG.error("rx: Unable to decrypt packet from {} ({} packets since the last report)", sender(source), decryptFailures);
+            decryptFailures = 0;
         }
     }
 
@@ -151,11 +151,11 @@ final class FrameReceiver {
      *
      * @return false if the frame is invalid
      */
-    private boolean take(final PeerLink link, final int length, final long nowNs) {
+    private boolean dispatch(final PeerLink link, final int length, final long nowNs) {
         monitor.onReceive(link, nowNs);
         switch (KnetFrame.type(frame)) {
             case KnetFrame.DATA -> {
-                return takeData(link, length);
+                return onData(link, length);
             }
             case KnetFrame.PING -> {
                 if (length == KnetFrame.PING_LENGTH) {
@@ -175,7 +175,7 @@ final class FrameReceiver {
                     return true;
                 }
             }
-            case KnetFrame.PROBE_ANSWER -> {
+            case KnetFrame.PROBE_REPLY -> {
                 if (length == KnetFrame.PROBE_LENGTH) {
                     monitor.onProbeReply(link, frame);
                     return true;
@@ -188,7 +188,7 @@ final class FrameReceiver {
         return false;
     }
 
-    private boolean takeData(final PeerLink link, final int length) {
+    private boolean onData(final PeerLink link, final int length) {
         final int channel = frame[KnetFrame.CHANNEL];
         final int sequence = length > KnetFrame.PAYLOAD ? KnetFrame.getShort(frame, KnetFrame.SEQUENCE) : 0;
         if (sequence == 0 || channel < 0 || channel >= KnetFrame.CHANNELS) {
@@ -203,15 +203,15 @@ final class FrameReceiver {
             return true;
         }
         if ((frame[KnetFrame.FRAGMENTS] & 0xff) > 1) {
-            final int whole = peer.reassembly.add(number, frame, length);
-            if (whole > 0) {
+            final int messageLength = peer.reassembly.add(number, frame, length);
+            if (messageLength > 0) {
                 peer.window.mark(number);
-                return handOver(channel, peer.reassembly.whole(), whole);
+                return deliver(channel, peer.reassembly.completed(), messageLength);
             }
         } else {
             peer.window.mark(number);
             MemorySegment.copy(frame, KnetFrame.PAYLOAD, message, ValueLayout.JAVA_BYTE, 0, length - KnetFrame.PAYLOAD);
-            return handOver(channel, message, length - KnetFrame.PAYLOAD);
+            return deliver(channel, message, length - KnetFrame.PAYLOAD);
         }
         return true;
     }
@@ -221,16 +221,16 @@ final class FrameReceiver {
      *
      * @return false if decompression fails
      */
-    private boolean handOver(final int channel, final MemorySegment bytes, final int length) {
+    private boolean deliver(final int channel, final MemorySegment bytes, final int length) {
         final int method = frame[KnetFrame.METHOD];
         if (method == 0) {
             listener.onMessage(channel, bytes, 0, length);
             return true;
         }
-        final int opened = compression.decompress(method, bytes, length, message);
-        if (opened > 0) {
-            listener.onMessage(channel, message, 0, opened);
+        final int decodedLength = compression.decompress(method, bytes, length, message);
+        if (decodedLength > 0) {
+            listener.onMessage(channel, message, 0, decodedLength);
         }
-        return opened > 0;
+        return decodedLength > 0;
     }
 }

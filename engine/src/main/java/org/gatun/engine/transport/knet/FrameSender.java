@@ -12,30 +12,30 @@ import java.lang.foreign.ValueLayout;
  */
 final class FrameSender {
     /** Size in bytes of the buffer for sealed frames, several times the maximum message size. */
-    private static final int AREA = 1 << 20;
+    private static final int BUFFER_SIZE = 1 << 20;
     /**
      * The sequence number is announced on all links every this many messages, because a node may have missed an entire
      * window.
      */
-    private static final int TOLD_NUMBERS = 8191;
-    private static final int NUMBER_MAX = 65_535;
+    private static final int SEQUENCE_ANNOUNCE_INTERVAL = 8191;
+    private static final int MAX_SEQUENCE = 65_535;
 
     private final int nodeId;
     private final LinkTable table;
-    private final KeyRing sealing;
+    private final KeyRing keys;
     private final LinkMonitor monitor;
     private final ControlSender control;
     private final Compression compression;
-    private final MemorySegment area;
+    private final MemorySegment sealedBuffer;
     private final byte[] frame;
-    private final MemorySegment[] waiting = new MemorySegment[DatagramBatch.CAPACITY];
+    private final MemorySegment[] queued = new MemorySegment[DatagramBatch.CAPACITY];
     private final long[] offsets = new long[DatagramBatch.CAPACITY];
     private final int[] lengths = new int[DatagramBatch.CAPACITY];
     private final byte[] channels = new byte[DatagramBatch.CAPACITY];
     private final KnetPeer[] receivers = new KnetPeer[DatagramBatch.CAPACITY];
     /** Loopback counters. libknet counts each broadcast as also sent to the local node. */
-    private final LinkCounters toItself = new LinkCounters();
-    private int waitingCount;
+    private final LinkCounters loopbackCounters = new LinkCounters();
+    private int queuedCount;
     /** Index of the first queued message that has not been sealed. */
     private int next;
     /** Messages below this index no longer refer to a caller's bytes. */
@@ -44,17 +44,17 @@ final class FrameSender {
     private int backlogUsed;
     private boolean backPressured;
     private int used;
-    private int number;
+    private int sequence;
 
     /** @param frame scratch space of {@link KnetFrame#DATAGRAM_MAX} bytes, which {@code control} may share */
-    FrameSender(final SegmentAllocator memory, final int nodeId, final LinkTable table, final KeyRing sealing,
+    FrameSender(final SegmentAllocator memory, final int nodeId, final LinkTable table, final KeyRing keys,
         final LinkMonitor monitor, final ControlSender control, final Compression compression, final byte[] frame) {
-        this.area = memory.allocate(AREA, 64);
+        this.sealedBuffer = memory.allocate(BUFFER_SIZE, 64);
         this.frame = frame;
         this.control = control;
         this.nodeId = nodeId;
         this.table = table;
-        this.sealing = sealing;
+        this.keys = keys;
         this.monitor = monitor;
         this.compression = compression;
     }
@@ -66,27 +66,27 @@ final class FrameSender {
      * @param length 1 to 65,536 bytes
      */
     void send(final KnetPeer to, final int channel, final MemorySegment bytes, final long offset, final int length) {
-        if (waitingCount == waiting.length) {
+        if (queuedCount == queued.length) {
             flush();
         }
-        if (waitingCount == waiting.length) {
+        if (queuedCount == queued.length) {
             discardPendingSends();
         }
-        waiting[waitingCount] = bytes;
-        offsets[waitingCount] = offset;
-        lengths[waitingCount] = length;
-        channels[waitingCount] = (byte)channel;
-        receivers[waitingCount++] = to;
+        queued[queuedCount] = bytes;
+        offsets[queuedCount] = offset;
+        lengths[queuedCount] = length;
+        channels[queuedCount] = (byte)channel;
+        receivers[queuedCount++] = to;
     }
 
-    LinkCounters toItself() {
-        return toItself;
+    LinkCounters loopbackCounters() {
+        return loopbackCounters;
     }
 
     /** Returns true if the next {@link #flush} reads from the segment. */
     boolean refersTo(final MemorySegment bytes) {
-        for (int i = copied; i < waitingCount; i++) {
-            if (waiting[i] == bytes) {
+        for (int i = copied; i < queuedCount; i++) {
+            if (queued[i] == bytes) {
                 return true;
             }
         }
@@ -96,25 +96,25 @@ final class FrameSender {
     private void seal(final KnetPeer to, final byte channel, final MemorySegment message, final long messageOffset,
         final int messageLength) {
         if (to == null) {
-            toItself.sent(LinkCounters.Kind.DATA, messageLength);
+            loopbackCounters.sent(LinkCounters.Kind.DATA, messageLength);
         }
         final int compressed = compression.compress(message, messageOffset, messageLength);
         final MemorySegment bytes = compressed > 0 ? compression.compressed() : message;
         final long offset = compressed > 0 ? 0 : messageOffset;
         final int length = compressed > 0 ? compressed : messageLength;
-        number = number == NUMBER_MAX ? 1 : number + 1;
-        control.onMessageSent(number);
-        if (number % TOLD_NUMBERS == 0) {
+        sequence = sequence == MAX_SEQUENCE ? 1 : sequence + 1;
+        control.onMessageSent(sequence);
+        if (sequence % SEQUENCE_ANNOUNCE_INTERVAL == 0) {
             monitor.announceSequence();
         }
-        final FrameCrypto crypto = sealing.inUse();
-        final int payload = crypto.payloadOf(table.datagram());
+        final FrameCrypto crypto = keys.inUse();
+        final int payload = crypto.payloadOf(table.maxDatagramLength());
         final int fragments = (length + payload - 1) / payload;
         if (!table.hasReachablePeer()) {
             return;
         }
-        KnetFrame.begin(frame, KnetFrame.DATA, nodeId);
-        KnetFrame.putShort(frame, KnetFrame.SEQUENCE, number);
+        KnetFrame.putHeader(frame, KnetFrame.DATA, nodeId);
+        KnetFrame.putShort(frame, KnetFrame.SEQUENCE, sequence);
         frame[KnetFrame.BROADCAST] = (byte)(to == null ? 1 : 0);
         frame[KnetFrame.FRAGMENTS] = (byte)fragments;
         frame[KnetFrame.METHOD] = (byte)(compressed > 0 ? compression.method() : 0);
@@ -124,7 +124,7 @@ final class FrameSender {
             frame[KnetFrame.FRAGMENT] = (byte)(fragments == 1 ? 0 : i + 1);
             MemorySegment.copy(bytes, ValueLayout.JAVA_BYTE, offset + (long)i * payload,
                 frame, KnetFrame.PAYLOAD, part);
-            queue(to, sealing.seal(frame, KnetFrame.PAYLOAD + part, area, used));
+            queue(to, keys.seal(frame, KnetFrame.PAYLOAD + part, sealedBuffer, used));
         }
     }
 
@@ -133,11 +133,11 @@ final class FrameSender {
      *
      * @return true if there is now space for the message
      */
-    private boolean makeRoom(final KnetPeer to, final int length) {
-        final FrameCrypto crypto = sealing.inUse();
-        final int payload = crypto.payloadOf(table.datagram());
+    private boolean ensureCapacity(final KnetPeer to, final int length) {
+        final FrameCrypto crypto = keys.inUse();
+        final int payload = crypto.payloadOf(table.maxDatagramLength());
         final int fragments = (length + payload - 1) / payload;
-        boolean fits = AREA - used >= fragments * crypto.sealedLength(KnetFrame.PAYLOAD + payload);
+        boolean fits = BUFFER_SIZE - used >= fragments * crypto.sealedLength(KnetFrame.PAYLOAD + payload);
         for (int link = 0; link < KnetFrame.LINKS; link++) {
             final LinkSocket socket = table.socket(link);
             if (socket != null) {
@@ -148,7 +148,7 @@ final class FrameSender {
         }
         if (table.policy() == LinkPolicy.ROUND_ROBIN) {
             flushSealed();
-            table.choose();
+            table.selectLinks();
         } else if (!fits) {
             flushSealed();
         }
@@ -160,15 +160,15 @@ final class FrameSender {
             for (int link = 0; link < KnetFrame.LINKS; link++) {
                 final LinkSocket socket = table.socket(link);
                 if (socket != null) {
-                    socket.batch.add(null, area, used, length);
+                    socket.batch.add(null, sealedBuffer, used, length);
                 }
             }
             for (int i = 0; i < table.peers().size(); i++) {
                 count(table.peers().get(i), length);
             }
         } else {
-            for (int i = 0; i < to.inUse; i++) {
-                to.used[i].socket.batch.add(to.used[i].endpoint, area, used, length);
+            for (int i = 0; i < to.selectedCount; i++) {
+                to.selectedLinks[i].socket.batch.add(to.selectedLinks[i].endpoint, sealedBuffer, used, length);
             }
             count(to, length);
         }
@@ -176,8 +176,8 @@ final class FrameSender {
     }
 
     private static void count(final KnetPeer to, final int length) {
-        for (int i = 0; i < to.inUse; i++) {
-            to.used[i].counters.sent(LinkCounters.Kind.DATA, length);
+        for (int i = 0; i < to.selectedCount; i++) {
+            to.selectedLinks[i].counters.sent(LinkCounters.Kind.DATA, length);
         }
     }
 
@@ -186,12 +186,12 @@ final class FrameSender {
      * retransmission.
      */
     void flush() {
-        while (next < waitingCount) {
-            if (isBackPressured() || !makeRoom(receivers[next], lengths[next])) {
+        while (next < queuedCount) {
+            if (isBackPressured() || !ensureCapacity(receivers[next], lengths[next])) {
                 copyToBacklog();
                 return;
             }
-            seal(receivers[next], channels[next], waiting[next], offsets[next], lengths[next]);
+            seal(receivers[next], channels[next], queued[next], offsets[next], lengths[next]);
             next++;
         }
         clearQueue();
@@ -199,23 +199,23 @@ final class FrameSender {
     }
 
     private void copyToBacklog() {
-        for (int i = Math.max(next, copied); i < waitingCount; i++) {
+        for (int i = Math.max(next, copied); i < queuedCount; i++) {
             if (backlog.byteSize() - backlogUsed < lengths[i]) {
                 // Earlier messages stay in the old segment.
                 backlog = MemorySegment.ofArray(new byte[Math.max(2 * (int)backlog.byteSize(), KnetFrame.MESSAGE_MAX)]);
                 backlogUsed = 0;
             }
-            MemorySegment.copy(waiting[i], offsets[i], backlog, backlogUsed, lengths[i]);
-            waiting[i] = backlog;
+            MemorySegment.copy(queued[i], offsets[i], backlog, backlogUsed, lengths[i]);
+            queued[i] = backlog;
             offsets[i] = backlogUsed;
             backlogUsed += lengths[i];
         }
-        copied = waitingCount;
+        copied = queuedCount;
     }
 
     private void clearQueue() {
         next = 0;
-        waitingCount = 0;
+        queuedCount = 0;
         copied = 0;
         backlogUsed = 0;
     }
@@ -276,9 +276,9 @@ final class FrameSender {
     private void flush(final LinkSocket socket) {
         for (int i = 0; i < table.peers().size(); i++) {
             final KnetPeer peer = table.peers().get(i);
-            for (int j = 0; j < peer.inUse; j++) {
-                if (peer.used[j].socket == socket) {
-                    socket.batch.addDestination(peer.used[j].endpoint);
+            for (int j = 0; j < peer.selectedCount; j++) {
+                if (peer.selectedLinks[j].socket == socket) {
+                    socket.batch.addDestination(peer.selectedLinks[j].endpoint);
                 }
             }
         }

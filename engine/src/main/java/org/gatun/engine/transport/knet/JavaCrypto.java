@@ -11,7 +11,7 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /** Ciphers and MACs from the JDK or another JCA provider. They are fast only when compiled by C2. */
-public final class JavaCrypto implements CryptoLibrary {
+public final class JavaCrypto implements CryptoProvider {
     private static final int BLOCK = 16;
     private static final int SHORT_BLOCK = 64;
     private static final int LONG_BLOCK = 128;

@@ -6,38 +6,38 @@ import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.gatun.engine.config.CryptoSettings;
-import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.KeyRotation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Holds the newest crypto settings and, during key rotation, the previous ones. Frames sealed with either are accepted.
  */
-final class KeyRing implements Sealing {
+final class KeyRing implements KeyRotation {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
     /** libknet has two crypto configuration slots, whose index appears in the log. */
     private static final int LAST_INDEX = 2;
 
-    private final CryptoLibrary library;
+    private final CryptoProvider provider;
     private final Consumer<byte[]> random;
     /** One array for both directions: a provider may cache its view of the array that it saw last. */
-    private final byte[] datagram = new byte[KnetFrame.DATAGRAM_MAX + CbcHmacCipher.ADDED_MAX];
+    private final byte[] datagram = new byte[KnetFrame.DATAGRAM_MAX + CbcHmacCipher.MAX_OVERHEAD];
     private int index = 1;
     private CryptoSettings settings;
     private Prepared prepared;
     private FrameCrypto newest;
     /** The previous cipher, or {@code null} once all nodes use the newest. */
-    private FrameCrypto before;
+    private FrameCrypto previous;
     private boolean sealsWithNewest = true;
     /** Whether the last frame was opened with the newest settings while they were not active. */
     private boolean openedAhead;
     private int generation;
-    private final Timing sealing;
-    private final Timing opening;
+    private final SampledTimer sealTiming;
+    private final SampledTimer openTiming;
     private long sealed;
     /** Total number of bytes that sealing has added to frames. */
-    private long added;
+    private long overheadBytes;
     private long opened;
 
     /** The cipher that {@link #prepare} created for the next {@link #load}. */
@@ -46,21 +46,21 @@ final class KeyRing implements Sealing {
 
     /** @throws GeneralSecurityException if the provider does not support the cipher or the hash */
     KeyRing(final KnetPorts ports, final CryptoSettings settings) throws GeneralSecurityException {
-        this.library = ports.crypto();
+        this.provider = ports.crypto();
         this.random = ports.random();
-        this.sealing = new Timing(ports.stopwatch());
-        this.opening = new Timing(ports.stopwatch());
+        this.sealTiming = new SampledTimer(ports.stopwatch());
+        this.openTiming = new SampledTimer(ports.stopwatch());
         this.settings = settings;
         newest = of(settings);
     }
 
-    private FrameCrypto of(final CryptoSettings wanted) throws GeneralSecurityException {
-        if (!wanted.isEnabled()) {
+    private FrameCrypto of(final CryptoSettings requested) throws GeneralSecurityException {
+        if (!requested.isEnabled()) {
             return FrameCrypto.CLEAR;
         }
-        final byte[] key = wanted.key();
+        final byte[] key = requested.key();
         try {
-            return new CbcHmacCipher(library, wanted.cipher(), wanted.hash(), key, random);
+            return new CbcHmacCipher(provider, requested.cipher(), requested.hash(), key, random);
         } finally {
             Arrays.fill(key, (byte)0);
         }
@@ -70,9 +70,9 @@ final class KeyRing implements Sealing {
      * Creates the cipher in advance, because the first use of OpenSSL reads its library and configuration from disk.
      */
     @Override
-    public void prepare(final CryptoSettings wanted) {
+    public void prepare(final CryptoSettings requested) {
         try {
-            prepared = wanted.isSameAs(settings) ? null : new Prepared(wanted, of(wanted));
+            prepared = requested.isSameAs(settings) ? null : new Prepared(requested, of(requested));
         } catch (final GeneralSecurityException e) {
             // load() hits the same error and logs it.
             prepared = null;
@@ -80,30 +80,30 @@ final class KeyRing implements Sealing {
     }
 
     @Override
-    public Load load(final CryptoSettings wanted) {
-        if (wanted.isSameAs(settings)) {
-            return Load.SAME;
+    public LoadResult load(final CryptoSettings requested) {
+        if (requested.isSameAs(settings)) {
+            return LoadResult.SAME;
         }
         final Prepared ready = prepared;
         prepared = null;
         final FrameCrypto next;
         try {
-            next = ready != null && wanted.isSameAs(ready.settings()) ? ready.crypto() : of(wanted);
+            next = ready != null && requested.isSameAs(ready.settings()) ? ready.crypto() : of(requested);
         } catch (final GeneralSecurityException e) {
             LOG.error("Cannot initialize the configured totem.crypto_cipher and totem.crypto_hash: {}", e.getMessage());
-            return Load.REFUSED;
+            return LoadResult.REFUSED;
         }
         if (sealsWithNewest) {
-            before = newest;
+            previous = newest;
         }
         newest = next;
-        settings = wanted;
+        settings = requested;
         sealsWithNewest = false;
         generation++;
         index = LAST_INDEX + 1 - index;
-        LOG.info("kronosnet crypto reconfigured on index {}: {}/{}/{}", index, wanted.model(),
-            wanted.cipher(), wanted.hash());
-        return Load.LOADED;
+        LOG.info("kronosnet crypto reconfigured on index {}: {}/{}/{}", index, requested.model(),
+            requested.cipher(), requested.hash());
+        return LoadResult.LOADED;
     }
 
     /** Returns how often new settings were loaded. */
@@ -128,42 +128,42 @@ final class KeyRing implements Sealing {
     /** Discards the previous settings, so that only frames sealed with the newest are accepted. */
     @Override
     public void cleanUp() {
-        before = null;
+        previous = null;
         activate();
     }
 
     /** Seals a frame into {@code to} at {@code offset} and returns the length of the datagram. */
     int seal(final byte[] frame, final int length, final MemorySegment to, final long offset) {
-        final long beginNs = sealing.begin();
+        final long beginNs = sealTiming.begin();
         final int bytes = inUse().seal(frame, length, datagram);
-        sealing.end(beginNs);
+        sealTiming.end(beginNs);
         MemorySegment.copy(datagram, 0, to, ValueLayout.JAVA_BYTE, offset, bytes);
         sealed++;
-        added += bytes - length;
+        overheadBytes += bytes - length;
         return bytes;
     }
 
     /** Returns a statistic by its libknet name, such as {@code tx_crypt_packets}, or 0 if it is not supported. */
-    long figure(final String name) {
+    long statistic(final String name) {
         return switch (name) {
             case "tx_crypt_packets" -> sealed;
-            case "tx_crypt_byte_overhead" -> added;
+            case "tx_crypt_byte_overhead" -> overheadBytes;
             case "rx_crypt_packets" -> opened;
-            default -> (name.startsWith("tx_") ? sealing : opening).figure(name.substring(name.lastIndexOf('_') + 1));
+            default -> (name.startsWith("tx_") ? sealTiming : openTiming).statistic(name.substring(name.lastIndexOf('_') + 1));
         };
     }
 
-    void clearFigures() {
+    void clearStatistics() {
         sealed = 0;
-        added = 0;
+        overheadBytes = 0;
         opened = 0;
-        sealing.clear();
-        opening.clear();
+        sealTiming.clear();
+        openTiming.clear();
     }
 
     /** Returns the cipher for outgoing frames. */
     FrameCrypto inUse() {
-        return sealsWithNewest ? newest : before;
+        return sealsWithNewest ? newest : previous;
     }
 
     /**
@@ -173,18 +173,18 @@ final class KeyRing implements Sealing {
      */
     int open(final MemorySegment from, final long offset, final int length, final byte[] frame) {
         MemorySegment.copy(from, ValueLayout.JAVA_BYTE, offset, datagram, 0, length);
-        final long beginNs = opening.begin();
-        final FrameCrypto other = sealsWithNewest ? before : newest;
+        final long beginNs = openTiming.begin();
+        final FrameCrypto other = sealsWithNewest ? previous : newest;
         // The plaintext cipher accepts anything, so try it last.
-        final boolean otherFirst = before != null && inUse() == FrameCrypto.CLEAR;
+        final boolean otherFirst = previous != null && inUse() == FrameCrypto.CLEAR;
         int bytes = (otherFirst ? other : inUse()).open(datagram, length, frame);
         boolean byOther = otherFirst;
-        if (bytes < 0 && before != null) {
+        if (bytes < 0 && previous != null) {
             bytes = (otherFirst ? inUse() : other).open(datagram, length, frame);
             byOther = !otherFirst;
         }
         openedAhead = byOther && !sealsWithNewest;
-        opening.end(beginNs);
+        openTiming.end(beginNs);
         opened += bytes < 0 ? 0 : 1;
         return bytes;
     }

@@ -38,7 +38,7 @@ final class KnetFrame {
     static final int PING = 0x81;
     static final int PONG = 0x82;
     static final int PROBE = 0x83;
-    static final int PROBE_ANSWER = 0x84;
+    static final int PROBE_REPLY = 0x84;
 
     static final int TYPE = 1;
     static final int NODE = 2;
@@ -81,7 +81,7 @@ final class KnetFrame {
     }
 
     /** Writes the common six-byte header. */
-    static void begin(final byte[] frame, final int type, final int nodeId) {
+    static void putHeader(final byte[] frame, final int type, final int nodeId) {
         frame[0] = VERSION;
         frame[TYPE] = (byte)type;
         putShort(frame, NODE, nodeId);

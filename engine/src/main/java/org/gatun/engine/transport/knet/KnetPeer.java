@@ -10,9 +10,9 @@ final class KnetPeer {
     final Reassembly reassembly;
     /** Indexed by link number; {@code null} for unconfigured links. */
     final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
-    /** The links selected for the next message. The first {@link #inUse} entries are valid. */
-    final PeerLink[] used = new PeerLink[KnetFrame.LINKS];
-    int inUse;
+    /** The links selected for the next message. The first {@link #selectedCount} entries are valid. */
+    final PeerLink[] selectedLinks = new PeerLink[KnetFrame.LINKS];
+    int selectedCount;
     /** Whether the peer has replied to a ping that announced this node's restart. */
     boolean knowsThisNode;
     /** Whether the peer's last ping was sent by libknet. */
@@ -23,18 +23,18 @@ final class KnetPeer {
     private int lastUntimed;
     private boolean dataSinceTimed;
     private boolean dataSinceUntimed;
-    private int turn;
+    private int roundRobinIndex;
 
     KnetPeer(final int nodeId, final Reassembly reassembly) {
         this.nodeId = nodeId;
         this.reassembly = reassembly;
     }
 
-    /** Records received data and returns its extended sequence number; see {@link SequenceWindow#reach}. */
+    /** Records received data and returns its extended sequence number; see {@link SequenceWindow#advanceTo}. */
     long onData(final int sequence) {
         dataSinceTimed = true;
         dataSinceUntimed = true;
-        return window.reach(sequence);
+        return window.advanceTo(sequence);
     }
 
     /**
@@ -55,7 +55,7 @@ final class KnetPeer {
             }
             lastUntimed = sequence;
             dataSinceUntimed = false;
-            window.reach(sequence);
+            window.advanceTo(sequence);
         }
     }
 
@@ -82,28 +82,28 @@ final class KnetPeer {
     }
 
     /** Selects the links for the next message among those that are up. Overdue links are the last resort. */
-    void choose(final LinkPolicy policy) {
-        inUse = 0;
+    void selectLinks(final LinkPolicy policy) {
+        selectedCount = 0;
         final boolean skipOverdue = policy != LinkPolicy.ACTIVE && hasLink(LinkHealth.State.UP);
         for (final PeerLink link : links) {
             if (link != null && (skipOverdue ? link.health.state() == LinkHealth.State.UP : link.health.isUp())) {
-                used[inUse++] = link;
+                selectedLinks[selectedCount++] = link;
             }
         }
-        if (inUse == 0) {
+        if (selectedCount == 0) {
             // The sequence number may wrap before the peer is reachable again.
             window.restart();
         } else if (policy == LinkPolicy.PASSIVE) {
-            for (int i = 1; i < inUse; i++) {
-                if (used[i].priority() > used[0].priority()) {
-                    used[0] = used[i];
+            for (int i = 1; i < selectedCount; i++) {
+                if (selectedLinks[i].priority() > selectedLinks[0].priority()) {
+                    selectedLinks[0] = selectedLinks[i];
                 }
             }
-            inUse = 1;
+            selectedCount = 1;
         } else if (policy == LinkPolicy.ROUND_ROBIN) {
-            turn = (turn + 1) % inUse;
-            used[0] = used[turn];
-            inUse = 1;
+            roundRobinIndex = (roundRobinIndex + 1) % selectedCount;
+            selectedLinks[0] = selectedLinks[roundRobinIndex];
+            selectedCount = 1;
         }
     }
 }

@@ -13,7 +13,7 @@ import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.transport.FrameTarget;
 import org.gatun.engine.transport.KnetLinks;
-import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.TransportFailedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -207,23 +207,23 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     }
 
     /** Returns the key rotation control. */
-    public Sealing sealing() {
+    public KeyRotation sealing() {
         return sealing;
     }
 
     /** Returns a view of the links' state and statistics. */
     public KnetLinks knetLinks() {
-        return new LinksView(nodeId, table, sealing, compression, sender.toItself());
+        return new LinksView(nodeId, table, sealing, compression, sender.loopbackCounters());
     }
 
     /** Returns the number of received datagrams that were invalid or from unknown senders. */
     public long datagramsRefused() {
-        return receiver.refused();
+        return receiver.dropped();
     }
 
     /** Returns the number of data frames that the local host failed to send. */
     public long datagramsUnsent() {
-        return table.unsent();
+        return table.txDropped();
     }
 
     /**
@@ -231,7 +231,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
      * token.
      */
     @Override
-    public int room() {
+    public int receiveBufferBytes() {
         return network.receiveBufferBytes() / Math.max(1, table.peers().size());
     }
 
@@ -270,7 +270,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     }
 
     @Override
-    public void sendsAgain() {
+    public void onRetransmit() {
         for (int link = 0; link < KnetFrame.LINKS; link++) {
             final LinkSocket socket = table.socket(link);
             if (socket != null) {
@@ -285,12 +285,12 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     }
 
     @Override
-    public boolean isWaiting() {
+    public boolean isBackPressured() {
         return sender.isBackPressured();
     }
 
     @Override
-    public void giveUpWaiting() {
+    public void discardPendingSends() {
         sender.discardPendingSends();
     }
 

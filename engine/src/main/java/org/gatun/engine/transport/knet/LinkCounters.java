@@ -33,8 +33,8 @@ final class LinkCounters {
     }
 
     void clear() {
-        for (final long[] figures : new long[][] {sent, sentBytes, errors, received, receivedBytes}) {
-            Arrays.fill(figures, 0);
+        for (final long[] counts : new long[][] {sent, sentBytes, errors, received, receivedBytes}) {
+            Arrays.fill(counts, 0);
         }
     }
 
@@ -42,12 +42,12 @@ final class LinkCounters {
      * Returns a statistic by its libknet name, such as {@code tx_ping_bytes} or {@code rx_total_packets}, or 0 if it is
      * not supported.
      */
-    long figure(final String name) {
+    long statistic(final String name) {
         final String[] words = name.split("_");
         if (words.length != 3) {
             return 0;
         }
-        final long[] figures = switch (words[0] + words[2]) {
+        final long[] counts = switch (words[0] + words[2]) {
             case "txpackets" -> sent;
             case "txbytes" -> sentBytes;
             case "txerrors" -> errors;
@@ -56,11 +56,11 @@ final class LinkCounters {
             default -> new long[KINDS];
         };
         return switch (words[1]) {
-            case "data" -> figures[Kind.DATA.ordinal()];
-            case "ping" -> figures[Kind.PING.ordinal()];
-            case "pong" -> figures[Kind.PONG.ordinal()];
-            case "pmtu" -> figures[Kind.PMTU.ordinal()];
-            case "total" -> Arrays.stream(figures).sum();
+            case "data" -> counts[Kind.DATA.ordinal()];
+            case "ping" -> counts[Kind.PING.ordinal()];
+            case "pong" -> counts[Kind.PONG.ordinal()];
+            case "pmtu" -> counts[Kind.PMTU.ordinal()];
+            case "total" -> Arrays.stream(counts).sum();
             default -> 0;
         };
     }

@@ -52,12 +52,12 @@ final class LinkHealth {
     private long latencyMaxNs;
     private int ups;
     private int downs;
-    private long latencyNs;
+    private long averageRttNs;
     private long pingedNs;
-    private long answeredPingNs;
+    private long acknowledgedPingNs;
     private long pongNs;
     private long nextPingNs;
-    private long heardNs;
+    private long lastReceiveNs;
     /** Duration of the silence that preceded the last datagram, in nanoseconds. */
     private long silenceNs;
     private boolean pingImmediately;
@@ -67,9 +67,9 @@ final class LinkHealth {
     LinkHealth(final LinkSettings settings, final long nowNs) {
         nextPingNs = nowNs;
         backoffStartNs = nowNs;
-        heardNs = nowNs;
+        lastReceiveNs = nowNs;
         pingedNs = nowNs - 1;
-        answeredPingNs = pingedNs;
+        acknowledgedPingNs = pingedNs;
         tune(settings);
     }
 
@@ -95,9 +95,9 @@ final class LinkHealth {
     }
 
     /** Returns a statistic by its libknet name. Latencies are ping round-trip times in microseconds. */
-    long figure(final String name) {
+    long statistic(final String name) {
         return switch (name) {
-            case "latency_ave" -> latencyNs / NANOS_PER_US;
+            case "latency_ave" -> averageRttNs / NANOS_PER_US;
             case "latency_min" -> latencyMinNs / NANOS_PER_US;
             case "latency_max" -> latencyMaxNs / NANOS_PER_US;
             case "latency_samples" -> samples;
@@ -107,7 +107,7 @@ final class LinkHealth {
         };
     }
 
-    void clearFigures() {
+    void clearStatistics() {
         samples = 0;
         latencyMaxNs = 0;
         ups = 0;
@@ -135,14 +135,14 @@ final class LinkHealth {
     }
 
     /** Schedules a retry of a back-pressured ping. */
-    void pingAgain(final long atNs) {
+    void retryPingAt(final long atNs) {
         nextPingNs = atNs;
     }
 
     /** Records any datagram from the peer. A starting link sends one extra ping per interval in response. */
     void onReceive(final long nowNs) {
-        silenceNs = nowNs - heardNs;
-        heardNs = nowNs;
+        silenceNs = nowNs - lastReceiveNs;
+        lastReceiveNs = nowNs;
         if (state == State.STARTING) {
             requestExtraPing();
         }
@@ -169,10 +169,10 @@ final class LinkHealth {
 
     /** @param sentNs the timestamp that the pong echoes */
     void onPong(final long sentNs, final long nowNs) {
-        if (sentNs - answeredPingNs <= 0 || sentNs - pingedNs > 0) {
+        if (sentNs - acknowledgedPingNs <= 0 || sentNs - pingedNs > 0) {
             return;
         }
-        answeredPingNs = sentNs;
+        acknowledgedPingNs = sentNs;
         pongNs = nowNs;
         final long rttNs = nowNs - sentNs;
         if (rttNs > timeoutNs) {
@@ -180,7 +180,7 @@ final class LinkHealth {
             return;
         }
         samples = Math.min(samples + 1, samplesMax);
-        latencyNs += (rttNs - latencyNs) / samples;
+        averageRttNs += (rttNs - averageRttNs) / samples;
         latencyMinNs = samples == 1 ? rttNs : Math.min(latencyMinNs, rttNs);
         latencyMaxNs = Math.max(latencyMaxNs, rttNs);
         if (isUp()) {
@@ -211,7 +211,7 @@ final class LinkHealth {
     }
 
     private long overdueNs() {
-        return pongNs + timeoutNs + 2 * latencyNs;
+        return pongNs + timeoutNs + 2 * averageRttNs;
     }
 
     /** Returns when the link goes down, at the backoff factor that applies now. */

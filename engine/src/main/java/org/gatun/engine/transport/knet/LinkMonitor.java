@@ -124,23 +124,23 @@ final class LinkMonitor {
             LOG.info("rx: host: {} link: {} is up", link.peer.nodeId, link.number());
         } else if (!link.health.isUp() && before.isUp()) {
             LOG.info("link: host: {} link: {} is down", link.peer.nodeId, link.number());
-            link.mtu.forget(nowNs);
+            link.mtu.onLinkDown(nowNs);
         }
-        table.choose();
+        table.selectLinks();
     }
 
     /** Logs which links of a peer are in use, if that has changed. */
     private void logActiveLinks(final KnetPeer peer) {
         final int up = peer.linksUp();
         final boolean isPassive = table.policy() == LinkPolicy.PASSIVE;
-        final int links = up > 0 && isPassive ? 1 + peer.used[0].number() : up;
+        final int links = up > 0 && isPassive ? 1 + peer.selectedLinks[0].number() : up;
         if (links != peer.loggedLinks) {
             peer.loggedLinks = links;
             if (up == 0) {
                 LOG.warn("host: host: {} has no active links", peer.nodeId);
             } else if (isPassive) {
                 LOG.info("host: host: {} (passive) best link: {} (pri: {})", peer.nodeId,
-                    peer.used[0].number(), peer.used[0].priority());
+                    peer.selectedLinks[0].number(), peer.selectedLinks[0].priority());
             } else {
                 LOG.info("host: host: {} has {} active links", peer.nodeId, up);
             }

@@ -43,7 +43,7 @@ final class LinkSocket {
         return settings.bindAddress();
     }
 
-    boolean isOf(final LinkSettings other) {
+    boolean matches(final LinkSettings other) {
         return other.link() == settings.link() && other.port() == settings.port()
             && address().equals(other.bindAddress());
     }

@@ -18,25 +18,25 @@ import org.gatun.engine.config.TotemSettings;
 final class LinkTable {
     private final DatagramNetwork network;
     private final SegmentAllocator memory;
-    private final int ownId;
+    private final int localNodeId;
     /** The local addresses by link number, including links that have no peer and thus no socket. */
     private final InetAddress[] addresses = new InetAddress[KnetFrame.LINKS];
     /** Indexed by link number. */
     private final LinkSocket[] sockets = new LinkSocket[KnetFrame.LINKS];
     private final List<KnetPeer> peers = new ArrayList<>();
     /** Reassembly buffers of removed peers, kept for reuse because the allocator cannot free them. */
-    private final Queue<Reassembly> spare = new ArrayDeque<>();
+    private final Queue<Reassembly> spareReassemblies = new ArrayDeque<>();
     private volatile List<PeerLink> links = List.of();
     private LinkPolicy policy = LinkPolicy.PASSIVE;
     private boolean allLinks;
-    private long unsent;
+    private long txDropped;
     private boolean hasReachablePeer;
-    private int datagram = PathMtuDiscovery.DATAGRAM_MIN;
+    private int maxDatagramLength = PathMtuDiscovery.DATAGRAM_MIN;
 
-    LinkTable(final DatagramNetwork network, final SegmentAllocator memory, final int ownId) {
+    LinkTable(final DatagramNetwork network, final SegmentAllocator memory, final int localNodeId) {
         this.network = network;
         this.memory = memory;
-        this.ownId = ownId;
+        this.localNodeId = localNodeId;
     }
 
     /** Returns all configured nodes except the local one. */
@@ -64,8 +64,8 @@ final class LinkTable {
     }
 
     /** Returns the largest datagram size, in bytes, that fits the path MTU of every link that is up. */
-    int datagram() {
-        return datagram;
+    int maxDatagramLength() {
+        return maxDatagramLength;
     }
 
     /** Returns the peer with the given node id, or {@code null} if there is none. */
@@ -94,11 +94,11 @@ final class LinkTable {
             if (settings.nodes().stream().noneMatch(node -> node.nodeId() == peer.nodeId)) {
                 peers.remove(peer);
                 peer.reassembly.clear();
-                spare.add(peer.reassembly);
+                spareReassemblies.add(peer.reassembly);
             }
         }
         for (final NodeEntry node : settings.nodes()) {
-            if (node.nodeId() != ownId) {
+            if (node.nodeId() != localNodeId) {
                 apply(node, settings.links(), nowNs);
                 final KnetPeer peer = peer(node.nodeId());
                 for (final PeerLink link : peer.links) {
@@ -109,29 +109,29 @@ final class LinkTable {
             }
         }
         links = List.copyOf(next);
-        choose();
+        selectLinks();
     }
 
     private static boolean hasSocket(final TotemSettings settings, final LinkSocket socket) {
-        return settings.links().stream().anyMatch(link -> socket.isOf(link));
+        return settings.links().stream().anyMatch(link -> socket.matches(link));
     }
 
-    private void apply(final NodeEntry node, final List<LinkSettings> wanted, final long nowNs) {
+    private void apply(final NodeEntry node, final List<LinkSettings> configured, final long nowNs) {
         KnetPeer peer = peer(node.nodeId());
         if (peer == null) {
-            peer = new KnetPeer(node.nodeId(), spare.isEmpty() ? new Reassembly(memory) : spare.remove());
+            peer = new KnetPeer(node.nodeId(), spareReassemblies.isEmpty() ? new Reassembly(memory) : spareReassemblies.remove());
             peers.add(peer);
         }
         final PeerLink[] before = peer.links.clone();
         Arrays.fill(peer.links, null);
-        for (final LinkSettings settings : wanted) {
+        for (final LinkSettings settings : configured) {
             final InetAddress destination = node.addresses().get(settings.link());
             if (settings.bindAddress() == null || destination == null) {
                 continue;
             }
             if (sockets[settings.link()] == null) {
                 sockets[settings.link()] =
-                    new LinkSocket(settings, network.open(settings), new DatagramBatch(this::countUnsent));
+                    new LinkSocket(settings, network.open(settings), new DatagramBatch(this::onSendFailure));
             }
             final PeerLink old = before[settings.link()];
             if (old != null && old.socket == sockets[settings.link()] && old.destination.equals(destination)) {
@@ -147,25 +147,25 @@ final class LinkTable {
     /** Sets whether {@link LinkPolicy#ACTIVE} overrides the configured policy. */
     void useAllLinks(final boolean all) {
         allLinks = all;
-        choose();
+        selectLinks();
     }
 
     /** Reselects the links for sending. Called when a link comes up, goes down or changes its MTU. */
-    void choose() {
-        datagram = PathMtuDiscovery.DATAGRAM_MAX;
+    void selectLinks() {
+        maxDatagramLength = PathMtuDiscovery.DATAGRAM_MAX;
         hasReachablePeer = false;
         for (int i = 0; i < peers.size(); i++) {
             final KnetPeer peer = peers.get(i);
-            peer.choose(allLinks ? LinkPolicy.ACTIVE : policy);
+            peer.selectLinks(allLinks ? LinkPolicy.ACTIVE : policy);
             // Take the minimum over all links that are up, because the next message may use a different link.
             for (final PeerLink link : peer.links) {
                 if (link != null && link.health.isUp()) {
                     hasReachablePeer = true;
-                    datagram = Math.min(datagram, link.mtu.length());
+                    maxDatagramLength = Math.min(maxDatagramLength, link.mtu.length());
                 }
             }
         }
-        datagram = hasReachablePeer ? datagram : PathMtuDiscovery.DATAGRAM_MIN;
+        maxDatagramLength = hasReachablePeer ? maxDatagramLength : PathMtuDiscovery.DATAGRAM_MIN;
     }
 
     /** Returns whether at least one peer is reachable. */
@@ -173,8 +173,8 @@ final class LinkTable {
         return hasReachablePeer;
     }
 
-    private void countUnsent(final Endpoint to) {
-        unsent++;
+    private void onSendFailure(final Endpoint to) {
+        txDropped++;
         final List<PeerLink> all = links;
         for (int i = 0; i < all.size(); i++) {
             if (all.get(i).endpoint == to) {
@@ -184,8 +184,8 @@ final class LinkTable {
     }
 
     /** Returns the number of data datagrams that the kernel rejected. */
-    long unsent() {
-        return unsent;
+    long txDropped() {
+        return txDropped;
     }
 
     void close() {

@@ -14,37 +14,37 @@ import org.gatun.engine.transport.LinkState;
  */
 final class LinksView implements KnetLinks {
     /** The MTU that libknet reports for the loopback link. */
-    private static final int OWN_MTU = 65_535;
+    private static final int LOOPBACK_MTU = 65_535;
 
-    private final KnetLink own;
+    private final KnetLink loopback;
     private final LinkTable table;
-    private final KeyRing sealing;
+    private final KeyRing keys;
     private final Compression compression;
-    private final LinkCounters toItself;
+    private final LinkCounters loopbackCounters;
     /**
      * The list from which {@link #all} was built. Initially {@code null} rather than empty, because a node may have
      * only the loopback link.
      */
-    private List<PeerLink> shown;
+    private List<PeerLink> cachedLinks;
     private List<KnetLink> all = List.of();
 
-    LinksView(final int ownId, final LinkTable table, final KeyRing sealing, final Compression compression,
-        final LinkCounters toItself) {
-        this.own = new KnetLink(ownId, 0);
+    LinksView(final int localNodeId, final LinkTable table, final KeyRing keys, final Compression compression,
+        final LinkCounters loopbackCounters) {
+        this.loopback = new KnetLink(localNodeId, 0);
         this.table = table;
-        this.sealing = sealing;
+        this.keys = keys;
         this.compression = compression;
-        this.toItself = toItself;
+        this.loopbackCounters = loopbackCounters;
     }
 
     @Override
     public List<KnetLink> all() {
         final List<PeerLink> links = table.links();
-        if (links != shown) {
-            final List<KnetLink> names = new ArrayList<>(List.of(own));
+        if (links != cachedLinks) {
+            final List<KnetLink> names = new ArrayList<>(List.of(loopback));
             links.forEach(link -> names.add(new KnetLink(link.peer.nodeId, link.number())));
             names.sort(null);
-            shown = links;
+            cachedLinks = links;
             all = List.copyOf(names);
         }
         return all;
@@ -61,7 +61,7 @@ final class LinksView implements KnetLinks {
 
     @Override
     public boolean isReachable(final int nodeId) {
-        return nodeId == own.nodeId()
+        return nodeId == loopback.nodeId()
             || table.links().stream().anyMatch(link -> link.peer.nodeId == nodeId && link.health.isUp());
     }
 
@@ -70,29 +70,29 @@ final class LinksView implements KnetLinks {
         final PeerLink found = find(link);
         if (found != null) {
             return new LinkState(link.nodeId(), link.link(), true, found.health.isUp(), false,
-                found.health.figure("latency_ave"), mtu(found), AddressText.of(found.socket.address()),
+                found.health.statistic("latency_ave"), mtu(found), AddressText.of(found.socket.address()),
                 AddressText.of(found.destination));
         }
-        if (!link.equals(own)) {
+        if (!link.equals(loopback)) {
             return null;
         }
         final InetAddress address = table.address(link.link());
         final String text = address == null ? "" : AddressText.of(address);
-        return new LinkState(link.nodeId(), link.link(), true, true, false, 0, OWN_MTU, text, text);
+        return new LinkState(link.nodeId(), link.link(), true, true, false, 0, LOOPBACK_MTU, text, text);
     }
 
     private int mtu(final PeerLink link) {
-        return sealing.inUse().payloadOf(link.mtu.length());
+        return keys.inUse().payloadOf(link.mtu.length());
     }
 
     @Override
-    public long figure(final KnetLink link, final String name) {
+    public long statistic(final KnetLink link, final String name) {
         final PeerLink found = find(link);
         if (found == null) {
-            return !link.equals(own) ? 0 : switch (name) {
+            return !link.equals(loopback) ? 0 : switch (name) {
                 case "enabled", "connected" -> 1;
-                case "mtu" -> OWN_MTU;
-                default -> name.startsWith("tx_") ? toItself.figure(name) : 0;
+                case "mtu" -> LOOPBACK_MTU;
+                default -> name.startsWith("tx_") ? loopbackCounters.statistic(name) : 0;
             };
         }
         return switch (name) {
@@ -100,23 +100,23 @@ final class LinksView implements KnetLinks {
             case "connected" -> found.health.isUp() ? 1 : 0;
             case "mtu" -> mtu(found);
             default -> name.startsWith("tx_") || name.startsWith("rx_")
-                ? found.counters.figure(name) : found.health.figure(name);
+                ? found.counters.statistic(name) : found.health.statistic(name);
         };
     }
 
     @Override
-    public long figure(final String name) {
-        return name.contains("_crypt_") ? sealing.figure(name) : compression.figure(name);
+    public long statistic(final String name) {
+        return name.contains("_crypt_") ? keys.statistic(name) : compression.statistic(name);
     }
 
     @Override
     public void clear() {
         table.links().forEach(link -> {
             link.counters.clear();
-            link.health.clearFigures();
+            link.health.clearStatistics();
         });
-        sealing.clearFigures();
-        compression.clearFigures();
-        toItself.clear();
+        keys.clearStatistics();
+        compression.clearStatistics();
+        loopbackCounters.clear();
     }
 }

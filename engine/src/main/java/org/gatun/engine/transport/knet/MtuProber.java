@@ -25,12 +25,12 @@ final class MtuProber {
         intervalNs = settings.pmtudInterval() * NANOS_PER_S;
         for (final PeerLink link : table.links()) {
             if (settings.mtu() > 0) {
-                link.mtu.fix(settings.mtu() - link.headerBytes());
+                link.mtu.setFixed(settings.mtu() - link.headerBytes());
             } else {
-                link.mtu.release(nowNs);
+                link.mtu.clearFixed(nowNs);
             }
         }
-        table.choose();
+        table.selectLinks();
     }
 
     /** Starts or continues the discovery on a link that is up. */
@@ -43,7 +43,7 @@ final class MtuProber {
 
     /** @param sentNs the timestamp that the pong echoes */
     void onPong(final PeerLink link, final long sentNs, final long nowNs) {
-        if (link.mtu.pingAnswered(sentNs)) {
+        if (link.mtu.onPong(sentNs)) {
             onMtuChange(link);
         }
         final int lost = link.mtu.takeLost();
@@ -54,7 +54,7 @@ final class MtuProber {
     }
 
     void onProbeReply(final PeerLink link, final byte[] reply, final long nowNs) {
-        if (link.mtu.answered(KnetFrame.getShort(reply, KnetFrame.PROBE_SIZE))) {
+        if (link.mtu.onProbeReply(KnetFrame.getShort(reply, KnetFrame.PROBE_SIZE))) {
             onMtuChange(link);
         }
         probe(link, nowNs);
@@ -67,7 +67,7 @@ final class MtuProber {
                 link.mtu.restart(nowNs);
             }
         }
-        table.choose();
+        table.selectLinks();
     }
 
     /** Sends probes until the local host accepts one. */
@@ -76,11 +76,11 @@ final class MtuProber {
         for (int length = link.mtu.probe(nowNs); length != 0; length = link.mtu.probe(nowNs)) {
             final SendResult result = control.probe(link, length);
             if (result == SendResult.TOO_LONG) {
-                changed = link.mtu.refused();
+                changed = link.mtu.onTooLarge();
             } else if (result == SendResult.BACK_PRESSURED) {
-                changed = link.mtu.hadNoRoom(nowNs, link.health.intervalNs());
+                changed = link.mtu.onBackPressure(nowNs, link.health.intervalNs());
             } else {
-                link.mtu.sent(control.ping(link, true, nowNs));
+                link.mtu.onProbeSent(control.ping(link, true, nowNs));
             }
         }
         if (changed) {
@@ -89,7 +89,7 @@ final class MtuProber {
     }
 
     private void onMtuChange(final PeerLink link) {
-        table.choose();
+        table.selectLinks();
         final FrameCrypto crypto = keys.inUse();
         final int before = link.loggedMtu > 0 ? link.loggedMtu : crypto.payloadOf(PathMtuDiscovery.DATAGRAM_MIN);
         link.loggedMtu = crypto.payloadOf(link.mtu.length());
@@ -97,7 +97,7 @@ final class MtuProber {
             LOG.info("pmtud: PMTUD link change for host: {} link: {} from {} to {}", link.peer.nodeId,
                 link.number(), before, link.loggedMtu);
         }
-        final int least = crypto.payloadOf(table.datagram());
+        final int least = crypto.payloadOf(table.maxDatagramLength());
         if (least != loggedMtu) {
             LOG.info("pmtud: Global data MTU changed to: {}", least);
             loggedMtu = least;

@@ -13,26 +13,26 @@ final class PathMtuDiscovery {
     /** Maximum UDP payload over IPv4, in bytes. */
     static final int DATAGRAM_MAX = 65_507;
 
-    private static final int LOSSES = 2;
+    private static final int MAX_PROBE_LOSSES = 2;
     private static final int IDLE = 0;
-    private static final int TOLD = -1;
+    private static final int REPORTED = -1;
 
     private int length = DATAGRAM_MIN;
-    private int passes;
-    private int fails;
+    private int largestWorking;
+    private int smallestFailing;
     private int step;
     /** The size being probed in bytes, or {@link #IDLE}. */
-    private int tried = IDLE;
+    private int probeLength = IDLE;
     private int losses;
-    /** The first size in this search whose probes were sent but lost; 0 if none, or {@link #TOLD} once reported. */
+    /** The first size in this search whose probes were sent but lost; 0 if none, or {@link #REPORTED} once reported. */
     private int lost;
     private boolean isSent;
-    private long pingBehindNs;
+    private long trailingPingNs;
     private long nextNs;
     private boolean isFixed;
-    private final SendBackoff pause = new SendBackoff();
-    private boolean isPaused;
-    private long pauseEndNs;
+    private final SendBackoff backoff = new SendBackoff();
+    private boolean backingOff;
+    private long backoffEndNs;
 
     /** @param nowNs the time at which the first search is due */
     PathMtuDiscovery(final long nowNs) {
@@ -45,19 +45,19 @@ final class PathMtuDiscovery {
     }
 
     /**
-     * Sets a fixed size and disables discovery until {@link #release} or {@link #restart}.
+     * Sets a fixed size and disables discovery until {@link #clearFixed} or {@link #restart}.
      *
      * @param datagram the size in bytes, clamped to the valid range
      */
-    void fix(final long datagram) {
+    void setFixed(final long datagram) {
         length = Math.clamp(datagram, DATAGRAM_MIN, DATAGRAM_MAX);
-        tried = IDLE;
+        probeLength = IDLE;
         nextNs = Long.MAX_VALUE;
         isFixed = true;
     }
 
     /** Restarts discovery if a fixed size was set; otherwise does nothing. */
-    void release(final long nowNs) {
+    void clearFixed(final long nowNs) {
         if (isFixed) {
             isFixed = false;
             restart(nowNs);
@@ -65,7 +65,7 @@ final class PathMtuDiscovery {
     }
 
     boolean isDue(final long nowNs) {
-        return tried == IDLE && nextNs != Long.MAX_VALUE && nextNs - nowNs <= 0;
+        return probeLength == IDLE && nextNs != Long.MAX_VALUE && nextNs - nowNs <= 0;
     }
 
     /**
@@ -73,22 +73,22 @@ final class PathMtuDiscovery {
      * waiting for the peer.
      */
     long nextDeadlineNs() {
-        return tried == IDLE ? nextNs : isPaused ? pauseEndNs : Long.MAX_VALUE;
+        return probeLength == IDLE ? nextNs : backingOff ? backoffEndNs : Long.MAX_VALUE;
     }
 
     /**
      * Starts a search.
      *
      * @param granularity the smallest difference between datagram sizes, in bytes
-     * @param againNs the time at which the following search is due
+     * @param nextSearchNs the time at which the following search is due
      */
-    void begin(final int granularity, final long againNs) {
+    void begin(final int granularity, final long nextSearchNs) {
         step = granularity;
-        nextNs = againNs;
-        passes = DATAGRAM_MIN;
-        fails = DATAGRAM_MAX + 1;
+        nextNs = nextSearchNs;
+        largestWorking = DATAGRAM_MIN;
+        smallestFailing = DATAGRAM_MAX + 1;
         lost = 0;
-        next(length > DATAGRAM_MIN ? length : DATAGRAM_MAX);
+        tryLength(length > DATAGRAM_MIN ? length : DATAGRAM_MAX);
     }
 
     /**
@@ -97,12 +97,12 @@ final class PathMtuDiscovery {
      */
     void restart(final long nowNs) {
         length = DATAGRAM_MIN;
-        tried = IDLE;
+        probeLength = IDLE;
         nextNs = nowNs;
     }
 
     /** Like {@link #restart}, but keeps a fixed size. Called when the link goes down, because the route may change. */
-    void forget(final long nowNs) {
+    void onLinkDown(final long nowNs) {
         if (nextNs != Long.MAX_VALUE) {
             restart(nowNs);
         }
@@ -110,14 +110,14 @@ final class PathMtuDiscovery {
 
     /** Returns the size of the probe to send now in bytes, or 0 if none is due. */
     int probe(final long nowNs) {
-        return isSent || isPaused && pauseEndNs - nowNs > 0 ? 0 : tried;
+        return isSent || backingOff && backoffEndNs - nowNs > 0 ? 0 : probeLength;
     }
 
     /** Records that the probe was sent, followed by a ping with the given timestamp. */
-    void sent(final long pingNs) {
+    void onProbeSent(final long pingNs) {
         isSent = true;
-        isPaused = false;
-        pingBehindNs = pingNs;
+        backingOff = false;
+        trailingPingNs = pingNs;
     }
 
     /**
@@ -126,12 +126,12 @@ final class PathMtuDiscovery {
      *
      * @return true if the path MTU changed
      */
-    boolean hadNoRoom(final long nowNs, final long longestPauseNs) {
-        if (pause.isLongest(longestPauseNs)) {
-            return refused();
+    boolean onBackPressure(final long nowNs, final long maxBackoffNs) {
+        if (backoff.isAtMaximum(maxBackoffNs)) {
+            return onTooLarge();
         }
-        isPaused = true;
-        pauseEndNs = nowNs + pause.next(longestPauseNs);
+        backingOff = true;
+        backoffEndNs = nowNs + backoff.next(maxBackoffNs);
         return false;
     }
 
@@ -140,9 +140,9 @@ final class PathMtuDiscovery {
      *
      * @return true if the path MTU changed
      */
-    boolean refused() {
-        fails = tried;
-        return goOn();
+    boolean onTooLarge() {
+        smallestFailing = probeLength;
+        return continueSearch();
     }
 
     /**
@@ -150,12 +150,12 @@ final class PathMtuDiscovery {
      *
      * @return true if the path MTU changed
      */
-    boolean answered(final int probe) {
-        if (probe != tried || !isSent) {
+    boolean onProbeReply(final int probe) {
+        if (probe != probeLength || !isSent) {
             return false;
         }
-        passes = tried;
-        return goOn();
+        largestWorking = probeLength;
+        return continueSearch();
     }
 
     /**
@@ -163,17 +163,17 @@ final class PathMtuDiscovery {
      *
      * @return true if the path MTU changed
      */
-    boolean pingAnswered(final long pingNs) {
-        if (tried == IDLE || !isSent || pingNs - pingBehindNs < 0) {
+    boolean onPong(final long pingNs) {
+        if (probeLength == IDLE || !isSent || pingNs - trailingPingNs < 0) {
             return false;
         }
         losses++;
         isSent = false;
-        if (losses < LOSSES) {
+        if (losses < MAX_PROBE_LOSSES) {
             return false;
         }
-        lost = lost == 0 ? tried : lost;
-        return refused();
+        lost = lost == 0 ? probeLength : lost;
+        return onTooLarge();
     }
 
     /**
@@ -182,27 +182,27 @@ final class PathMtuDiscovery {
      */
     int takeLost() {
         final int length = Math.max(lost, 0);
-        lost = length > 0 ? TOLD : lost;
+        lost = length > 0 ? REPORTED : lost;
         return length;
     }
 
-    private boolean goOn() {
-        if (fails - passes > step) {
-            final boolean isConfirmed = passes == length && passes > DATAGRAM_MIN && fails > DATAGRAM_MAX;
-            next(isConfirmed ? passes + step : (passes + fails) / 2);
+    private boolean continueSearch() {
+        if (smallestFailing - largestWorking > step) {
+            final boolean isConfirmed = largestWorking == length && largestWorking > DATAGRAM_MIN && smallestFailing > DATAGRAM_MAX;
+            tryLength(isConfirmed ? largestWorking + step : (largestWorking + smallestFailing) / 2);
             return false;
         }
-        final boolean isNew = length != passes;
-        length = passes;
-        tried = IDLE;
+        final boolean isNew = length != largestWorking;
+        length = largestWorking;
+        probeLength = IDLE;
         return isNew;
     }
 
-    private void next(final int datagram) {
-        tried = datagram;
+    private void tryLength(final int datagram) {
+        probeLength = datagram;
         losses = 0;
         isSent = false;
-        isPaused = false;
-        pause.reset();
+        backingOff = false;
+        backoff.reset();
     }
 }

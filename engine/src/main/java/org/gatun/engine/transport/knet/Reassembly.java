@@ -7,17 +7,17 @@ import java.util.Arrays;
 
 /**
  * Reassembles one peer's fragmented messages. Fragments may arrive in any order, and all but the last have the same
- * length. At most {@value #MESSAGES} messages can be incomplete; beyond that the oldest is dropped and left to Totem's
+ * length. At most {@value #MAX_INCOMPLETE_MESSAGES} messages can be incomplete; beyond that the oldest is dropped and left to Totem's
  * retransmission. Not thread-safe.
  */
 final class Reassembly {
     /** Maximum number of incomplete messages. */
-    static final int MESSAGES = 32;
+    static final int MAX_INCOMPLETE_MESSAGES = 32;
 
     private final SegmentAllocator memory;
-    private final Message[] messages = new Message[MESSAGES];
-    private long begun;
-    private MemorySegment whole;
+    private final Message[] messages = new Message[MAX_INCOMPLETE_MESSAGES];
+    private long startOrder;
+    private MemorySegment completed;
 
     /** @param memory provides a buffer for each message in progress, on demand */
     Reassembly(final SegmentAllocator memory) {
@@ -29,7 +29,7 @@ final class Reassembly {
      *
      * @param number the extended sequence number of the message, which is never reused
      * @param frameLength the frame length in bytes, which must exceed the header length
-     * @return the length of the completed message, available from {@link #whole()} until the next call; 0 if the
+     * @return the length of the completed message, available from {@link #completed()} until the next call; 0 if the
      *     message is incomplete or the fragment is invalid
      */
     int add(final long number, final byte[] frame, final int frameLength) {
@@ -45,8 +45,8 @@ final class Reassembly {
         if (!message.add(fragment, frame, frameLength - KnetFrame.PAYLOAD) || message.missing > 0) {
             return 0;
         }
-        whole = message.bytes;
-        return message.close();
+        completed = message.bytes;
+        return message.finish();
     }
 
     /** Drops all incomplete messages but keeps their buffers. */
@@ -59,8 +59,8 @@ final class Reassembly {
     }
 
     /** Returns the buffer of the message that {@link #add} completed. The message starts at offset 0. */
-    MemorySegment whole() {
-        return whole;
+    MemorySegment completed() {
+        return completed;
     }
 
     private Message find(final long number) {
@@ -77,22 +77,22 @@ final class Reassembly {
      * the oldest message.
      */
     private Message begin(final long number, final int fragments, final byte[] frame) {
-        int place = 0;
-        for (int i = 0; i < MESSAGES; i++) {
+        int slot = 0;
+        for (int i = 0; i < MAX_INCOMPLETE_MESSAGES; i++) {
             if (messages[i] == null || messages[i].missing == 0) {
-                place = i;
+                slot = i;
                 break;
             }
-            if (messages[i].begun - messages[place].begun < 0) {
-                place = i;
+            if (messages[i].startOrder - messages[slot].startOrder < 0) {
+                slot = i;
             }
         }
-        if (messages[place] == null) {
-            messages[place] = new Message(memory);
+        if (messages[slot] == null) {
+            messages[slot] = new Message(memory);
         }
-        messages[place].begin(number, fragments, frame);
-        messages[place].begun = begun++;
-        return messages[place];
+        messages[slot].begin(number, fragments, frame);
+        messages[slot].startOrder = startOrder++;
+        return messages[slot];
     }
 
     /** A partially received message. */
@@ -101,7 +101,7 @@ final class Reassembly {
         private final boolean[] present = new boolean[KnetFrame.FRAGMENTS_MAX + 1];
         private long number;
         /** The order in which this message was started, used for eviction. */
-        private long begun;
+        private long startOrder;
         private int fragments;
         private int missing;
         private byte method;
@@ -132,7 +132,7 @@ final class Reassembly {
             if (present[fragment] || (frame[KnetFrame.FRAGMENTS] & 0xff) != fragments
                 || frame[KnetFrame.METHOD] != method
                 || frame[KnetFrame.CHANNEL] != channel || !last && length != 0 && payload != length
-                || !isPossible(size, last ? payload : lastLength)) {
+                || !areLengthsValid(size, last ? payload : lastLength)) {
                 return false;
             }
             long offset = (long)(fragment - 1) * size;
@@ -151,12 +151,12 @@ final class Reassembly {
         }
 
         /** Returns whether the given fragment lengths can form a valid message. A length of 0 means unknown. */
-        private boolean isPossible(final int size, final int lastSize) {
+        private boolean areLengthsValid(final int size, final int lastSize) {
             return (size == 0 || lastSize <= size) && (fragments - 1) * size + lastSize <= KnetFrame.MESSAGE_MAX;
         }
 
         /** Moves the last fragment to its final position and returns the message length. */
-        int close() {
+        int finish() {
             final long end = (long)(fragments - 1) * length;
             if (lastOffset != end) {
                 MemorySegment.copy(bytes, lastOffset, bytes, end, lastLength);

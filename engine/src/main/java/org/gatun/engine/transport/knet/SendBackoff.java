@@ -5,23 +5,23 @@ package org.gatun.engine.transport.knet;
  * filter or traffic shaper may never accept the datagram. Not thread-safe.
  */
 final class SendBackoff {
-    private static final long SHORTEST_NS = 1_000_000L;
+    private static final long MIN_DELAY_NS = 1_000_000L;
 
-    private long lengthNs;
+    private long delayNs;
 
     /** Records a failure and returns the next delay in nanoseconds, capped at {@code longestNs}. */
     long next(final long longestNs) {
-        lengthNs = Math.min(Math.max(SHORTEST_NS, 2 * lengthNs), longestNs);
-        return lengthNs;
+        delayNs = Math.min(Math.max(MIN_DELAY_NS, 2 * delayNs), longestNs);
+        return delayNs;
     }
 
     /** Returns whether the last delay reached the given maximum. */
-    boolean isLongest(final long longestNs) {
-        return lengthNs >= longestNs;
+    boolean isAtMaximum(final long longestNs) {
+        return delayNs >= longestNs;
     }
 
     /** Resets the delay after a successful send. */
     void reset() {
-        lengthNs = 0;
+        delayNs = 0;
     }
 }

@@ -23,14 +23,14 @@ final class SequenceWindow {
      *
      * @return the extended sequence number, which does not wrap
      */
-    long reach(final int sequence) {
+    long advanceTo(final int sequence) {
         final int ahead = (short)(sequence - (int)highest);
         if (empty || ahead > SIZE || ahead < -SIZE) {
             restart(sequence);
             return highest;
         }
         for (int i = 1; i <= ahead; i++) {
-            seen[place(highest + i)] &= ~bit(highest + i);
+            seen[wordIndex(highest + i)] &= ~bit(highest + i);
         }
         final long number = highest + ahead;
         highest = Math.max(highest, number);
@@ -38,15 +38,15 @@ final class SequenceWindow {
     }
 
     /**
-     * Returns whether the message with this extended sequence number (see {@link #reach}) has not been received yet.
+     * Returns whether the message with this extended sequence number (see {@link #advanceTo}) has not been received yet.
      */
     boolean isNew(final long number) {
-        return (seen[place(number)] & bit(number)) == 0;
+        return (seen[wordIndex(number)] & bit(number)) == 0;
     }
 
     /** Marks a message as completely received. */
     void mark(final long number) {
-        seen[place(number)] |= bit(number);
+        seen[wordIndex(number)] |= bit(number);
     }
 
     /** Restarts the window at the given wire sequence number. */
@@ -62,7 +62,7 @@ final class SequenceWindow {
         empty = true;
     }
 
-    private static int place(final long number) {
+    private static int wordIndex(final long number) {
         return (int)(number % SIZE) / Long.SIZE;
     }
 

@@ -39,13 +39,13 @@ final class Xz {
     private Xz() {
     }
 
-    static OutputStream compressing(final OutputStream to, final int level) throws IOException {
+    static OutputStream newOutputStream(final OutputStream to, final int level) throws IOException {
         final LZMA2Options options = new LZMA2Options(level);
         options.setDictSize(KnetFrame.MESSAGE_MAX);
         return new XZOutputStream(to, options, XZ.CHECK_NONE);
     }
 
-    static InputStream opening(final byte[] from, final int length) throws IOException {
+    static InputStream newInputStream(final byte[] from, final int length) throws IOException {
         final int header = length <= BLOCK + 1 ? 0 : ((from[BLOCK] & 0xff) + 1) * Integer.BYTES;
         if (header <= Integer.BYTES || BLOCK + header > length || (from[BLOCK + 1] & MORE_FILTERS) != 0) {
             throw new CorruptedInputException("expected an xz block with a single filter");
@@ -67,14 +67,14 @@ final class Xz {
      * </pre>
      */
     private static void checkChunks(final byte[] from, final int begin, final int end) throws CorruptedInputException {
-        boolean isBegun = false;
+        boolean resetSeen = false;
         int at = begin;
         while (at + 4 < end && from[at] != 0) {
             final int control = from[at] & 0xff;
-            if (control >= RESET && isBegun) {
+            if (control >= RESET && resetSeen) {
                 throw new CorruptedInputException("unexpected second LZMA2 reset");
             }
-            isBegun |= control >= RESET;
+            resetSeen |= control >= RESET;
             final int size = control >= COMPRESSED ? at + 3 : at + 1;
             at = size + 2 + (control >= PROPERTIES ? 1 : 0) + 1
                 + ((from[size] & 0xff) << Byte.SIZE | from[size + 1] & 0xff);

@@ -10,7 +10,7 @@ import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.MessageHeaders;
 import org.gatun.natives.linux.SocketFilter;
-import org.gatun.natives.linux.SocketFilter.Checks;
+import org.gatun.natives.linux.SocketFilter.ProgramBuilder;
 import org.gatun.natives.linux.Sockets;
 
 /**
@@ -30,8 +30,8 @@ final class KnetChannel {
      * all map to the same cache set.
      */
     private static final int STRIDE = SLOT + 26 * 64;
-    private static final int RECEIVING = RingTransport.BATCH;
-    private static final int SENDING = 256;
+    private static final int RECEIVE_BATCH_SIZE = RingTransport.BATCH;
+    private static final int SEND_BATCH_SIZE = 256;
     private static final int PARTS = 3;
     private static final int FLAGS = Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL;
     private static final int NODE_ID = 5;
@@ -49,7 +49,7 @@ final class KnetChannel {
     private final MemorySegment token;
     private KnetHandle knet;
     private int fd = -1;
-    private int waiting;
+    private int queued;
     /**
      * Whether frames sent since the last token may still be queued in libknet's thread. The next token must not
      * overtake them.
@@ -61,15 +61,15 @@ final class KnetChannel {
     KnetChannel(final SegmentAllocator allocator, final int nodeId, final KnetCounters counters) {
         this.nodeId = nodeId;
         this.counters = counters;
-        this.area = allocator.allocate((long)STRIDE * RECEIVING, 64);
-        this.received = allocator.allocate((long)MessageHeaders.MMSGHDR_SIZE * RECEIVING, 64);
-        this.sending = allocator.allocate((long)MessageHeaders.MMSGHDR_SIZE * SENDING, 64);
-        this.sendingParts = allocator.allocate((long)MessageHeaders.IOVEC_SIZE * PARTS * SENDING, 64);
-        this.targets = allocator.allocate((long)Integer.BYTES * SENDING, 4);
+        this.area = allocator.allocate((long)STRIDE * RECEIVE_BATCH_SIZE, 64);
+        this.received = allocator.allocate((long)MessageHeaders.MMSGHDR_SIZE * RECEIVE_BATCH_SIZE, 64);
+        this.sending = allocator.allocate((long)MessageHeaders.MMSGHDR_SIZE * SEND_BATCH_SIZE, 64);
+        this.sendingParts = allocator.allocate((long)MessageHeaders.IOVEC_SIZE * PARTS * SEND_BATCH_SIZE, 64);
+        this.targets = allocator.allocate((long)Integer.BYTES * SEND_BATCH_SIZE, 4);
         this.discardArea = allocator.allocate(64);
         this.token = allocator.allocate(SLOT, 64);
-        final MemorySegment parts = allocator.allocate((long)MessageHeaders.IOVEC_SIZE * RECEIVING, 64);
-        for (int i = 0; i < RECEIVING; i++) {
+        final MemorySegment parts = allocator.allocate((long)MessageHeaders.IOVEC_SIZE * RECEIVE_BATCH_SIZE, 64);
+        for (int i = 0; i < RECEIVE_BATCH_SIZE; i++) {
             final long part = (long)MessageHeaders.IOVEC_SIZE * i;
             MessageHeaders.setIovec(parts, part, area, slot(i), SLOT);
             MessageHeaders.setIovecs(received, header(i), parts.address() + part, 1);
@@ -82,14 +82,14 @@ final class KnetChannel {
      * @param newKnet the handle that owns the descriptor
      * @return 0, or -errno
      */
-    int use(final KnetHandle newKnet, final int newFd) {
+    int attach(final KnetHandle newKnet, final int newFd) {
         knet = newKnet;
         fd = newFd;
-        final Checks ownFrame =
-            new Checks().loadWord(NODE_ID).refuse(SocketFilter.BPF_JEQ, Integer.reverseBytes(nodeId));
-        final Checks frame = new Checks().loadHalf(0).when(SocketFilter.BPF_JEQ, inNetworkOrder(MAGIC), ownFrame);
+        final ProgramBuilder ownFrame =
+            new ProgramBuilder().loadWord(NODE_ID).dropIf(SocketFilter.BPF_JEQ, Integer.reverseBytes(nodeId));
+        final ProgramBuilder frame = new ProgramBuilder().loadHalf(0).when(SocketFilter.BPF_JEQ, inNetworkOrder(MAGIC), ownFrame);
         return SocketFilter.attach(fd,
-            new Checks().loadLength().when(SocketFilter.BPF_JGE, FrameTarget.END, frame).take().program());
+            new ProgramBuilder().loadLength().when(SocketFilter.BPF_JGE, FrameTarget.END, frame).accept().program());
     }
 
     /** Detaches from the handle. Later sends are dropped, and nothing more is received. */
@@ -111,7 +111,7 @@ final class KnetChannel {
      * the header on sending.
      */
     void addToken(final int target, final MemorySegment frame, final long offset, final int length) {
-        if (waiting == 0 && !framesAhead && knet != null) {
+        if (queued == 0 && !framesAhead && knet != null) {
             MemorySegment.copy(frame, offset, token, 0, length);
             FrameTarget.set(token, 0, target);
             knet.sendSync(token, length, KnetRouting.RING);
@@ -119,7 +119,7 @@ final class KnetChannel {
             return;
         }
         final long part = begin();
-        final long targetOffset = (long)Integer.BYTES * waiting;
+        final long targetOffset = (long)Integer.BYTES * queued;
         targets.set(ValueLayout.JAVA_INT, targetOffset, target);
         MessageHeaders.setIovec(sendingParts, part, frame, offset, FrameTarget.OFFSET);
         MessageHeaders.setIovec(sendingParts, part + MessageHeaders.IOVEC_SIZE, targets, targetOffset, Integer.BYTES);
@@ -135,8 +135,8 @@ final class KnetChannel {
      */
     void flush() {
         int at = 0;
-        while (at < waiting) {
-            final int sent = Sockets.sendmmsg(fd, sending, at, waiting - at, FLAGS);
+        while (at < queued) {
+            final int sent = Sockets.sendmmsg(fd, sending, at, queued - at, FLAGS);
             if (sent > 0) {
                 counters.sent += sent;
                 at += sent;
@@ -145,12 +145,12 @@ final class KnetChannel {
                 at++;
             }
         }
-        waiting = 0;
+        queued = 0;
     }
 
     /** Reads one batch, passes it to the ring and returns the number of frames. */
     int receive(final TotemInput input, final long nowNs) {
-        final int taken = Sockets.recvmmsg(fd, received, RECEIVING, Sockets.MSG_DONTWAIT);
+        final int taken = Sockets.recvmmsg(fd, received, RECEIVE_BATCH_SIZE, Sockets.MSG_DONTWAIT);
         if (taken <= 0) {
             if (taken != 0 && taken != -Errno.EAGAIN && taken != -Errno.EINTR) {
                 counters.receiveErrors++;
@@ -172,18 +172,18 @@ final class KnetChannel {
      * @return true if any frame was discarded
      */
     boolean discard() {
-        int thrown = Math.max(0, count - next);
+        int discarded = Math.max(0, count - next);
         count = 0;
         for (int i = 0; i < DISCARD_MAX; i++) {
             final long n = Sockets.recv(fd, discardArea, 0, discardArea.byteSize(), Sockets.MSG_DONTWAIT);
             if (n >= 0) {
-                thrown++;
+                discarded++;
             } else if (n != -Errno.EINTR) {
                 break;
             }
         }
-        counters.discarded += thrown;
-        return thrown > 0;
+        counters.discarded += discarded;
+        return discarded > 0;
     }
 
     private static int inNetworkOrder(final short value) {
@@ -191,15 +191,15 @@ final class KnetChannel {
     }
 
     private long begin() {
-        if (waiting == SENDING) {
+        if (queued == SEND_BATCH_SIZE) {
             flush();
         }
-        return (long)MessageHeaders.IOVEC_SIZE * PARTS * waiting;
+        return (long)MessageHeaders.IOVEC_SIZE * PARTS * queued;
     }
 
     private void end(final long part, final int parts) {
-        MessageHeaders.setIovecs(sending, header(waiting), sendingParts.address() + part, parts);
-        waiting++;
+        MessageHeaders.setIovecs(sending, header(queued), sendingParts.address() + part, parts);
+        queued++;
     }
 
     private static long slot(final int index) {

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.SocketFilter;
-import org.gatun.natives.linux.SocketFilter.Checks;
+import org.gatun.natives.linux.SocketFilter.ProgramBuilder;
 import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 import org.slf4j.Logger;
@@ -82,37 +82,37 @@ final class KnetPacketFilter {
     private long[] program;
     /** The local socket addresses of the links. */
     private final Set<InetSocketAddress> sources = new HashSet<>();
-    private boolean clear;
+    private boolean plaintext;
 
-    /** @param opensZstd whether this node's compression model is zstd */
-    KnetPacketFilter(final boolean opensZstd) {
-        program = program(opensZstd);
+    /** @param acceptsZstd whether this node's compression model is zstd */
+    KnetPacketFilter(final boolean acceptsZstd) {
+        program = program(acceptsZstd);
     }
 
-    static long[] program(final boolean opensZstd) {
-        final Checks fragment = new Checks().loadByte(FRAGMENT_AT).require(BPF_JGE, 1).keep()
-            .loadByte(FRAGMENTS_AT).refuse(BPF_JGT, FRAGMENTS_MAX).requireKept(BPF_JGE)
-            .loadLength().subtract(UDP + DATA_HEADER).multiplyByKept().refuse(BPF_JGT, MESSAGE_MAX);
-        final Checks data = new Checks().loadLength().refuse(BPF_JGT, UDP + DATA_HEADER + MESSAGE_MAX)
+    static long[] program(final boolean acceptsZstd) {
+        final ProgramBuilder fragment = new ProgramBuilder().loadByte(FRAGMENT_AT).require(BPF_JGE, 1).copyToX()
+            .loadByte(FRAGMENTS_AT).dropIf(BPF_JGT, FRAGMENTS_MAX).requireX(BPF_JGE)
+            .loadLength().subtract(UDP + DATA_HEADER).multiplyByX().dropIf(BPF_JGT, MESSAGE_MAX);
+        final ProgramBuilder data = new ProgramBuilder().loadLength().dropIf(BPF_JGT, UDP + DATA_HEADER + MESSAGE_MAX)
             .require(BPF_JGT, UDP + DATA_HEADER)
-            .loadByte(CHANNEL_AT).refuse(BPF_JGE, CHANNELS)
-            .loadByte(COMPRESSION_AT).refuse(BPF_JGE, opensZstd ? COMPRESSIONS : ZSTD)
+            .loadByte(CHANNEL_AT).dropIf(BPF_JGE, CHANNELS)
+            .loadByte(COMPRESSION_AT).dropIf(BPF_JGE, acceptsZstd ? COMPRESSIONS : ZSTD)
             .loadByte(FRAGMENTS_AT).when(BPF_JGT, 1, fragment)
-            .loadByte(COMPRESSION_AT).when(BPF_JEQ, 0, new Checks())
+            .loadByte(COMPRESSION_AT).when(BPF_JEQ, 0, new ProgramBuilder())
             .loadLength().require(BPF_JGE, UDP + DATA_HEADER + COMPRESSED_MIN);
-        final Checks ping = new Checks().loadByte(LINK_AT).refuse(BPF_JGE, LINKS).loadLength()
+        final ProgramBuilder ping = new ProgramBuilder().loadByte(LINK_AT).dropIf(BPF_JGE, LINKS).loadLength()
             .require(BPF_JEQ, UDP + PING_SIZE);
-        final Checks pmtud = new Checks().loadByte(LINK_AT).refuse(BPF_JGE, LINKS).loadLength()
+        final ProgramBuilder pmtud = new ProgramBuilder().loadByte(LINK_AT).dropIf(BPF_JGE, LINKS).loadLength()
             .require(BPF_JGE, UDP + PMTUD_SIZE);
-        return new Checks().loadByte(UDP).require(BPF_JEQ, VERSION)
+        return new ProgramBuilder().loadByte(UDP).require(BPF_JEQ, VERSION)
             .loadByte(TYPE_AT).when(BPF_JEQ, DATA, data).when(BPF_JEQ, PING, ping).when(BPF_JEQ, PONG, ping)
             .when(BPF_JEQ, PMTUD, pmtud).when(BPF_JEQ, PMTUD_REPLY, pmtud).program();
     }
 
     /** Sets whether this node's compression model is zstd. */
-    void setOpensZstd(final boolean opensZstd) {
-        program = program(opensZstd);
-        if (clear) {
+    void setAcceptsZstd(final boolean acceptsZstd) {
+        program = program(acceptsZstd);
+        if (plaintext) {
             apply();
         }
     }
@@ -124,9 +124,9 @@ final class KnetPacketFilter {
     }
 
     /** Sets whether only plaintext packets are accepted. The filter is attached only in that case. */
-    void setClear(final boolean isClear) {
-        if (clear != isClear) {
-            clear = isClear;
+    void setPlaintext(final boolean isPlaintext) {
+        if (plaintext != isPlaintext) {
+            plaintext = isPlaintext;
             apply();
         }
     }
@@ -139,7 +139,7 @@ final class KnetPacketFilter {
             for (final Path descriptor : descriptors) {
                 final int fd = Integer.parseInt(descriptor.getFileName().toString());
                 length.set(ValueLayout.JAVA_INT, 0, (int)address.byteSize());
-                if (Sockets.getsockname(fd, address, length) == 0 && isOfLinks(address)
+                if (Sockets.getsockname(fd, address, length) == 0 && isLinkAddress(address)
                     && Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_TYPE)
                     == Sockets.SOCK_DGRAM) {
                     apply(fd);
@@ -150,7 +150,7 @@ final class KnetPacketFilter {
         }
     }
 
-    private boolean isOfLinks(final MemorySegment address) {
+    private boolean isLinkAddress(final MemorySegment address) {
         final int family = SocketAddresses.family(address, 0);
         return (family == Sockets.AF_INET || family == Sockets.AF_INET6)
             && sources.contains(new InetSocketAddress(SocketAddresses.inet(address, 0),
@@ -158,7 +158,7 @@ final class KnetPacketFilter {
     }
 
     private void apply(final int fd) {
-        final int rc = clear ? SocketFilter.attach(fd, program) : SocketFilter.detach(fd);
+        final int rc = plaintext ? SocketFilter.attach(fd, program) : SocketFilter.detach(fd);
         if (rc < 0 && rc != -Errno.ENOENT) {
             LOG.warn("Cannot change the packet filter of a link: {} ({})", Errno.strerror(-rc), -rc);
         }

@@ -19,35 +19,35 @@ final class KnetRouting implements KnetListener {
     static final int NOZZLE = NozzleCarrier.CHANNEL;
 
     /** A notification from libknet. */
-    sealed interface Notice {
+    sealed interface Notification {
         /** A data descriptor failed. */
-        record SocketFailed(int fd, int channel, boolean sending, int result, int errno) implements Notice {
+        record SocketFailed(int fd, int channel, boolean sending, int result, int errno) implements Notification {
         }
 
         /** A node became reachable or unreachable. */
-        record Host(int nodeId, boolean reachable) implements Notice {
+        record Host(int nodeId, boolean reachable) implements Notification {
         }
 
         /** The data MTU changed. */
-        record Mtu(int bytes) implements Notice {
+        record Mtu(int bytes) implements Notification {
         }
     }
 
-    private final Queue<Notice> notices = new ConcurrentLinkedQueue<>();
+    private final Queue<Notification> notifications = new ConcurrentLinkedQueue<>();
     private volatile Runnable wake = () -> { };
 
     /** Sets the callback that wakes the thread that calls {@link #poll}. */
-    void wake(final Runnable ofPoller) {
-        wake = ofPoller;
+    void wake(final Runnable callback) {
+        wake = callback;
     }
 
     /** Removes and returns the oldest notification, or returns {@code null} if there is none. */
-    Notice poll() {
-        return notices.poll();
+    Notification poll() {
+        return notifications.poll();
     }
 
-    private void tell(final Notice notice) {
-        notices.add(notice);
+    private void enqueue(final Notification notification) {
+        notifications.add(notification);
         wake.run();
     }
 
@@ -57,24 +57,24 @@ final class KnetRouting implements KnetListener {
             return EthernetFrame.destination(memory, address, length);
         }
         if (length < FrameTarget.END) {
-            return NOBODY;
+            return NO_NODE;
         }
         final int target = FrameTarget.get(memory, address);
-        return target == 0 ? EVERYBODY : target & 0xffff;
+        return target == 0 ? ALL_NODES : target & 0xffff;
     }
 
     @Override
     public void onSocket(final int fd, final int channel, final boolean sending, final int result, final int errno) {
-        tell(new Notice.SocketFailed(fd, channel, sending, result, errno));
+        enqueue(new Notification.SocketFailed(fd, channel, sending, result, errno));
     }
 
     @Override
     public void onHost(final int hostId, final boolean reachable) {
-        tell(new Notice.Host(hostId, reachable));
+        enqueue(new Notification.Host(hostId, reachable));
     }
 
     @Override
     public void onMtu(final int dataMtu) {
-        tell(new Notice.Mtu(dataMtu));
+        enqueue(new Notification.Mtu(dataMtu));
     }
 }

@@ -39,32 +39,32 @@ final class KnetTopology {
             return link != other.link ? Integer.compare(link, other.link) : Integer.compare(nodeId, other.nodeId);
         }
 
-        boolean isAlike(final Path other) {
+        boolean isSameLink(final Path other) {
             return nodeId == other.nodeId && link == other.link;
         }
 
-        boolean hasSocketOf(final Path other) {
+        boolean sharesSocketWith(final Path other) {
             return transport == other.transport && source.equals(other.source) && port == other.port;
         }
     }
 
     private final KnetHandle knet;
     private final KnetPacketFilter filter;
-    private final int ownId;
+    private final int localNodeId;
     private final List<Path> paths = new ArrayList<>();
     private final SortedMap<Integer, Integer> linksOfNode = new TreeMap<>();
     private volatile List<KnetLink> links = List.of();
-    private Map<Path, LinkSettings> wanted = Map.of();
+    private Map<Path, LinkSettings> desired = Map.of();
     private int policy;
     private boolean isComplete = true;
     private long retryAfterNs;
     private long retryNs;
 
     /** @param filter is notified of each link socket */
-    KnetTopology(final KnetHandle knet, final KnetPacketFilter filter, final int ownId) {
+    KnetTopology(final KnetHandle knet, final KnetPacketFilter filter, final int localNodeId) {
         this.knet = knet;
         this.filter = filter;
-        this.ownId = ownId;
+        this.localNodeId = localNodeId;
     }
 
     /**
@@ -74,7 +74,7 @@ final class KnetTopology {
         return links;
     }
 
-    private void showLinks() {
+    private void publishLinks() {
         links = paths.stream().map(path -> new KnetLink(path.nodeId, path.link)).sorted().toList();
     }
 
@@ -87,15 +87,15 @@ final class KnetTopology {
                     AddressText.of(link.bindAddress()), link.port());
             }
         }
-        wanted = wanted(settings);
+        desired = desired(settings);
         policy = policy(settings.knet().linkMode());
         for (final Path path : List.copyOf(paths)) {
-            if (path.nodeId != ownId && wanted.keySet().stream().noneMatch(path::isAlike)) {
+            if (path.nodeId != localNodeId && desired.keySet().stream().noneMatch(path::isSameLink)) {
                 remove(path);
             }
         }
-        wanted.forEach((path, link) -> {
-            if (path.nodeId != ownId && !isMissing(path)) {
+        desired.forEach((path, link) -> {
+            if (path.nodeId != localNodeId && !isMissing(path)) {
                 tune(path, link);
             }
         });
@@ -104,16 +104,16 @@ final class KnetTopology {
     }
 
     private boolean isMissing(final Path path) {
-        return paths.stream().noneMatch(path::isAlike);
+        return paths.stream().noneMatch(path::isSameLink);
     }
 
     private void addMissing() {
-        wanted.forEach((path, link) -> {
+        desired.forEach((path, link) -> {
             if (isMissing(path)) {
                 add(path, link);
             }
         });
-        isComplete = wanted.keySet().stream().noneMatch(this::isMissing);
+        isComplete = desired.keySet().stream().noneMatch(this::isMissing);
     }
 
     /** Retries adding missing links when the backoff has expired, and returns the amount of work done. */
@@ -148,8 +148,8 @@ final class KnetTopology {
      * Returns the configured links in creation order: by link number, then in nodelist order. The local node gets one
      * loopback link.
      */
-    private Map<Path, LinkSettings> wanted(final TotemSettings settings) {
-        final Map<Path, LinkSettings> wanted = new LinkedHashMap<>();
+    private Map<Path, LinkSettings> desired(final TotemSettings settings) {
+        final Map<Path, LinkSettings> desired = new LinkedHashMap<>();
         boolean loopback = false;
         for (final LinkSettings link : settings.links()) {
             for (final NodeEntry node : settings.nodes()) {
@@ -157,58 +157,58 @@ final class KnetTopology {
                 if (link.bindAddress() == null || address == null) {
                     continue;
                 }
-                if (node.nodeId() != ownId) {
+                if (node.nodeId() != localNodeId) {
                     final int transport = link.knetSctp() ? KnetHandle.TRANSPORT_SCTP : KnetHandle.TRANSPORT_UDP;
-                    wanted.put(new Path(node.nodeId(), link.link(), transport, link.bindAddress(),
+                    desired.put(new Path(node.nodeId(), link.link(), transport, link.bindAddress(),
                         address, link.port()), link);
                 } else if (!loopback) {
                     loopback = true;
-                    wanted.put(new Path(ownId, 0, KnetHandle.TRANSPORT_LOOPBACK, address, address, link.port()), link);
+                    desired.put(new Path(localNodeId, 0, KnetHandle.TRANSPORT_LOOPBACK, address, address, link.port()), link);
                 }
             }
         }
-        return wanted;
+        return desired;
     }
 
     private void add(final Path path, final LinkSettings link) {
         final int node = path.nodeId;
         if (!linksOfNode.containsKey(node)) {
-            if (!done("knet_host_add", path, knet.addHost(node))) {
+            if (!check("knet_host_add", path, knet.addHost(node))) {
                 return;
             }
             linksOfNode.put(node, 0);
-            done("knet_host_set_policy", path, knet.setPolicy(node, policy));
+            check("knet_host_set_policy", path, knet.setPolicy(node, policy));
         }
-        if (!done("knet_link_set_config", path,
+        if (!check("knet_link_set_config", path,
             knet.setLink(node, path.link, path.transport, path.source, path.destination, path.port, scope(path.source),
             KnetHandle.LINK_HIGH_PRIORITY))) {
             removeNodeWithoutLinks(path);
             return;
         }
         // Links with the same local address share one socket.
-        if (path.transport == KnetHandle.TRANSPORT_UDP && paths.stream().noneMatch(path::hasSocketOf)) {
+        if (path.transport == KnetHandle.TRANSPORT_UDP && paths.stream().noneMatch(path::sharesSocketWith)) {
             filter.add(new InetSocketAddress(path.source, path.port));
         }
         paths.add(path);
         linksOfNode.merge(node, 1, Integer::sum);
         tune(path, link);
-        done("knet_link_set_enable", path, knet.enableLink(node, path.link, true));
-        showLinks();
+        check("knet_link_set_enable", path, knet.enableLink(node, path.link, true));
+        publishLinks();
     }
 
     private void tune(final Path path, final LinkSettings link) {
-        done("knet_link_set_priority", path, knet.setPriority(path.nodeId, path.link, link.knetPriority()));
-        done("knet_link_set_ping_timers", path,
+        check("knet_link_set_priority", path, knet.setPriority(path.nodeId, path.link, link.knetPriority()));
+        check("knet_link_set_ping_timers", path,
             knet.setPingTimers(path.nodeId, path.link, link.knetPingInterval(),
             link.knetPingTimeout(), link.knetPingPrecision()));
-        done("knet_link_set_pong_count", path, knet.setPongCount(path.nodeId, path.link, link.knetPongCount()));
+        check("knet_link_set_pong_count", path, knet.setPongCount(path.nodeId, path.link, link.knetPongCount()));
     }
 
     private void remove(final Path path) {
-        done("knet_link_set_enable", path, knet.enableLink(path.nodeId, path.link, false));
-        done("knet_link_clear_config", path, knet.clearLink(path.nodeId, path.link));
+        check("knet_link_set_enable", path, knet.enableLink(path.nodeId, path.link, false));
+        check("knet_link_clear_config", path, knet.clearLink(path.nodeId, path.link));
         paths.remove(path);
-        showLinks();
+        publishLinks();
         linksOfNode.merge(path.nodeId, -1, Integer::sum);
         removeNodeWithoutLinks(path);
     }
@@ -216,11 +216,11 @@ final class KnetTopology {
     private void removeNodeWithoutLinks(final Path path) {
         if (linksOfNode.get(path.nodeId) == 0) {
             linksOfNode.remove(path.nodeId);
-            done("knet_host_remove", path, knet.removeHost(path.nodeId));
+            check("knet_host_remove", path, knet.removeHost(path.nodeId));
         }
     }
 
-    private static boolean done(final String call, final Path path, final int result) {
+    private static boolean check(final String call, final Path path, final int result) {
         if (result < 0) {
             LOG.error("{} of node {} for link {} failed: {} ({})", call, path.nodeId, path.link,
                 Errno.strerror(-result), -result);

@@ -5,7 +5,7 @@ import java.util.List;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.LinkState;
-import org.gatun.natives.knet.KnetFigures;
+import org.gatun.natives.knet.KnetStats;
 import org.gatun.natives.knet.KnetHandle;
 
 /**
@@ -13,19 +13,19 @@ import org.gatun.natives.knet.KnetHandle;
  * {@link #clear} and the lifecycle calls from {@link LibknetTransport}.
  */
 final class LibknetLinks implements KnetLinks {
-    private final KnetFigures ofLink = KnetFigures.ofLink(Arena.ofAuto());
-    private final KnetFigures ofHandle = KnetFigures.ofHandle(Arena.ofAuto());
+    private final KnetStats linkStats = KnetStats.ofLink(Arena.ofAuto());
+    private final KnetStats handleStats = KnetStats.ofHandle(Arena.ofAuto());
     private volatile KnetHandle knet;
     private volatile KnetTopology topology;
 
     /** Attaches to the handle, after which links are visible. */
-    void begin(final KnetHandle newKnet, final KnetTopology newTopology) {
+    void attach(final KnetHandle newKnet, final KnetTopology newTopology) {
         topology = newTopology;
         knet = newKnet;
     }
 
     /** Detaches from the handle before it is closed. */
-    void end() {
+    void detach() {
         knet = null;
     }
 
@@ -42,26 +42,26 @@ final class LibknetLinks implements KnetLinks {
     @Override
     public LinkState state(final KnetLink link) {
         return !read(link) ? null : new LinkState(link.nodeId(), link.link(), is("enabled"),
-            is("connected"), is("dynconnected"), ofLink.number("latency_ave"), (int)ofLink.number("mtu"),
-            ofLink.text("src_ipaddr"), ofLink.text("dst_ipaddr"));
+            is("connected"), is("dynconnected"), linkStats.number("latency_ave"), (int)linkStats.number("mtu"),
+            linkStats.text("src_ipaddr"), linkStats.text("dst_ipaddr"));
     }
 
     private boolean read(final KnetLink link) {
-        return knet != null && knet.linkStatus(link.nodeId(), link.link(), ofLink) == 0;
+        return knet != null && knet.linkStatus(link.nodeId(), link.link(), linkStats) == 0;
     }
 
     private boolean is(final String flag) {
-        return ofLink.number(flag) != 0;
+        return linkStats.number(flag) != 0;
     }
 
     @Override
-    public long figure(final KnetLink link, final String name) {
-        return read(link) ? ofLink.number(name) : 0;
+    public long statistic(final KnetLink link, final String name) {
+        return read(link) ? linkStats.number(name) : 0;
     }
 
     @Override
-    public long figure(final String name) {
-        return knet != null && knet.statistics(ofHandle) == 0 ? ofHandle.number(name) : 0;
+    public long statistic(final String name) {
+        return knet != null && knet.statistics(handleStats) == 0 ? handleStats.number(name) : 0;
     }
 
     @Override

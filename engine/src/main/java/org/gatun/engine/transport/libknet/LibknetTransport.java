@@ -10,7 +10,7 @@ import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.transport.nozzle.Nozzle;
 import org.gatun.engine.transport.nozzle.NozzleCarrier;
@@ -46,7 +46,7 @@ public final class LibknetTransport implements RingTransport {
     private KnetHandle knet;
     private KnetTopology topology;
     private Nozzle nozzle;
-    private volatile KnetSealing sealing;
+    private volatile LibknetKeyRotation sealing;
     private KnetLogReader log;
     private int dataFd = -1;
     private int epollFd = -1;
@@ -71,7 +71,7 @@ public final class LibknetTransport implements RingTransport {
         epollData = data;
         routing.wake(wake);
         if (dataFd >= 0) {
-            watchData();
+            registerDataFd();
         }
     }
 
@@ -81,23 +81,23 @@ public final class LibknetTransport implements RingTransport {
         LOG.info(LogMarkers.NOTICE, "Initializing transport (Kronosnet).");
         log = openLog();
         knet = openHandle();
-        final KnetSettings wanted = settings.knet();
-        filter = new KnetPacketFilter(wanted.compressionModel().equals(KnetPacketFilter.ZSTD_MODEL));
+        final KnetSettings knetSettings = settings.knet();
+        filter = new KnetPacketFilter(knetSettings.compressionModel().equals(KnetPacketFilter.ZSTD_MODEL));
         topology = new KnetTopology(knet, filter, settings.localNode().nodeId());
-        links.begin(knet, topology);
+        links.attach(knet, topology);
         nozzle = new Nozzle(new DeviceChannel(knet), settings.localNode().nodeId());
-        sealing = new KnetSealing(knet, filter);
+        sealing = new LibknetKeyRotation(knet, filter);
         tuneHandle();
         setLogLevel();
         dataFd = require("knet_handle_add_datafd", knet.addDataFd(KnetRouting.RING));
-        require("setsockopt", channel.use(knet, dataFd));
-        require("knet_handle_crypto_set_config", sealing.start(wanted.crypto()));
-        if (!wanted.compressionModel().equals("none")) {
-            compress(wanted);
+        require("setsockopt", channel.attach(knet, dataFd));
+        require("knet_handle_crypto_set_config", sealing.start(knetSettings.crypto()));
+        if (!knetSettings.compressionModel().equals("none")) {
+            compress(knetSettings);
         }
         require("knet_handle_setfwd", knet.setForwarding(true));
         if (epollFd >= 0) {
-            watchData();
+            registerDataFd();
         }
         LOG.info("totemknet initialized");
         reportNs = nowNs + FIRST_REPORT_NS;
@@ -111,8 +111,8 @@ public final class LibknetTransport implements RingTransport {
     @Override
     public int doWork(final long nowNs) {
         int work = 0;
-        for (KnetRouting.Notice notice = routing.poll(); notice != null; notice = routing.poll()) {
-            take(notice, nowNs);
+        for (KnetRouting.Notification notification = routing.poll(); notification != null; notification = routing.poll()) {
+            onNotification(notification, nowNs);
             work++;
         }
         if (!reported && knet != null && reportNs - nowNs <= 0) {
@@ -154,19 +154,19 @@ public final class LibknetTransport implements RingTransport {
     @Override
     public void reconfigure(final TotemSettings newSettings) {
         final KnetSettings before = settings.knet();
-        final KnetSettings wanted = newSettings.knet();
+        final KnetSettings knetSettings = newSettings.knet();
         tune(newSettings);
         setLogLevel();
-        if (!wanted.compressionModel().equals(before.compressionModel())
-            || wanted.compressionLevel() != before.compressionLevel()
-            || wanted.compressionThreshold() != before.compressionThreshold()) {
-            final boolean opensZstd = wanted.compressionModel().equals(KnetPacketFilter.ZSTD_MODEL);
-            if (!opensZstd) {
-                filter.setOpensZstd(false);
+        if (!knetSettings.compressionModel().equals(before.compressionModel())
+            || knetSettings.compressionLevel() != before.compressionLevel()
+            || knetSettings.compressionThreshold() != before.compressionThreshold()) {
+            final boolean acceptsZstd = knetSettings.compressionModel().equals(KnetPacketFilter.ZSTD_MODEL);
+            if (!acceptsZstd) {
+                filter.setAcceptsZstd(false);
             }
-            compress(wanted);
-            if (opensZstd) {
-                filter.setOpensZstd(true);
+            compress(knetSettings);
+            if (acceptsZstd) {
+                filter.setAcceptsZstd(true);
             }
         }
         if (reported) {
@@ -176,7 +176,7 @@ public final class LibknetTransport implements RingTransport {
     }
 
     @Override
-    public Sealing sealing() {
+    public KeyRotation keyRotation() {
         return sealing;
     }
 
@@ -186,13 +186,13 @@ public final class LibknetTransport implements RingTransport {
     }
 
     @Override
-    public long datagramsRefused() {
+    public long rxDropped() {
         // libknet drops invalid datagrams without reporting them.
         return 0;
     }
 
     @Override
-    public long datagramsUnsent() {
+    public long txDropped() {
         return counters.sendFailures;
     }
 
@@ -211,7 +211,7 @@ public final class LibknetTransport implements RingTransport {
     }
 
     @Override
-    public void tokenUnanswered() {
+    public void onTokenOverdue() {
         sealing.useOther();
     }
 
@@ -234,11 +234,11 @@ public final class LibknetTransport implements RingTransport {
             topology.clear();
             warn("knet_handle_remove_datafd", knet.removeDataFd(dataFd));
             channel.end();
-            final KnetHandle ended = knet;
+            final KnetHandle closing = knet;
             knet = null;
-            links.end();
+            links.detach();
             try {
-                ended.close();
+                closing.close();
             } catch (final LinuxException e) {
                 // libknet's threads and their resources live on until the process exits.
                 LOG.warn(e.getMessage());
@@ -289,16 +289,16 @@ public final class LibknetTransport implements RingTransport {
     }
 
     private void tuneHandle() {
-        final KnetSettings wanted = settings.knet();
+        final KnetSettings knetSettings = settings.knet();
         warn("knet_handle_enable_access_lists", knet.setAccessLists(settings.blockUnlistedIps()));
-        warn("knet_handle_pmtud_setfreq", knet.setMtuInterval((int)wanted.pmtudInterval()));
-        warn("knet_handle_pmtud_set", knet.setInterfaceMtu((int)wanted.mtu()));
+        warn("knet_handle_pmtud_setfreq", knet.setMtuInterval((int)knetSettings.pmtudInterval()));
+        warn("knet_handle_pmtud_set", knet.setInterfaceMtu((int)knetSettings.mtu()));
     }
 
-    private void compress(final KnetSettings wanted) {
+    private void compress(final KnetSettings knetSettings) {
         warn("knet_handle_compress",
-            knet.setCompression(wanted.compressionModel(), (int)wanted.compressionThreshold(),
-            wanted.compressionLevel()));
+            knet.setCompression(knetSettings.compressionModel(), (int)knetSettings.compressionThreshold(),
+            knetSettings.compressionLevel()));
     }
 
     private void setLogLevel() {
@@ -311,13 +311,13 @@ public final class LibknetTransport implements RingTransport {
         }
     }
 
-    private void take(final KnetRouting.Notice notice, final long nowNs) {
-        switch (notice) {
-            case KnetRouting.Notice.Host host ->
+    private void onNotification(final KnetRouting.Notification notification, final long nowNs) {
+        switch (notification) {
+            case KnetRouting.Notification.Host host ->
                 LOG.debug("Knet host change callback. nodeid: {} reachable: {}", host.nodeId(),
                     host.reachable() ? 1 : 0);
-            case KnetRouting.Notice.Mtu mtu -> LOG.debug("Knet pMTU change: {}", mtu.bytes());
-            case KnetRouting.Notice.SocketFailed failed -> {
+            case KnetRouting.Notification.Mtu mtu -> LOG.debug("Knet pMTU change: {}", mtu.bytes());
+            case KnetRouting.Notification.SocketFailed failed -> {
                 final boolean full = failed.result() < 0 && failed.errno() == Errno.EAGAIN;
                 // Frames for a device that is down are dropped. This is not an error, because the device may come up
                 // later.
@@ -341,7 +341,7 @@ public final class LibknetTransport implements RingTransport {
         }
     }
 
-    private void watchData() {
+    private void registerDataFd() {
         require("epoll_ctl", Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, dataFd, Epoll.EPOLLIN, epollData));
     }
 

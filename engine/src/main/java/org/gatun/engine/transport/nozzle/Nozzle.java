@@ -20,14 +20,14 @@ import org.slf4j.LoggerFactory;
 public final class Nozzle {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
-    private static final int PATIENCE_S = 2;
+    private static final int CLOSE_TIMEOUT_S = 2;
 
-    private final ExecutorService thread =
+    private final ExecutorService executor =
         Executors.newSingleThreadExecutor(Thread.ofPlatform().name("nozzle").daemon().factory());
     private final NozzleCarrier carrier;
     private final int nodeId;
     /** Whether a device has ever been configured. Confined to the calling thread. */
-    private boolean isWanted;
+    private boolean everConfigured;
     private NozzleSettings current;
     private NozzleDevice device;
     private int fd = -1;
@@ -40,35 +40,35 @@ public final class Nozzle {
     /**
      * Creates, updates or removes the device. Unchanged settings have no effect.
      *
-     * @param wanted the settings, or {@code null} for no device
+     * @param requested the settings, or {@code null} for no device
      */
-    public void apply(final NozzleSettings wanted) {
-        if (wanted != null || isWanted) {
-            isWanted = true;
-            execute(() -> use(wanted));
+    public void apply(final NozzleSettings requested) {
+        if (requested != null || everConfigured) {
+            everConfigured = true;
+            execute(() -> applySettings(requested));
         }
     }
 
     private void execute(final Runnable work) {
         try {
-            thread.execute(work);
+            executor.execute(work);
         } catch (final OutOfMemoryError e) {
             LOG.error("Nozzle device: {}", e.getMessage());
         }
     }
 
-    private void use(final NozzleSettings wanted) {
-        if (wanted == null) {
+    private void applySettings(final NozzleSettings requested) {
+        if (requested == null) {
             remove();
             current = null;
-        } else if (wanted.ipAddress() == null) {
+        } else if (requested.ipAddress() == null) {
             LOG.error("No IP address supplied for Nozzle device");
-        } else if (wanted.ipPrefix() == null) {
+        } else if (requested.ipPrefix() == null) {
             LOG.error("No prefix supplied for Nozzle IP address");
-        } else if (wanted.equals(current)) {
+        } else if (requested.equals(current)) {
             LOG.debug("Nozzle device info not changed");
         } else {
-            replace(wanted);
+            replace(requested);
         }
     }
 
@@ -91,20 +91,20 @@ public final class Nozzle {
      * running.
      */
     public void close() {
-        if (!isWanted) {
-            thread.shutdown();
+        if (!everConfigured) {
+            executor.shutdown();
             return;
         }
-        execute(this::giveBack);
-        thread.shutdown();
+        execute(this::closeDevice);
+        executor.shutdown();
         try {
-            thread.awaitTermination(PATIENCE_S, TimeUnit.SECONDS);
+            executor.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void giveBack() {
+    private void closeDevice() {
         if (device != null) {
             detach();
             device.close();
@@ -112,29 +112,29 @@ public final class Nozzle {
         }
     }
 
-    private void replace(final NozzleSettings wanted) {
+    private void replace(final NozzleSettings requested) {
         final String mac;
         try {
-            mac = NozzleAddress.mac(wanted, nodeId);
+            mac = NozzleAddress.mac(requested, nodeId);
         } catch (final IllegalArgumentException e) {
             LOG.error(e.getMessage());
             return;
         }
         LOG.info("Local nozzle MAC address is {}", mac);
         remove();
-        current = wanted;
-        LOG.info("nozzle script dir is {}", wanted.scripts());
+        current = requested;
+        LOG.info("nozzle script dir is {}", requested.scripts());
         try {
-            device = NozzleDevice.open(wanted.name(), wanted.scripts().toString());
+            device = NozzleDevice.open(requested.name(), requested.scripts().toString());
         } catch (final LinuxException e) {
-            LOG.error("Unable to init nozzle device {}: {}", wanted.name(), Errno.strerror(e.errno()));
+            LOG.error("Unable to init nozzle device {}: {}", requested.name(), Errno.strerror(e.errno()));
             return;
         } catch (final LinkageError e) {
-            LOG.error("Unable to init nozzle device {}: {}", wanted.name(), e.getMessage());
+            LOG.error("Unable to init nozzle device {}: {}", requested.name(), e.getMessage());
             return;
         }
         if (!setAddresses(mac) || !start()) {
-            giveBack();
+            closeDevice();
         }
     }
 
@@ -189,7 +189,7 @@ public final class Nozzle {
     }
 
     private void runScript(final int action, final String name) {
-        final NozzleDevice.Script script = device.runScript(action);
+        final NozzleDevice.ScriptResult script = device.runScript(action);
         if (script.result() == NozzleDevice.SCRIPT_FAILED) {
             LOG.info("nozzle {} script failed", name);
             script.output().stream().flatMap(String::lines).forEach(line -> LOG.info("{}", line));

@@ -3,7 +3,7 @@ package org.gatun.engine.transport.nozzle;
 import java.net.Inet4Address;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
-import org.gatun.engine.config.LeadingNumbers;
+import org.gatun.engine.config.LenientNumberParser;
 import org.gatun.engine.config.NozzleSettings;
 
 /**
@@ -45,7 +45,7 @@ record NozzleAddress(String ip, int prefix) {
     static NozzleAddress of(final NozzleSettings settings, final int nodeId) {
         final int colons = settings.ipAddress().indexOf("::");
         final int max = colons < 0 ? PREFIX_MAX_IPV4 : PREFIX_MAX_IPV6;
-        final int prefix = (int)LeadingNumbers.integer(settings.ipPrefix()).orElse(0);
+        final int prefix = (int)LenientNumberParser.integer(settings.ipPrefix()).orElse(0);
         if (prefix < PREFIX_MIN || prefix > max) {
             throw new IllegalArgumentException("nozzle IP address prefix must be >= " + PREFIX_MIN + " and <= "
                 + max + " (got " + prefix + ")");

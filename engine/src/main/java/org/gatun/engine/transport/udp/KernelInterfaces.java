@@ -14,16 +14,16 @@ final class KernelInterfaces implements InterfaceLookup {
     }
 
     static LocalInterface choose(final List<InterfaceAddress> interfaces, final InetAddress bindAddress) {
-        final byte[] wanted = bindAddress.getAddress();
+        final byte[] requested = bindAddress.getAddress();
         InterfaceAddress chosen = null;
         for (final InterfaceAddress candidate : interfaces) {
             final byte[] own = candidate.address().getAddress();
-            if (own.length == wanted.length) {
-                if (samePrefix(own, wanted, own.length * 8)) {
+            if (own.length == requested.length) {
+                if (samePrefix(own, requested, own.length * 8)) {
                     chosen = candidate;
                     break;
                 }
-                if (chosen == null && samePrefix(own, wanted, candidate.prefixLength())) {
+                if (chosen == null && samePrefix(own, requested, candidate.prefixLength())) {
                     chosen = candidate;
                 }
             }
@@ -31,7 +31,7 @@ final class KernelInterfaces implements InterfaceLookup {
         if (chosen == null) {
             return null;
         }
-        return new LocalInterface(isOwnLoopback(chosen, wanted) ? bindAddress : chosen.address(),
+        return new LocalInterface(isInLoopbackSubnet(chosen, requested) ? bindAddress : chosen.address(),
             chosen.index(), chosen.isUp());
     }
 
@@ -40,9 +40,9 @@ final class KernelInterfaces implements InterfaceLookup {
      * local, although the interface lists only one. Corosync binds to the listed address; Gatun binds to the requested
      * one, so that several nodes can share a host without extra addresses.
      */
-    private static boolean isOwnLoopback(final InterfaceAddress candidate, final byte[] wanted) {
+    private static boolean isInLoopbackSubnet(final InterfaceAddress candidate, final byte[] requested) {
         return candidate.address().isLoopbackAddress() && candidate.prefixLength() < Integer.SIZE
-            && ByteBuffer.wrap(wanted).getInt() << candidate.prefixLength() != 0;
+            && ByteBuffer.wrap(requested).getInt() << candidate.prefixLength() != 0;
     }
 
     private static boolean samePrefix(final byte[] a, final byte[] b, final int bits) {

@@ -127,23 +127,23 @@ final class MemberTable {
 
     /** Returns the index of the member with the IP of the socket address at {@code offset}, or -1. */
     int indexOf(final MemorySegment segment, final long offset) {
-        final long wantedHigh;
-        final long wantedLow;
+        final long keyHigh;
+        final long keyLow;
         switch (SocketAddresses.family(segment, offset)) {
             case Sockets.AF_INET -> {
-                wantedHigh = 0;
-                wantedLow = segment.get(INT, offset + SocketAddresses.IN_ADDRESS_OFFSET);
+                keyHigh = 0;
+                keyLow = segment.get(INT, offset + SocketAddresses.IN_ADDRESS_OFFSET);
             }
             case Sockets.AF_INET6 -> {
-                wantedHigh = segment.get(LONG, offset + SocketAddresses.IN6_ADDRESS_OFFSET);
-                wantedLow = segment.get(LONG, offset + SocketAddresses.IN6_ADDRESS_OFFSET + 8);
+                keyHigh = segment.get(LONG, offset + SocketAddresses.IN6_ADDRESS_OFFSET);
+                keyLow = segment.get(LONG, offset + SocketAddresses.IN6_ADDRESS_OFFSET + 8);
             }
             default -> {
                 return -1;
             }
         }
         for (int i = 0; i < count; i++) {
-            if (low[i] == wantedLow && high[i] == wantedHigh) {
+            if (low[i] == keyLow && high[i] == keyHigh) {
                 return i;
             }
         }

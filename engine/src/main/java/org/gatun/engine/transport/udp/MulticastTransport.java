@@ -43,7 +43,7 @@ final class MulticastTransport extends SocketTransport {
 
     MulticastTransport(final UdpTransportParameters parameters, final InterfaceLookup interfaces) {
         super(parameters, interfaces);
-        this.groupAddress = isBroadcast() ? everybody() : parameters.multicastAddress();
+        this.groupAddress = isBroadcast() ? broadcastAddress() : parameters.multicastAddress();
     }
 
     @Override
@@ -52,7 +52,7 @@ final class MulticastTransport extends SocketTransport {
     }
 
     @Override
-    void nameDestinations(final SendBatch batch) {
+    void setDestinations(final SendBatch batch) {
         batch.begin(groupLength, true);
         batch.addDestination(group.address());
     }
@@ -65,17 +65,17 @@ final class MulticastTransport extends SocketTransport {
     @Override
     int receiveAll(final long nowNs) {
         // Read tokens first: the multicasts sent before a token are then already pending on the other socket.
-        int taken = read(tokens, tokenFd);
-        int batches = taken > 0 ? BATCHES_BEFORE_TOKEN : 1;
+        int received = read(tokens, tokenFd);
+        int batches = received > 0 ? BATCHES_BEFORE_TOKEN : 1;
         int batch;
         do {
             batch = receiveBatch(multicasts, multicastFd, nowNs);
-            taken += batch;
+            received += batch;
         } while (batch == BATCH && --batches > 0 && isOpen());
         if (isOpen()) {
-            handOver(tokens, nowNs);
+            deliver(tokens, nowNs);
         }
-        return taken;
+        return received;
     }
 
     @Override
@@ -88,7 +88,7 @@ final class MulticastTransport extends SocketTransport {
         if (batch == tokens || !blocksUnlistedIps()) {
             return true;
         }
-        final int nodeId = input().originatorOf(batch.area(), batch.offset(index), batch.length(index));
+        final int nodeId = input().originatorOf(batch.buffer(), batch.offset(index), batch.length(index));
         final boolean accepted = sources.accepts(batch.names(), batch.nameOffset(index), nodeId, nowNs);
         if (!accepted) {
             counters.unlisted++;
@@ -108,8 +108,8 @@ final class MulticastTransport extends SocketTransport {
         multicastFd = openMulticast(local);
         tokenFd = multicastFd < 0 ? multicastFd : openToken(local);
         sendFd = tokenFd < 0 ? tokenFd : openSend(local);
-        final int first = sendFd < 0 ? sendFd : watch(multicastFd);
-        final int rc = first < 0 ? first : watch(tokenFd);
+        final int first = sendFd < 0 ? sendFd : registerSocket(multicastFd);
+        final int rc = first < 0 ? first : registerSocket(tokenFd);
         if (rc < 0) {
             closeSockets();
         }
@@ -118,9 +118,9 @@ final class MulticastTransport extends SocketTransport {
 
     @Override
     void closeSockets() {
-        multicastFd = shut(multicastFd);
-        tokenFd = shut(tokenFd);
-        sendFd = shut(sendFd);
+        multicastFd = closeIfOpen(multicastFd);
+        tokenFd = closeIfOpen(tokenFd);
+        sendFd = closeIfOpen(sendFd);
     }
 
     @Override
@@ -138,14 +138,14 @@ final class MulticastTransport extends SocketTransport {
         if (fd < 0) {
             return fd;
         }
-        UdpSockets.buffers(fd, BUFFER);
+        UdpSockets.setBufferSizes(fd, BUFFER);
         final int bound = UdpSockets.bind(fd, groupAddress, parameters.port(), local.index());
         if (bound < 0) {
             return bound;
         }
         final int rc = isBroadcast() ? UdpSockets.broadcast(fd)
             : UdpSockets.join(fd, groupAddress, local.address(), local.index());
-        return rc < 0 ? UdpSockets.closed(fd, rc) : fd;
+        return rc < 0 ? UdpSockets.closeOnError(fd, rc) : fd;
     }
 
     private int openToken(final LocalInterface local) {
@@ -153,8 +153,8 @@ final class MulticastTransport extends SocketTransport {
         if (fd < 0) {
             return fd;
         }
-        UdpSockets.buffers(fd, BUFFER);
-        UdpSockets.priority(fd);
+        UdpSockets.setBufferSizes(fd, BUFFER);
+        UdpSockets.setPriority(fd);
         return UdpSockets.bind(fd, local.address(), parameters.port(), local.index());
     }
 
@@ -163,10 +163,10 @@ final class MulticastTransport extends SocketTransport {
         if (fd < 0) {
             return fd;
         }
-        UdpSockets.buffers(fd, BUFFER);
+        UdpSockets.setBufferSizes(fd, BUFFER);
         final int rc = isBroadcast() ? UdpSockets.broadcast(fd)
-            : UdpSockets.multicastOut(fd, local.address(), local.index(), parameters.ttl());
-        return rc < 0 ? UdpSockets.closed(fd, rc)
+            : UdpSockets.configureMulticastSend(fd, local.address(), local.index(), parameters.ttl());
+        return rc < 0 ? UdpSockets.closeOnError(fd, rc)
             : UdpSockets.bind(fd, local.address(), parameters.port() - 1, local.index());
     }
 
@@ -176,14 +176,14 @@ final class MulticastTransport extends SocketTransport {
             return fd;
         }
         final int rc = UdpSockets.reuseAddress(fd);
-        return rc < 0 ? UdpSockets.closed(fd, rc) : fd;
+        return rc < 0 ? UdpSockets.closeOnError(fd, rc) : fd;
     }
 
     private boolean isBroadcast() {
         return parameters.mode() == UdpTransportParameters.Mode.BROADCAST;
     }
 
-    private static InetAddress everybody() {
+    private static InetAddress broadcastAddress() {
         try {
             return InetAddress.getByAddress(new byte[] {-1, -1, -1, -1});
         } catch (final UnknownHostException e) {

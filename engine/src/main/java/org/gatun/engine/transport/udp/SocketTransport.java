@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.gatun.engine.config.AddressText;
 import org.gatun.engine.config.LogMarkers;
-import org.gatun.engine.config.RepeatLimit;
+import org.gatun.engine.config.RateLimiter;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.TotemInput;
@@ -56,7 +56,7 @@ public abstract class SocketTransport implements RingTransport {
     private static final long FIRST_CHECK_NS = 100 * MS;
     private static final long BIND_RETRY_NS = 100 * MS;
     private static final int BIND_RETRIES = 10;
-    private static final long COMPLAINTS_NS = 60_000 * MS;
+    private static final long WARNING_INTERVAL_NS = 60_000 * MS;
 
     final UdpTransportParameters parameters;
     final TransportCounters counters = new TransportCounters();
@@ -65,7 +65,7 @@ public abstract class SocketTransport implements RingTransport {
     final SendBatch sending;
     private final SocketErrors errors;
     private final InterfaceLookup interfaces;
-    private final RepeatLimit complaints = new RepeatLimit(BIND_RETRIES, COMPLAINTS_NS);
+    private final RateLimiter warningLimit = new RateLimiter(BIND_RETRIES, WARNING_INTERVAL_NS);
 
     private int port;
     private boolean blockUnlistedIps;
@@ -77,9 +77,9 @@ public abstract class SocketTransport implements RingTransport {
     private boolean open;
     private int bindFailures;
     private Boolean reportedUp;
-    private boolean linkTold;
+    private boolean linkLogged;
     private int ringMembers;
-    private boolean checkArmed;
+    private boolean checkScheduled;
     private long checkNs;
     private long lastNowNs;
     /**
@@ -87,7 +87,7 @@ public abstract class SocketTransport implements RingTransport {
      * segment length.
      */
     private int bytesLeft;
-    private int segmentInHand = 1;
+    private int currentSegmentLength = 1;
 
     SocketTransport(final UdpTransportParameters parameters, final InterfaceLookup interfaces) {
         this.parameters = parameters;
@@ -122,7 +122,7 @@ public abstract class SocketTransport implements RingTransport {
         lastNowNs = nowNs;
         LOG.info(LogMarkers.NOTICE, "Initializing transport (UDP/IP {}).",
             parameters.mode() == UdpTransportParameters.Mode.UNICAST ? "Unicast" : "Multicast");
-        arm(nowNs + FIRST_CHECK_NS);
+        scheduleCheck(nowNs + FIRST_CHECK_NS);
     }
 
     @Override
@@ -130,7 +130,7 @@ public abstract class SocketTransport implements RingTransport {
         epollFd = epollDescriptor;
         epollData = data;
         for (final int fd : fds()) {
-            Errno.check("epoll_ctl", watch(fd));
+            Errno.check("epoll_ctl", registerSocket(fd));
         }
     }
 
@@ -166,17 +166,17 @@ public abstract class SocketTransport implements RingTransport {
     @Override
     public final int doWork(final long nowNs) {
         lastNowNs = nowNs;
-        if (!checkArmed || checkNs - nowNs > 0) {
+        if (!checkScheduled || checkNs - nowNs > 0) {
             return 0;
         }
-        checkArmed = false;
+        checkScheduled = false;
         check(nowNs);
         return 1;
     }
 
     @Override
     public final long nextDeadlineNs() {
-        return checkArmed ? checkNs : Long.MAX_VALUE;
+        return checkScheduled ? checkNs : Long.MAX_VALUE;
     }
 
     @Override
@@ -188,14 +188,14 @@ public abstract class SocketTransport implements RingTransport {
     public final void reconfigure(final TotemSettings settings) {
         tune(settings);
         LOG.info("Configuring link {}", parameters.link());
-        final List<UdpMember> wanted = UdpMember.of(settings);
+        final List<UdpMember> configured = UdpMember.of(settings);
         for (int i = members.count() - 1; i >= 0; i--) {
             final int nodeId = members.nodeId(i);
-            if (wanted.stream().noneMatch(member -> member.nodeId() == nodeId)) {
+            if (configured.stream().noneMatch(member -> member.nodeId() == nodeId)) {
                 removeMember(nodeId);
             }
         }
-        wanted.forEach(this::addMember);
+        configured.forEach(this::addMember);
         usePort(settings.links().getFirst().port());
     }
 
@@ -208,7 +208,7 @@ public abstract class SocketTransport implements RingTransport {
             port = newPort;
             members.port(newPort);
             if (open) {
-                shut();
+                closeIfOpen();
                 check(lastNowNs);
             }
         }
@@ -219,12 +219,12 @@ public abstract class SocketTransport implements RingTransport {
     }
 
     @Override
-    public final long datagramsRefused() {
+    public final long rxDropped() {
         return counters.truncated + counters.unlisted;
     }
 
     @Override
-    public final long datagramsUnsent() {
+    public final long txDropped() {
         return counters.sending.failures() + counters.unsent;
     }
 
@@ -267,9 +267,9 @@ public abstract class SocketTransport implements RingTransport {
         }
         if (before != null) {
             onMemberChanged(member.nodeId());
-            tellMember("removing", before);
+            logMember("removing", before);
         }
-        tellMember("adding new", member.address());
+        logMember("adding new", member.address());
         return true;
     }
 
@@ -286,7 +286,7 @@ public abstract class SocketTransport implements RingTransport {
         flush();
         members.remove(nodeId);
         onMemberChanged(nodeId);
-        tellMember("removing", before);
+        logMember("removing", before);
         return true;
     }
 
@@ -309,15 +309,15 @@ public abstract class SocketTransport implements RingTransport {
             counters.unsent++;
             return;
         }
-        if (sending.room() == 0) {
+        if (sending.remainingCapacity() == 0) {
             flush();
         }
         sending.addToken(members.address(index), segment, offset, length);
     }
 
     @Override
-    public final void sendsAgain() {
-        sending.sendSingly();
+    public final void onRetransmit() {
+        sending.suspendSegmentation();
     }
 
     @Override
@@ -331,7 +331,7 @@ public abstract class SocketTransport implements RingTransport {
             counters.unsent++;
             return;
         }
-        if (sending.room() == 0 || sending.hasToken()) {
+        if (sending.remainingCapacity() == 0 || sending.hasToken()) {
             flush();
         }
         sending.addFrame(segment, offset, length);
@@ -342,7 +342,7 @@ public abstract class SocketTransport implements RingTransport {
         if (!open) {
             sending.clear();
         } else if (!sending.isEmpty()) {
-            nameDestinations(sending);
+            setDestinations(sending);
             if (!sending.flush(sendingSocket())) {
                 // The batch points into the ring's buffers, which may change after this call.
                 sending.finish(sendingSocket());
@@ -354,9 +354,9 @@ public abstract class SocketTransport implements RingTransport {
     public final void membershipSize(final int size) {
         ringMembers = size;
         if (bindFailures == 0) {
-            checkArmed = false;
+            checkScheduled = false;
             if (size == 1) {
-                arm(lastNowNs + downcheckNs);
+                scheduleCheck(lastNowNs + downcheckNs);
             }
         }
     }
@@ -374,12 +374,12 @@ public abstract class SocketTransport implements RingTransport {
             open = false;
             closeSockets();
         }
-        checkArmed = false;
+        checkScheduled = false;
         arena.close();
     }
 
     /**
-     * Opens the sockets on an interface and registers the receiving ones with {@link #watch}.
+     * Opens the sockets on an interface and registers the receiving ones with {@link #registerSocket}.
      *
      * @return 0, or -errno with no socket left open
      */
@@ -394,7 +394,7 @@ public abstract class SocketTransport implements RingTransport {
     abstract int receiveAll(long nowNs);
 
     /** Sets the batch's destinations with {@link SendBatch#begin} and {@link SendBatch#addDestination}. */
-    abstract void nameDestinations(SendBatch batch);
+    abstract void setDestinations(SendBatch batch);
 
     /** Returns whether a datagram should be passed to the ring, and counts it if it is dropped. */
     abstract boolean accepts(ReceiveBatch batch, int index, long nowNs);
@@ -420,53 +420,53 @@ public abstract class SocketTransport implements RingTransport {
      *
      * @return 0, or -errno
      */
-    final int watch(final int fd) {
+    final int registerSocket(final int fd) {
         return epollFd < 0 ? 0 : Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, epollData);
     }
 
     /** Reads one batch from a socket and passes it to the ring, which may call back into this transport. */
     final int receiveBatch(final ReceiveBatch batch, final int fd, final long nowNs) {
-        final int taken = read(batch, fd);
-        handOver(batch, nowNs);
-        return taken;
+        final int received = read(batch, fd);
+        deliver(batch, nowNs);
+        return received;
     }
 
     /**
-     * Reads one batch from a socket, for {@link #handOver}.
+     * Reads one batch from a socket, for {@link #deliver}.
      *
      * @return the number of datagrams, or 0 if none was pending
      */
     final int read(final ReceiveBatch batch, final int fd) {
-        final int taken = batch.receive(fd);
-        if (taken < 0) {
+        final int received = batch.receive(fd);
+        if (received < 0) {
             // EAGAIN and EINTR are retried by the next poll. Other errors come from the network and are cleared by this
             // read.
-            if (taken != -Errno.EAGAIN && taken != -Errno.EINTR) {
+            if (received != -Errno.EAGAIN && received != -Errno.EINTR) {
                 counters.receiveErrors++;
             }
             return 0;
         }
-        return taken;
+        return received;
     }
 
-    /** Drains the socket's error queue; see {@link UdpSockets#tellDrops}. */
+    /** Drains the socket's error queue; see {@link UdpSockets#enableErrorQueue}. */
     final void readErrors(final int fd) {
         errors.read(fd);
     }
 
-    final void handOver(final ReceiveBatch batch, final long nowNs) {
+    final void deliver(final ReceiveBatch batch, final long nowNs) {
         for (int i = batch.advance(); i >= 0; i = batch.advance()) {
             if (batch.isTruncated(i)) {
                 counters.truncated++;
-            } else if (ExitNotice.matches(batch.area(), batch.offset(i), batch.length(i))
+            } else if (ExitNotice.matches(batch.buffer(), batch.offset(i), batch.length(i))
                 || accepts(batch, i, nowNs)) {
                 // An exit notice authenticates itself, and its sender cannot choose its source address.
-                handOver(batch, i, nowNs);
+                deliver(batch, i, nowNs);
             }
         }
     }
 
-    private void handOver(final ReceiveBatch batch, final int index, final long nowNs) {
+    private void deliver(final ReceiveBatch batch, final int index, final long nowNs) {
         final long offset = batch.offset(index);
         final int length = batch.length(index);
         final int segment = batch.segmentLength(index);
@@ -475,8 +475,8 @@ public abstract class SocketTransport implements RingTransport {
             counters.received++;
             final int frame = Math.min(segment, length - at);
             bytesLeft = length - at - frame;
-            segmentInHand = segment;
-            input.onFrame(batch.area(), offset + at, frame, nowNs);
+            currentSegmentLength = segment;
+            input.onFrame(batch.buffer(), offset + at, frame, nowNs);
             at += segment;
         } while (at < length && !batch.isDiscarded());
     }
@@ -486,12 +486,12 @@ public abstract class SocketTransport implements RingTransport {
      * frame being processed stays intact.
      */
     final boolean discard(final ReceiveBatch batch, final int fd) {
-        int thrown = Math.max(0, batch.left()) + (bytesLeft + segmentInHand - 1) / segmentInHand;
+        int discarded = Math.max(0, batch.remaining()) + (bytesLeft + currentSegmentLength - 1) / currentSegmentLength;
         bytesLeft = 0;
         batch.discard();
-        thrown += UdpSockets.discard(fd);
-        counters.discarded += thrown;
-        return thrown > 0;
+        discarded += UdpSockets.discard(fd);
+        counters.discarded += discarded;
+        return discarded > 0;
     }
 
     private void check(final long nowNs) {
@@ -500,16 +500,16 @@ public abstract class SocketTransport implements RingTransport {
             local = interfaces.find(parameters.bindAddress());
         } catch (final LinuxException e) {
             // Out of memory or file descriptors: keep the current state until the next check.
-            if (complaints.permits(nowNs)) {
+            if (warningLimit.permits(nowNs)) {
                 LOG.warn("Cannot check the network interfaces, will retry: {}", e.getMessage());
             }
-            arm(nowNs + downcheckNs);
+            scheduleCheck(nowNs + downcheckNs);
             return;
         }
         final boolean up = local != null && local.up();
         final boolean nothingToDo = up ? state == State.REGULAR && open && ringMembers == 1 : state == State.LOOPBACK;
         if (nothingToDo) {
-            arm(nowNs + downcheckNs);
+            scheduleCheck(nowNs + downcheckNs);
         } else if (up) {
             interfaceUp(local, nowNs);
         } else {
@@ -518,7 +518,7 @@ public abstract class SocketTransport implements RingTransport {
     }
 
     private void interfaceUp(final LocalInterface local, final long nowNs) {
-        shut();
+        closeIfOpen();
         members.scope(local.index());
         final int rc = openSockets(local);
         if (rc < 0) {
@@ -529,9 +529,9 @@ public abstract class SocketTransport implements RingTransport {
         bindFailures = 0;
         open = true;
         state = State.REGULAR;
-        checkArmed = false;
+        checkScheduled = false;
         if (ringMembers == 1) {
-            arm(nowNs + downcheckNs);
+            scheduleCheck(nowNs + downcheckNs);
         }
         report(true, local.address(), nowNs);
     }
@@ -542,10 +542,10 @@ public abstract class SocketTransport implements RingTransport {
                 "no local interface that is up has this node's ring0_addr or bindnetaddr: address="
                 + AddressText.of(parameters.bindAddress()));
         }
-        shut();
+        closeIfOpen();
         bindFailures = 0;
         state = State.LOOPBACK;
-        arm(nowNs + downcheckNs);
+        scheduleCheck(nowNs + downcheckNs);
         report(false, parameters.bindAddress(), nowNs);
     }
 
@@ -555,11 +555,11 @@ public abstract class SocketTransport implements RingTransport {
             throw new TransportFailedException("cannot open the ring sockets: address=" + AddressText.of(address)
                 + ", port=" + port + ", " + Errno.describe("bind", error));
         }
-        if (complaints.permits(nowNs)) {
+        if (warningLimit.permits(nowNs)) {
             LOG.warn("Cannot open the ring sockets, will retry: address={}, port={}, attempt={}, {}",
                 AddressText.of(address), port, bindFailures, Errno.describe("bind", error));
         }
-        arm(nowNs + Math.min(bindFailures, BIND_RETRIES) * BIND_RETRY_NS);
+        scheduleCheck(nowNs + Math.min(bindFailures, BIND_RETRIES) * BIND_RETRY_NS);
     }
 
     private void report(final boolean up, final InetAddress address, final long nowNs) {
@@ -571,27 +571,27 @@ public abstract class SocketTransport implements RingTransport {
                 LOG.info(LogMarkers.NOTICE, "The network interface [{}] is down.", AddressText.of(address));
             }
             input.onInterfaceChange(up, nowNs);
-            if (up && !linkTold) {
-                tellLink();
+            if (up && !linkLogged) {
+                logLink();
             }
         }
     }
 
-    private void tellLink() {
-        linkTold = true;
+    private void logLink() {
+        linkLogged = true;
         LOG.info("Configuring link {}", parameters.link());
         for (int i = 0; i < members.count(); i++) {
-            tellMember("adding new", members.addressOf(members.nodeId(i)));
+            logMember("adding new", members.addressOf(members.nodeId(i)));
         }
     }
 
-    private void tellMember(final String what, final InetAddress address) {
-        if (linkTold && parameters.mode() == UdpTransportParameters.Mode.UNICAST) {
+    private void logMember(final String what, final InetAddress address) {
+        if (linkLogged && parameters.mode() == UdpTransportParameters.Mode.UNICAST) {
             LOG.info(LogMarkers.NOTICE, "{} UDPU member {{}}", what, AddressText.of(address));
         }
     }
 
-    private void shut() {
+    private void closeIfOpen() {
         if (open) {
             flush();
             open = false;
@@ -599,13 +599,13 @@ public abstract class SocketTransport implements RingTransport {
         }
     }
 
-    private void arm(final long deadlineNs) {
-        checkArmed = true;
+    private void scheduleCheck(final long deadlineNs) {
+        checkScheduled = true;
         checkNs = deadlineNs;
     }
 
     /** Closes a file descriptor if it is open, and returns -1 to assign to its field. */
-    static int shut(final int fd) {
+    static int closeIfOpen(final int fd) {
         if (fd >= 0) {
             Files.close(fd);
         }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.gatun.engine.config.AddressText;
-import org.gatun.engine.config.RepeatLimit;
+import org.gatun.engine.config.RateLimiter;
 import org.gatun.natives.linux.SocketAddresses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,8 +54,8 @@ final class SourceFilter {
     /** Receives the node id of each logged claim. */
     private final IntConsumer onLogged;
     private final List<Claim> claims = new ArrayList<>();
-    private final RepeatLimit dropLog = new RepeatLimit(LOG_INTERVAL_NS);
-    private final RepeatLimit aliasLog = new RepeatLimit(LOG_INTERVAL_NS);
+    private final RateLimiter dropLog = new RateLimiter(LOG_INTERVAL_NS);
+    private final RateLimiter aliasLog = new RateLimiter(LOG_INTERVAL_NS);
 
     /** @param isHealthyMember see {@link org.gatun.engine.totem.TotemInput#isHealthyMember} */
     SourceFilter(final int localNodeId, final MemberTable members, final IntPredicate isHealthyMember,

@@ -29,7 +29,7 @@ final class UnicastTransport extends SocketTransport {
     }
 
     @Override
-    void nameDestinations(final SendBatch batch) {
+    void setDestinations(final SendBatch batch) {
         batch.begin(members.addressLength(), false);
         for (int i = 0; i < members.count(); i++) {
             if (members.nodeId(i) != parameters.nodeId()) {
@@ -45,11 +45,11 @@ final class UnicastTransport extends SocketTransport {
 
     @Override
     int receiveAll(final long nowNs) {
-        final int taken = receiveBatch(receiving, fd, nowNs);
-        if (taken == 0) {
+        final int received = receiveBatch(receiving, fd, nowNs);
+        if (received == 0) {
             readErrors(fd);
         }
-        return taken;
+        return received;
     }
 
     @Override
@@ -67,12 +67,12 @@ final class UnicastTransport extends SocketTransport {
         if (opened < 0) {
             return opened;
         }
-        UdpSockets.buffers(opened, BUFFER);
-        UdpSockets.priority(opened);
-        UdpSockets.coalesce(opened);
-        UdpSockets.tellDrops(opened, UdpTransportParameters.isIpv6(local.address()));
+        UdpSockets.setBufferSizes(opened, BUFFER);
+        UdpSockets.setPriority(opened);
+        UdpSockets.enableGro(opened);
+        UdpSockets.enableErrorQueue(opened, UdpTransportParameters.isIpv6(local.address()));
         fd = UdpSockets.bind(opened, local.address(), port(), local.index());
-        final int rc = fd < 0 ? fd : watch(fd);
+        final int rc = fd < 0 ? fd : registerSocket(fd);
         if (rc < 0) {
             closeSockets();
         }
@@ -81,7 +81,7 @@ final class UnicastTransport extends SocketTransport {
 
     @Override
     void closeSockets() {
-        fd = shut(fd);
+        fd = closeIfOpen(fd);
     }
 
     @Override

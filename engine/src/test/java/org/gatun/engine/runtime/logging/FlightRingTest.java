@@ -13,7 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.LogPriority;
-import org.gatun.ipc.FlightData;
+import org.gatun.ipc.BlackboxFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +21,7 @@ final class FlightRingTest {
     @TempDir
     private Path directory;
 
-    private final FlightRing ring = new FlightRing(2 * FlightData.PAGE);
+    private final FlightRing ring = new FlightRing(2 * BlackboxFormat.PAGE);
 
     /** Dumps the buffer and returns the priority, subsystem and text of each record. */
     private List<String> records() throws IOException {
@@ -29,22 +29,22 @@ final class FlightRingTest {
         ring.writeTo(path);
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
         final ByteBuffer file = ByteBuffer.wrap(Files.readAllBytes(path)).order(ByteOrder.nativeOrder());
-        final int words = file.getInt(FlightData.RING);
-        assertEquals(FlightData.DATA + words * 4, file.limit());
-        assertEquals(0, words * 4 % FlightData.PAGE);
+        final int words = file.getInt(BlackboxFormat.RING);
+        assertEquals(BlackboxFormat.DATA + words * 4, file.limit());
+        assertEquals(0, words * 4 % BlackboxFormat.PAGE);
         final List<String> records = new ArrayList<>();
-        int at = FlightData.DATA;
-        while (at < FlightData.DATA + file.getInt(FlightData.RING + 4) * 4) {
+        int at = BlackboxFormat.DATA;
+        while (at < BlackboxFormat.DATA + file.getInt(BlackboxFormat.RING + 4) * 4) {
             final int length = file.getInt(at);
-            assertEquals(FlightData.CHUNK_MAGIC, file.getInt(at + 4));
+            assertEquals(BlackboxFormat.CHUNK_MAGIC, file.getInt(at + 4));
             final int name = file.getInt(at + 17);
             final int message = file.getInt(at + 37 + name);
-            assertEquals(length, FlightData.RECORD_FIXED + name + message);
-            assertTrue(message <= FlightData.MESSAGE_MAX);
+            assertEquals(length, BlackboxFormat.RECORD_FIXED + name + message);
+            assertTrue(message <= BlackboxFormat.MESSAGE_MAX);
             records.add(file.get(at + 16) + " " + new String(file.array(), at + 21, name - 1, StandardCharsets.UTF_8)
                 + " "
                 + new String(file.array(), at + 41 + name, message, StandardCharsets.UTF_8).replace('\0', '.'));
-            at += (FlightData.CHUNK_HEADER + length + 3) / 4 * 4;
+            at += (BlackboxFormat.CHUNK_HEADER + length + 3) / 4 * 4;
         }
         return records;
     }
@@ -58,7 +58,7 @@ final class FlightRingTest {
     }
 
     @Test
-    void shouldForgetTheOldest() throws IOException {
+    void shouldOverwriteOldestRecords() throws IOException {
         for (int i = 0; i < 1000; i++) {
             ring.add(i, LogPriority.INFO, "MAIN", "line " + i + " x".repeat(i % 50));
             final List<String> records = records();
@@ -68,7 +68,7 @@ final class FlightRingTest {
     }
 
     @Test
-    void shouldKeepLongLinesInPieces() throws IOException {
+    void shouldSplitLongMessages() throws IOException {
         final String text = "\u20ac".repeat(1000);
         ring.add(1, LogPriority.ERR, "N".repeat(100), text);
         final StringBuilder all = new StringBuilder();

@@ -31,7 +31,7 @@ class LogMessageTest {
     /** A constant with fewer letters than this is not a message text; the text comes from elsewhere. */
     private static final int LETTERS = 8;
     /** Matches an SLF4J placeholder or the compiler's string concatenation placeholder. */
-    private static final String PLACE = "\\{}|\\u0001";
+    private static final String PLACEHOLDER = "\\{}|\\u0001";
 
     private static List<ClassModel> engine() throws IOException {
         final List<ClassModel> classes = new ArrayList<>();
@@ -43,27 +43,27 @@ class LogMessageTest {
         return classes;
     }
 
-    private static boolean says(final String text) {
-        return text.replaceAll(PLACE + "|\\W", "").length() >= LETTERS;
+    private static boolean isMessageText(final String text) {
+        return text.replaceAll(PLACEHOLDER + "|\\W", "").length() >= LETTERS;
     }
 
     private static String sample(final String text) {
-        return text.replaceAll(PLACE, "7");
+        return text.replaceAll(PLACEHOLDER, "7");
     }
 
     /** Returns the templates of all warnings and errors. */
-    private static Set<String> complaints() throws IOException {
+    private static Set<String> warningsAndErrors() throws IOException {
         final Set<String> texts = new HashSet<>();
         for (final ClassModel type : engine()) {
             for (final MethodModel method : type.methods()) {
-                method.code().ifPresent(code -> addComplaints(code, texts));
+                method.code().ifPresent(code -> addWarningsAndErrors(code, texts));
             }
         }
         return texts;
     }
 
     /** Collects templates from bytecode, where a template is the first string constant after the logger is loaded. */
-    private static void addComplaints(final CodeModel code, final Set<String> texts) {
+    private static void addWarningsAndErrors(final CodeModel code, final Set<String> texts) {
         boolean isNext = false;
         String text = "";
         for (final CodeElement element : code) {
@@ -76,7 +76,7 @@ class LogMessageTest {
                 text = value;
             } else if (element instanceof final InvokeInstruction call
                 && call.owner().asInternalName().equals("org/slf4j/Logger")
-                && Set.of("warn", "error").contains(call.name().stringValue()) && says(text)) {
+                && Set.of("warn", "error").contains(call.name().stringValue()) && isMessageText(text)) {
                 texts.add(text);
             }
         }
@@ -86,7 +86,7 @@ class LogMessageTest {
         final Set<String> texts = new HashSet<>();
         for (final ClassModel type : engine()) {
             for (final PoolEntry entry : type.constantPool()) {
-                if (entry instanceof final StringEntry string && says(string.stringValue())) {
+                if (entry instanceof final StringEntry string && isMessageText(string.stringValue())) {
                     texts.add(string.stringValue());
                 }
             }
@@ -95,41 +95,41 @@ class LogMessageTest {
     }
 
     /** Returns whether the constant can produce the template's text, possibly with more appended. */
-    private static boolean isMade(final LogMessage.Form form, final String constant) {
-        final String line = form.text().replaceAll("\\{[^}]*}", "7");
-        final String pattern = Stream.of(constant.split(PLACE, -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
-        return form.pattern().matcher(sample(constant)).matches() || Pattern.compile(pattern).matcher(line).lookingAt();
+    private static boolean canProduce(final LogMessage.Template template, final String constant) {
+        final String line = template.text().replaceAll("\\{[^}]*}", "7");
+        final String pattern = Stream.of(constant.split(PLACEHOLDER, -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
+        return template.pattern().matcher(sample(constant)).matches() || Pattern.compile(pattern).matcher(line).lookingAt();
     }
 
     @Test
-    void shouldHaveEachWarningAndErrorOfTheEngine() throws IOException {
-        final Set<String> complaints = complaints();
-        assertTrue(complaints.size() > 80, complaints::toString);
+    void shouldListEveryWarningAndError() throws IOException {
+        final Set<String> warningsAndErrors = warningsAndErrors();
+        assertTrue(warningsAndErrors.size() > 80, warningsAndErrors::toString);
         assertEquals(List.of(),
-            complaints.stream().filter(text -> LogMessage.find(sample(text)) == null).sorted().toList());
+            warningsAndErrors.stream().filter(text -> LogMessage.find(sample(text)) == null).sorted().toList());
     }
 
     @Test
-    void shouldHaveNothingThatTheEngineDoesNotWrite() throws IOException {
+    void shouldListNoUnusedMessages() throws IOException {
         final Set<String> constants = constants();
-        assertEquals(List.of(), LogMessage.all().stream().flatMap(message -> message.forms().stream())
-            .filter(form -> !form.isOfC() && constants.stream().noneMatch(constant -> isMade(form, constant)))
-            .map(LogMessage.Form::text).toList());
+        assertEquals(List.of(), LogMessage.all().stream().flatMap(message -> message.templates().stream())
+            .filter(template -> !template.isFromC() && constants.stream().noneMatch(constant -> canProduce(template, constant)))
+            .map(LogMessage.Template::text).toList());
     }
 
     @Test
-    void shouldHaveEachIdOnce() {
+    void shouldHaveUniqueIds() {
         final List<String> ids = LogMessage.all().stream().map(LogMessage::id).toList();
         assertEquals(ids.stream().distinct().toList(), ids);
         ids.forEach(id -> assertTrue(id.matches("[a-z]+(-[a-z]+)*"), id));
     }
 
     @Test
-    void shouldFindTheFactsOfALine() {
-        final LogMessage.Found found =
+    void shouldExtractFieldsFromMessage() {
+        final LogMessage.Match found =
             LogMessage.find("A new membership (1.2c) was formed. Members joined: 2 3 left: 4");
         assertEquals("membership-changed", found.message().id());
-        assertEquals("[1.2c, 2 3, 4]", found.facts().values().toString());
+        assertEquals("[1.2c, 2 3, 4]", found.fields().values().toString());
         assertNull(LogMessage.find("nothing of the kind"));
     }
 }

@@ -77,7 +77,7 @@ class LoggingSystemTest {
     }
 
     @Test
-    void shouldWriteLinesOfCorosyncToStderr() throws ConfigurationException {
+    void shouldWriteCorosyncFormatToStderr() throws ConfigurationException {
         start("");
         CPG.warn("some {}", "text");
         QUORUM.info(LogMarkers.NOTICE, "more");
@@ -89,7 +89,7 @@ class LoggingSystemTest {
     }
 
     @Test
-    void shouldHaveAllPriorities() throws ConfigurationException {
+    void shouldSupportAllPriorities() throws ConfigurationException {
         start("timestamp: off/debug: trace");
         CPG.error(LogMarkers.EMERG, "1");
         CPG.error(LogMarkers.ALERT, "2");
@@ -112,7 +112,7 @@ class LoggingSystemTest {
     }
 
     @Test
-    void shouldWriteLinesOfCorosyncToFile() throws ConfigurationException, IOException {
+    void shouldWriteCorosyncFormatToFile() throws ConfigurationException, IOException {
         start("timestamp: on/to_stderr: no/to_syslog: no/to_logfile: yes/logfile: @log");
         CPG.info("text");
         assertEquals("", written());
@@ -122,7 +122,7 @@ class LoggingSystemTest {
     }
 
     @Test
-    void shouldLeaveOutTimeAsCorosyncDoes() throws ConfigurationException, IOException {
+    void shouldOmitTimestampLikeCorosync() throws ConfigurationException, IOException {
         start("timestamp: off/to_stderr: no/to_syslog: no/to_logfile: yes/logfile: @log");
         CPG.info("text");
         logging.flush();
@@ -131,7 +131,7 @@ class LoggingSystemTest {
     }
 
     @Test
-    void shouldNameSourceWhenAsked() throws ConfigurationException {
+    void shouldIncludeSourceLineWhenEnabled() throws ConfigurationException {
         start("timestamp: off/fileline: on");
         CPG.info("text");
         assertTrue(written().matches("info    \\[CPG   ] LoggingSystemTest\\.java:\\d+ text\n"), written());
@@ -163,7 +163,7 @@ class LoggingSystemTest {
     }
 
     @Test
-    void shouldObeyOverridesOfSubsystem() throws ConfigurationException, IOException {
+    void shouldApplySubsystemOverrides() throws ConfigurationException, IOException {
         start("timestamp: off/blackbox: off/to_logfile: yes/logfile: @all"
             + "/logger_subsys {/subsys: CPG/debug: on/to_stderr: no/to_syslog: no/logfile: @cpg/}");
         CPG.debug("cpg");
@@ -203,7 +203,7 @@ class LoggingSystemTest {
     }
 
     @Test
-    void shouldRefuseSettingsWithAFileThatCannotBeOpened() throws ConfigurationException {
+    void shouldRejectSettingsWhenLogFileCannotBeOpened() throws ConfigurationException {
         start("timestamp: off/to_syslog: no");
         final LogTarget common = settings("debug: on").common();
         final LogTarget target =
@@ -235,7 +235,7 @@ class LoggingSystemTest {
 
     /** A full disk or a host crash can leave an unterminated last line. */
     @Test
-    void shouldBeginANewLineBehindATornOne() throws ConfigurationException, IOException {
+    void shouldStartNewLineAfterUnterminatedLine() throws ConfigurationException, IOException {
         final Path log = Files.writeString(directory.resolve("log"), "whole\nto");
         start("timestamp: off/to_stderr: no/to_syslog: no/to_logfile: yes/logfile: @log");
         CPG.info("first");
@@ -247,7 +247,7 @@ class LoggingSystemTest {
     }
 
     @Test
-    void shouldSayOnceThatAFileCannotBeWrittenAndGoOnWhenItCan() throws ConfigurationException, IOException {
+    void shouldReportWriteFailureOnceAndRecover() throws ConfigurationException, IOException {
         final Path log = directory.resolve("log");
         start("timestamp: off/to_syslog: no/to_logfile: yes/logfile: @log");
         Files.delete(log);
@@ -267,7 +267,7 @@ class LoggingSystemTest {
 
     /** A stuck output must not block logging threads, settings changes or the other outputs. */
     @Test
-    void shouldHoldUpNobodyWhenOneOutputIsStuck() throws ConfigurationException, IOException {
+    void shouldNotBlockWhenOneOutputIsStuck() throws ConfigurationException, IOException {
         final Semaphore reader = new Semaphore(0);
         final OutputStream pipe = new OutputStream() {
             @Override
@@ -299,7 +299,7 @@ class LoggingSystemTest {
 
     /** Peers and clients can trigger most messages at will. */
     @Test
-    void shouldLimitEachKindOfLineButNotThoseOfDebugging() throws ConfigurationException {
+    void shouldRateLimitEachTemplateExceptDebug() throws ConfigurationException {
         start("timestamp: off/debug: on/to_syslog: no");
         for (int i = 0; i < 1000; i++) {
             CPG.warn("flood {}", i);
@@ -307,7 +307,7 @@ class LoggingSystemTest {
         }
         CPG.warn("another kind");
         logging.flush();
-        assertEquals(FloodLimit.LINES, written().lines().filter(line -> line.contains("flood ")).count());
+        assertEquals(RateLimitedSink.LINES, written().lines().filter(line -> line.contains("flood ")).count());
         assertEquals(1000, written().lines().filter(line -> line.contains("detail ")).count());
         assertTrue(written().endsWith("another kind\n"), written());
     }
@@ -319,7 +319,7 @@ class LoggingSystemTest {
     }
 
     @Test
-    void shouldWriteLinesAsJsonBesideTheOthers() throws ConfigurationException, IOException {
+    void shouldWriteJsonLogAlongsideTextLog() throws ConfigurationException, IOException {
         start("timestamp: off/to_syslog: no/}/gatun {/json_log: @json");
         CPG.debug("hidden");
         CPG.info("a \"quoted\"\nline");
@@ -340,7 +340,7 @@ class LoggingSystemTest {
     }
 
     @Test
-    void shouldHaveTheExceptionInAFieldOfItsOwn() throws ConfigurationException, IOException {
+    void shouldWriteExceptionAsSeparateJsonField() throws ConfigurationException, IOException {
         start("to_stderr: no/to_syslog: no/}/gatun {/json_log: @json");
         CPG.error("failed", new IllegalStateException("why"));
         logging.flush();
@@ -358,7 +358,7 @@ class LoggingSystemTest {
 
     /** Loggers are never freed, and clients can invent names. */
     @Test
-    void shouldMakeNoLoggerForANameOfTheSettings() throws ConfigurationException {
+    void shouldNotCreateLoggersForConfiguredNames() throws ConfigurationException {
         start("timestamp: off/blackbox: off/to_syslog: no/logger_subsys {/subsys: LATE/debug: on/}");
         assertNull(((LoggerContext)LoggerFactory.getILoggerFactory()).exists("LATE"));
         assertFalse(QUORUM.isDebugEnabled());
@@ -369,7 +369,7 @@ class LoggingSystemTest {
 
     /** Opening a FIFO that has no reader blocks forever. */
     @Test
-    void shouldLimitTheFilesThatHang() throws Exception {
+    void shouldLimitNumberOfHungLogFiles() throws Exception {
         final List<String> pipes = IntStream.range(0, 200).mapToObj(i -> "pipe" + i).toList();
         assertEquals(0, new ProcessBuilder(Stream.concat(Stream.of("mkfifo"), pipes.stream()).toList())
             .directory(directory.toFile()).start()

@@ -35,7 +35,7 @@ final class DoorbellTest {
 
     /** The threads walk the same cases from opposite ends, so they hit one of them within nanoseconds of each other. */
     @Test
-    void shouldWakeAnAgentThatFoundNothing() throws InterruptedException {
+    void shouldNeverLoseWakeUp() throws InterruptedException {
         final AtomicReference<Case[]> offered = new AtomicReference<>();
         final AtomicReference<Case[]> done = new AtomicReference<>();
         final Thread producer = Thread.ofPlatform().daemon().start(() -> {

@@ -27,12 +27,12 @@ final class SynchronisationEndTest {
 
     private final Arena arena = Arena.ofShared();
     private final Doorbell doorbell = new Doorbell(() -> { });
-    private final DeliverySeam deliveries = new DeliverySeam(arena, doorbell);
+    private final DeliveryQueue deliveries = new DeliveryQueue(arena, doorbell);
     private final List<String> seen = new ArrayList<>();
     private final Services services = new Services();
     private final Unpacker unpacker = new Unpacker(services, new GroupCounters());
-    private final MulticastSeam multicasts =
-        new MulticastSeam(arena, doorbell, 1, 1386, 1 << 20, 100, () -> unpacker.onSynchronisation(false));
+    private final CommandQueue multicasts =
+        new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> unpacker.onSynchronisation(false));
 
     @BeforeEach
     void beginSynchronisation() {
@@ -67,7 +67,7 @@ final class SynchronisationEndTest {
     }
 
     @Test
-    void shouldDeliverChainThatBeganBeforeTheServicesKnewOfTheEnd() {
+    void shouldDeliverFragmentsStartedBeforeServicesSawSyncEnd() {
         packet(0, 0, LAST_OF_SYNCHRONISATION);
         packet(1, 0, 5);
         poll();
@@ -77,7 +77,7 @@ final class SynchronisationEndTest {
     }
 
     @Test
-    void shouldTakeNextSynchronisationsMessageAfterChainThatItBreaks() {
+    void shouldDeliverSyncMessageThatInterruptsFragmentedMessage() {
         packet(0, 0, LAST_OF_SYNCHRONISATION);
         packet(1, 0, 5);
         deliveries.onSynchronisation(true);

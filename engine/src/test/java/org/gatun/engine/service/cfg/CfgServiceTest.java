@@ -62,8 +62,8 @@ final class CfgServiceTest {
         return one.call(CfgService.ID, client, request(id, length, argument));
     }
 
-    private static CsError error(final MemorySegment answer) {
-        return CsError.of(ResponseHeader.error(answer, 0));
+    private static CsError error(final MemorySegment response) {
+        return CsError.of(ResponseHeader.error(response, 0));
     }
 
     private static String hex(final MemorySegment segment, final int from, final int length) {
@@ -95,7 +95,7 @@ final class CfgServiceTest {
     }
 
     @Test
-    void shouldAnswerAsCaptured() {
+    void shouldMatchCapturedResponses() {
         assertEquals("0c000000000000002000000000000000010000000000000001000000" + "00000000",
             hex(call(session, CfgMessages.LOCAL_GET, 16, 0), 0, 32));
         assertEquals("0b0000000000000030000000000000000100000000000000"
@@ -135,7 +135,7 @@ final class CfgServiceTest {
     }
 
     @Test
-    void shouldKillMemberAndOnlyMember() {
+    void shouldKillNodeOnlyIfItIsMember() {
         final MemorySegment request = request(CfgMessages.KILL_NODE, 288, 2);
         Marshal.putU16(request, CfgMessages.KILL_REASON_LENGTH, 27);
         Marshal.putText(request, CfgMessages.KILL_REASON, 256, "Killed by corosync-cfgtool");
@@ -152,7 +152,7 @@ final class CfgServiceTest {
     }
 
     @Test
-    void shouldShutDownAtOnceWhenNobodyElseTracks() {
+    void shouldShutDownImmediatelyWhenNoOtherClientTracks() {
         call(session, CfgMessages.TRACK_START, 24, 0);
         tryShutdown(CfgMessages.SHUTDOWN_REQUEST);
         assertEquals(CsError.OK, error(session.response()));
@@ -162,7 +162,7 @@ final class CfgServiceTest {
     }
 
     @Test
-    void shouldShutDownAtOnceWhenImmediate() {
+    void shouldSkipVoteWhenShutdownIsImmediate() {
         final TestSession a = tracker(1);
         tryShutdown(CfgMessages.SHUTDOWN_IMMEDIATE);
         assertEquals(CsError.OK, error(session.response()));
@@ -170,7 +170,7 @@ final class CfgServiceTest {
     }
 
     @Test
-    void shouldAskTrackersAndRefuseWhenOneSaysNo() {
+    void shouldRejectShutdownWhenTrackerVotesNo() {
         final TestSession a = tracker(1);
         final TestSession b = tracker(2);
         tryShutdown(CfgMessages.SHUTDOWN_REQUEST);
@@ -201,7 +201,7 @@ final class CfgServiceTest {
     }
 
     @Test
-    void shouldCountLeavingTrackerAsYesAndNewcomerAsAsked() {
+    void shouldCountLeavingTrackerAsYesAndIncludeNewTrackerInVote() {
         final TestSession a = tracker(1);
         tryShutdown(CfgMessages.SHUTDOWN_REQUEST);
         final TestSession late = tracker(2);
@@ -214,7 +214,7 @@ final class CfgServiceTest {
     }
 
     @Test
-    void shouldForgetShutdownWhenRequesterIsGone() {
+    void shouldCancelVoteWhenRequesterDisconnects() {
         final TestSession a = tracker(1);
         tryShutdown(CfgMessages.SHUTDOWN_REQUEST);
         one.manager().gateway().disconnected(CfgService.ID, session);
@@ -223,7 +223,7 @@ final class CfgServiceTest {
     }
 
     @Test
-    void shouldCountSilenceAsNo() {
+    void shouldCountTimeoutAsNo() {
         final TestSession a = tracker(1);
         events(a);
         one.config().put("cfg.shutdown_timeout", Value.ofU32(200));
@@ -240,7 +240,7 @@ final class CfgServiceTest {
     }
 
     @Test
-    void shouldTellTrackersThatAskedForAShutdownOfSilence() {
+    void shouldReportVoteTimeoutOnlyToTrackersThatRequestedShutdown() {
         final TestSession a = tracker(1);
         final TestSession b = tracker(2);
         one.config().put("cfg.shutdown_timeout", Value.ofU32(200));
@@ -255,15 +255,15 @@ final class CfgServiceTest {
     }
 
     @Test
-    void shouldReloadEverywhereAndAnswerAfterwards() {
+    void shouldReloadOnAllNodesAndRespondAfterLocalReload() {
         one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
         ring.run();
-        two.endReload(new EngineControl.Reload(CsError.OK, false));
+        two.completeReload(new EngineControl.Reload(CsError.OK, false));
         assertTrue(session.responses().isEmpty());
-        one.endReload(new EngineControl.Reload(CsError.INVALID_PARAM, false));
-        final MemorySegment answer = session.response();
-        assertEquals(CfgMessages.RELOAD_RESPONSE, ResponseHeader.id(answer, 0));
-        assertEquals(CsError.INVALID_PARAM, error(answer));
+        one.completeReload(new EngineControl.Reload(CsError.INVALID_PARAM, false));
+        final MemorySegment response = session.response();
+        assertEquals(CfgMessages.RELOAD_RESPONSE, ResponseHeader.id(response, 0));
+        assertEquals(CsError.INVALID_PARAM, error(response));
         assertEquals(List.of("reload"), one.control());
         assertEquals(List.of("reload"), two.control());
     }
@@ -274,10 +274,10 @@ final class CfgServiceTest {
         one.manager().gateway().disconnected(CfgService.ID, session);
         ring.run();
         // Node 2 has a slow disk: node 1's report arrives before node 2 has loaded its own files.
-        one.endReload(new EngineControl.Reload(CsError.OK, true));
+        one.completeReload(new EngineControl.Reload(CsError.OK, true));
         ring.run();
         assertEquals(List.of("reload"), one.control());
-        two.endReload(new EngineControl.Reload(CsError.OK, true));
+        two.completeReload(new EngineControl.Reload(CsError.OK, true));
         ring.run();
         assertTrue(session.responses().isEmpty());
         assertEquals(List.of("reload", "crypto ACTIVATE", "crypto CLEAN_UP"), one.control());
@@ -294,11 +294,11 @@ final class CfgServiceTest {
         assertEquals(List.of(), steps);
         change.loaded(2);
         assertEquals(List.of("ACTIVATE", "told"), steps);
-        change.changed(2);
+        change.activated(2);
         assertEquals(2, steps.size());
-        change.changed(1);
+        change.activated(1);
         assertEquals(List.of("ACTIVATE", "told", "CLEAN_UP"), steps);
-        change.changed(1);
+        change.activated(1);
         assertEquals(3, steps.size());
     }
 
@@ -307,10 +307,10 @@ final class CfgServiceTest {
     void shouldUseNewCryptoSettingsWhenAMemberDoes() {
         change.begin();
         change.loaded(1);
-        change.changed(2);
+        change.activated(2);
         assertEquals(List.of("ACTIVATE", "told"), steps);
         change.loaded(2);
-        change.changed(1);
+        change.activated(1);
         assertEquals(List.of("ACTIVATE", "told", "CLEAN_UP"), steps);
     }
 
@@ -327,7 +327,7 @@ final class CfgServiceTest {
     }
 
     @Test
-    void shouldNotWaitForMembersThatHaveLeftOrSayNothing() {
+    void shouldStopWaitingForDepartedOrSilentMembers() {
         change.begin();
         change.loaded(1);
         members.remove(2);
@@ -341,15 +341,15 @@ final class CfgServiceTest {
 
     /** A member's reports may arrive before this node has finished loading its own files. */
     @Test
-    void shouldRememberWhatMembersSayOfCryptoSettingsDuringAReload() {
-        change.reloadBegins();
+    void shouldKeepCryptoReportsReceivedDuringReload() {
+        change.onReloadStarted();
         change.loaded(2);
-        change.changed(2);
+        change.activated(2);
         assertEquals(List.of(), steps);
-        change.reloadEnds();
+        change.onReloadFinished();
         change.begin();
         assertEquals(List.of("ACTIVATE", "told"), steps);
-        change.changed(1);
+        change.activated(1);
         assertEquals(List.of("ACTIVATE", "told", "CLEAN_UP"), steps);
     }
 
@@ -361,8 +361,8 @@ final class CfgServiceTest {
         one.config().put("runtime.members.2.status", Value.ofString("left"));
         one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
         ring.run();
-        one.endReload(new EngineControl.Reload(CsError.OK, true));
-        two.endReload(new EngineControl.Reload(CsError.OK, true));
+        one.completeReload(new EngineControl.Reload(CsError.OK, true));
+        two.completeReload(new EngineControl.Reload(CsError.OK, true));
         ring.run();
         assertEquals(List.of("reload", "crypto ACTIVATE", "crypto CLEAN_UP"), one.control());
         session.responses().clear();

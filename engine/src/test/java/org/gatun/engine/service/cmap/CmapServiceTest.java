@@ -59,8 +59,8 @@ final class CmapServiceTest {
         return node.call(CmapService.ID, session, request);
     }
 
-    private static CsError error(final MemorySegment answer) {
-        return CsError.of(ResponseHeader.error(answer, 0));
+    private static CsError error(final MemorySegment response) {
+        return CsError.of(ResponseHeader.error(response, 0));
     }
 
     private CsError set(final String key, final ValueType type, final byte[] value) {
@@ -75,9 +75,9 @@ final class CmapServiceTest {
         return set(key, value.type(), value.toBytes());
     }
 
-    private MemorySegment get(final String key, final long room) {
+    private MemorySegment get(final String key, final long capacity) {
         final MemorySegment request = request(CmapMessages.GET, CmapMessages.GET_LENGTH, key);
-        Marshal.putLong(request, CmapMessages.GET_VALUE_LENGTH, room);
+        Marshal.putLong(request, CmapMessages.GET_VALUE_LENGTH, capacity);
         return call(request);
     }
 
@@ -148,21 +148,21 @@ final class CmapServiceTest {
     }
 
     @Test
-    void shouldAnswerGetAsCapturedWhenTokenIs1000() {
+    void shouldMatchCapturedGetResponse() {
         node.config().put("totem.token", Value.ofU32(1000));
         final byte[] request = new byte[288];
         System.arraycopy(HexFormat.of()
             .parseHex("02000000000000002001000000000000" + "0b00000000000000746f74656d2e746f" + "6b656e"), 0, request,
             0, 35);
         request[0x118] = 0x10;
-        final MemorySegment answer = call(MemorySegment.ofArray(request));
+        final MemorySegment response = call(MemorySegment.ofArray(request));
         assertEquals("0200000000000000" + "3800000000000000" + "0100000000000000"
             + "0400000000000000" + "0600000000000000"
-            + "e8030000000000000000000000000000", HexFormat.of().formatHex(answer.toArray(ValueLayout.JAVA_BYTE)));
+            + "e8030000000000000000000000000000", HexFormat.of().formatHex(response.toArray(ValueLayout.JAVA_BYTE)));
     }
 
     @Test
-    void shouldAnswerGetWithExactlyTheRoomAskedFor() {
+    void shouldSizeGetResponseToRequestedCapacity() {
         node.config().put("test.text", Value.ofString("abc"));
         assertEquals(40, get("test.text", 0).byteSize());
         assertEquals(4, Marshal.getLong(get("test.text", 0), CmapMessages.GET_RESPONSE_VALUE_LENGTH));
@@ -177,7 +177,7 @@ final class CmapServiceTest {
     }
 
     @Test
-    void shouldSetAllTypesAndRefuseWrongOnes() {
+    void shouldSetAllTypesAndRejectInvalidValues() {
         for (final Value value : List.of(Value.ofI8(-1), Value.ofU8(255), Value.ofI16(-2),
             Value.ofU16(65535), Value.ofI32(-3), Value.ofU32(7), Value.ofI64(-4), Value.ofU64(-1), Value.ofFloat(1.5f),
             Value.ofDouble(-2.5), Value.ofString("x"), Value.ofBinary(new byte[] {1, 2, 0}))) {
@@ -214,7 +214,7 @@ final class CmapServiceTest {
     }
 
     @Test
-    void shouldIterateInOrderOfBytes() {
+    void shouldIterateInBytewiseOrder() {
         node.config().put("nodes.2", Value.ofU32(2));
         node.config().put("nodes.10", Value.ofString("ten"));
         assertEquals(List.of("nodes.10 11/4", "nodes.2 6/4"), iterate("nodes."));
@@ -223,7 +223,7 @@ final class CmapServiceTest {
     }
 
     @Test
-    void shouldReportChangesBeforeTheAnswer() {
+    void shouldSendChangeEventsBeforeResponse() {
         final long handle =
             Marshal.getLong(track("test.", ALL | ConfigMap.TRACK_PREFIX, 77), CmapMessages.RESPONSE_HANDLE);
         track("test.b", ConfigMap.TRACK_MODIFY, 78);
@@ -251,7 +251,7 @@ final class CmapServiceTest {
     }
 
     @Test
-    void shouldStopReportingWhenClientIsGone() {
+    void shouldStopEventsWhenClientDisconnects() {
         track("test.", ALL | ConfigMap.TRACK_PREFIX, 77);
         node.manager().gateway().disconnected(CmapService.ID, session);
         node.config().put("test.x", Value.ofU8(1));
@@ -260,7 +260,7 @@ final class CmapServiceTest {
 
     /** Closing one client's tracks must not cause a long duty cycle, and must release their quota. */
     @Test
-    void shouldEndThousandsOfTracksInSeveralTurns() {
+    void shouldCloseThousandsOfTracksOverSeveralCycles() {
         int tracks = 0;
         while (error(track("test." + tracks, ALL, tracks)) == CsError.OK) {
             tracks++;
@@ -268,24 +268,24 @@ final class CmapServiceTest {
         assertEquals(8192, tracks);
         node.manager().gateway().disconnected(CmapService.ID, session);
         session = node.connect(CmapService.ID, 101);
-        int turns = 0;
+        int cycles = 0;
         int again = 0;
-        while (again < tracks && turns < 10_000) {
+        while (again < tracks && cycles < 10_000) {
             if (error(track("test." + again, ALL, again)) == CsError.OK) {
                 again++;
             } else {
-                node.manager().doWork(++turns);
+                node.manager().doWork(++cycles);
             }
         }
         assertEquals(tracks, again);
-        assertTrue(turns > 1, "turns: " + turns);
+        assertTrue(cycles > 1, "turns: " + cycles);
     }
 
     @Test
-    void shouldChooseMapOnlyWhileNothingIsOpen() {
-        final MemorySegment answer = handleCall(CmapMessages.SET_CURRENT_MAP, CmapMessages.MAP_ICMAP);
-        assertEquals(CmapMessages.SET_CURRENT_MAP_RESPONSE, ResponseHeader.id(answer, 0));
-        assertEquals(CsError.OK, error(answer));
+    void shouldSelectMapOnlyWithoutOpenHandles() {
+        final MemorySegment response = handleCall(CmapMessages.SET_CURRENT_MAP, CmapMessages.MAP_ICMAP);
+        assertEquals(CmapMessages.SET_CURRENT_MAP_RESPONSE, ResponseHeader.id(response, 0));
+        assertEquals(CsError.OK, error(response));
         assertEquals(CsError.NOT_EXIST, error(handleCall(CmapMessages.SET_CURRENT_MAP, 2)));
         assertEquals(CsError.NOT_EXIST, error(handleCall(CmapMessages.SET_CURRENT_MAP, 0xffff_ffffL)));
         track("test.", ALL, 1);
@@ -294,9 +294,9 @@ final class CmapServiceTest {
 
     @Test
     void shouldServeStatistics() {
-        final long[] figure = {5};
+        final long[] statistic = {5};
         final List<String> cleared = new ArrayList<>();
-        statistics.add("stats.srp.mcast_tx", () -> Value.ofU64(figure[0]));
+        statistics.add("stats.srp.mcast_tx", () -> Value.ofU64(statistic[0]));
         statistics.onClear("totem", () -> cleared.add("totem"));
         handleCall(CmapMessages.SET_CURRENT_MAP, CmapMessages.MAP_STATS);
         assertEquals(List.of("stats.srp.mcast_tx 8/8"), iterate("stats."));
@@ -316,7 +316,7 @@ final class CmapServiceTest {
         statistics.add("stats.x", () -> Value.ofString("y"));
         statistics.remove("stats.x");
         node.manager().doWork(1_500_000_000L);
-        figure[0] = 6;
+        statistic[0] = 6;
         node.manager().doWork(3_000_000_000L);
         node.manager().doWork(4_500_000_000L);
         assertEquals(List.of("1 stats.x 4 y (str) <- y (str)", "1 stats.x 1 y (str) <- y (str)",
@@ -324,7 +324,7 @@ final class CmapServiceTest {
     }
 
     @Test
-    void shouldExchangeVersionsAndShutDownOlderNewcomer() {
+    void shouldShutDownJoiningNodeWithOlderConfigVersion() {
         node.config().put("totem.config_version", Value.ofU64(3));
         final TestNode older = new TestNode(ring, 2, new CmapService(new StatisticsMap()));
         older.config().put("totem.config_version", Value.ofU64(2));

@@ -25,7 +25,7 @@ final class CpgAllocationTest {
     private static final int MESSAGES = 100_000;
 
     /** A single-node ring that buffers one message and delivers it on the next call of {@link #deliver}. */
-    private static final class Loop implements Groups {
+    private static final class LoopbackRing implements Groups {
         private final MemorySegment buffer = Arena.ofAuto().allocate(8192);
         private ServiceManager manager;
         private GroupName pending;
@@ -97,9 +97,9 @@ final class CpgAllocationTest {
 
     @Test
     void shouldAllocateNothingPerMessageWhenWarm() {
-        final Loop loop = new Loop();
-        final TestNode surroundings = new TestNode(new TestRing(), 1);
-        loop.manager = new ServiceManager(loop, new TestSessions(), new ConfigMap(), surroundings, surroundings,
+        final LoopbackRing loop = new LoopbackRing();
+        final TestNode environment = new TestNode(new TestRing(), 1);
+        loop.manager = new ServiceManager(loop, new TestSessions(), new ConfigMap(), environment, environment,
             new StatisticsMap());
         loop.manager.load(new CpgService());
         loop.manager.onConfigurationChange(true, new RingId(1, 4), new int[0], new int[0], new int[0]);
@@ -131,14 +131,14 @@ final class CpgAllocationTest {
         assertTrue(session.discarded() > discardedBefore);
     }
 
-    private static void send(final Loop loop, final TestSession session, final MemorySegment multicast) {
+    private static void send(final LoopbackRing loop, final TestSession session, final MemorySegment multicast) {
         for (int i = 0; i < MESSAGES; i++) {
             loop.manager.gateway().request(CpgService.ID, session, multicast, 0, CpgMessages.MULTICAST_DATA + 64);
             loop.deliver();
         }
     }
 
-    private static void drain(final Loop loop) {
+    private static void drain(final LoopbackRing loop) {
         boolean busy = true;
         while (busy) {
             busy = loop.deliver();

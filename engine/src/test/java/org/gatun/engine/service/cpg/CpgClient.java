@@ -58,11 +58,11 @@ final class CpgClient {
         final MemorySegment request = allocate(CpgMessages.PARTIAL_DATA + data.length);
         CpgMessages.putPartialMulticastHead(request, 0, wholeLength, data.length, type);
         MemorySegment.copy(data, 0, request, ValueLayout.JAVA_BYTE, CpgMessages.PARTIAL_DATA, data.length);
-        final MemorySegment answer = call(request);
-        if (ResponseHeader.id(answer, 0) != CpgMessages.PARTIAL_MULTICAST_RESPONSE) {
+        final MemorySegment response = call(request);
+        if (ResponseHeader.id(response, 0) != CpgMessages.PARTIAL_MULTICAST_RESPONSE) {
             throw new AssertionError("wrong id");
         }
-        return error(answer);
+        return error(response);
     }
 
     CsError finalise() {
@@ -117,8 +117,8 @@ final class CpgClient {
         return MemorySegment.ofArray(new byte[length]);
     }
 
-    static CsError error(final MemorySegment answer) {
-        return CsError.of(ResponseHeader.error(answer, 0));
+    static CsError error(final MemorySegment response) {
+        return CsError.of(ResponseHeader.error(response, 0));
     }
 
     static byte[] bytes(final String text) {

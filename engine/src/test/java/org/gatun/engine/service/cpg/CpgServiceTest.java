@@ -39,7 +39,7 @@ final class CpgServiceTest {
     private final TestNode one = new TestNode(ring, 1, new CpgService());
     private final TestNode two = new TestNode(ring, 2, new CpgService());
 
-    private void form() {
+    private void formRing() {
         ring.install(1, 2);
         ring.run();
     }
@@ -57,8 +57,8 @@ final class CpgServiceTest {
     }
 
     @Test
-    void shouldAnswerAsCapturedWhenPythonClientJoins() {
-        form();
+    void shouldMatchCapturedBytesWhenPythonClientJoins() {
+        formRing();
         final TestSession session = one.connect(CpgService.ID, 22882);
         final byte[] join = new byte[168];
         System.arraycopy(hex("00 00 00 00 00 00 00 00 a8 00 00 00 00 00 00 00 05 00 00 00 00 00 00 00 70 79 67 72 70"),
@@ -100,8 +100,8 @@ final class CpgServiceTest {
     }
 
     @Test
-    void shouldDeliverInOneOrderToAllMembers() {
-        form();
+    void shouldDeliverInTotalOrderToAllMembers() {
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         final CpgClient b = joined(two, 20, "g");
         final CpgClient other = joined(two, 21, "h");
@@ -119,7 +119,7 @@ final class CpgServiceTest {
 
     @Test
     void shouldReportJoinsAndLeaves() {
-        form();
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         final CpgClient b = new CpgClient(two, 20);
         assertEquals(CsError.OK, b.join("g"));
@@ -145,7 +145,7 @@ final class CpgServiceTest {
 
     @Test
     void shouldReportProcessDownWhenConnectionCloses() {
-        form();
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         final CpgClient b = joined(two, 20, "g");
         a.events();
@@ -167,8 +167,8 @@ final class CpgServiceTest {
     }
 
     @Test
-    void shouldReportProcessDownWhenNodeStopsInOrder() {
-        form();
+    void shouldReportProcessDownWhenNodeStopsGracefully() {
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         final CpgClient b = joined(two, 20, "g");
         a.events();
@@ -180,8 +180,8 @@ final class CpgServiceTest {
     }
 
     @Test
-    void shouldRefuseSecondConnectionOfSameProcessToSameGroup() {
-        form();
+    void shouldRejectSecondJoinOfSameProcessToSameGroup() {
+        formRing();
         joined(one, 10, "g");
         assertEquals(CsError.EXIST, new CpgClient(one, 10).join("g"));
         final CpgClient again = new CpgClient(one, 10);
@@ -189,8 +189,8 @@ final class CpgServiceTest {
     }
 
     @Test
-    void shouldSayTryAgainWhileLeaveOfClosedConnectionIsUnderWay() {
-        form();
+    void shouldReturnTryAgainWhileLeaveOfClosedConnectionIsPending() {
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         final CpgClient again = new CpgClient(one, 10);
         assertEquals(CsError.OK, a.finalise());
@@ -203,8 +203,8 @@ final class CpgServiceTest {
 
     @ParameterizedTest
     @CsvSource({"other, 10", "g, 11", "g, 99"})
-    void shouldEndOwnMembershipWhenLeaveNamesAnotherGroupOrProcess(final String group, final int pid) {
-        form();
+    void shouldLeaveOwnGroupWhenRequestNamesAnotherGroupOrProcess(final String group, final int pid) {
+        formRing();
         final CpgClient faulty = joined(one, 10, "g");
         final CpgClient bystander = joined(one, 11, "g");
         final MemorySegment request = CpgClient.allocate(CpgMessages.LEAVE_LENGTH);
@@ -216,7 +216,7 @@ final class CpgServiceTest {
     }
 
     @Test
-    void shouldRefuseMoreMembersThanASynchronisationCanAnnounce() {
+    void shouldRejectJoinWhenJoinListIsFull() {
         ring.install(1);
         ring.run();
         final CpgClient first = joined(one, 1, "g0");
@@ -228,14 +228,14 @@ final class CpgServiceTest {
         first.disconnect();
         assertEquals(CsError.OK, late.join("g0"));
         ring.run();
-        form();
+        formRing();
         final List<String> members = new CpgClient(two, 3).iterate(CpgMessages.ITERATE_ALL, "");
         assertEquals(CpgExec.LOCAL_MEMBERS_MAX, members.stream().filter(entry -> entry.contains(" 1:")).count());
     }
 
     @Test
-    void shouldRefuseNameThatIsTooLong() {
-        form();
+    void shouldRejectOverlongGroupName() {
+        formRing();
         final CpgClient a = new CpgClient(one, 10);
         assertEquals(CsError.OK, a.join("x".repeat(128)));
         final MemorySegment request = CpgClient.allocate(CpgMessages.JOIN_LENGTH);
@@ -248,7 +248,7 @@ final class CpgServiceTest {
 
     @Test
     void shouldReportNodeDownOncePerGroupInOrderOfNames() {
-        form();
+        formRing();
         final CpgClient b = joined(one, 10, "beta");
         final CpgClient a = joined(one, 11, "alpha");
         joined(two, 21, "beta");
@@ -266,7 +266,7 @@ final class CpgServiceTest {
 
     @Test
     void shouldReportSplitAndMerge() {
-        form();
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         final CpgClient b = joined(two, 20, "g");
         final CpgClient b2 = joined(two, 21, "g");
@@ -290,7 +290,7 @@ final class CpgServiceTest {
 
     @Test
     void shouldReportDownAndUpWhenNodeRestartsBetweenTwoSynchronisations() {
-        form();
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         joined(two, 20, "g");
         a.events();
@@ -304,7 +304,7 @@ final class CpgServiceTest {
 
     @Test
     void shouldRemoveProcessThatItsNodeDoesNotAnnounce() {
-        form();
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         joined(two, 20, "g");
         a.events();
@@ -332,7 +332,7 @@ final class CpgServiceTest {
     }
 
     /** Isolates node 1, merges it with node 2 again and runs the given number of rotations of the synchronisation. */
-    private void partAndMeet(final CpgClient a, final int rounds) {
+    private void partitionAndMerge(final CpgClient a, final int rounds) {
         ring.install(1);
         ring.run();
         a.events();
@@ -343,8 +343,8 @@ final class CpgServiceTest {
     }
 
     @Test
-    void shouldNotTellOfTheEndOfAProcessThatWasNotTold() {
-        form();
+    void shouldNotReportLeaveOfUnknownProcess() {
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         one.manager().onDeliver(GroupName.SERVICES, 2, change(CpgExec.LEAVE, 99), 0, CpgExec.JOIN_LENGTH, false);
         assertEquals(List.of(), a.events());
@@ -352,11 +352,11 @@ final class CpgServiceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5})
-    void shouldSendTheEndOfAProcessBehindASynchronisation(final int rounds) {
-        form();
+    void shouldDeferLeaveUntilSynchronisationCompletes(final int rounds) {
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         final CpgClient b = joined(two, 20, "g");
-        partAndMeet(a, rounds);
+        partitionAndMerge(a, rounds);
         b.disconnect();
         ring.run();
         two.manager().doWork(10_000_000L);
@@ -370,26 +370,26 @@ final class CpgServiceTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
-    void shouldKeepNoProcessThatEndsInASynchronisation(final int rounds) {
-        form();
+    void shouldRemoveProcessThatLeavesDuringSynchronisation(final int rounds) {
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         joined(two, 20, "g");
-        partAndMeet(a, rounds);
+        partitionAndMerge(a, rounds);
         two.ring().multicast(GroupName.SERVICES, change(CpgExec.LEAVE, 20), 0, CpgExec.JOIN_LENGTH, MemorySegment.NULL,
             0, 0);
         ring.run();
         assertEquals(List.of("g 1:10", "OK", "LIBRARY"), new CpgClient(one, 11).iterate(CpgMessages.ITERATE_ALL, ""));
         assertEquals(List.of("g 1:10", "OK", "LIBRARY"), new CpgClient(two, 21).iterate(CpgMessages.ITERATE_ALL, ""));
-        boolean isTold = false;
+        boolean joinReported = false;
         for (final String event : a.events()) {
-            assertTrue(isTold || !event.contains("left[2:20"), event);
-            isTold |= event.contains("joined[2:20");
+            assertTrue(joinReported || !event.contains("left[2:20"), event);
+            joinReported |= event.contains("joined[2:20");
         }
     }
 
     @Test
-    void shouldStartAnewWhenSynchronisationBreaksOff() {
-        form();
+    void shouldRestartWhenSynchronisationIsAborted() {
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         final CpgClient b = joined(two, 20, "g");
         a.events();
@@ -412,8 +412,8 @@ final class CpgServiceTest {
 
     /** Messages delivered to only one node during the partition must fall between two different views. */
     @Test
-    void shouldReportDownAndUpWhenNodeWasAwayInASynchronisationThatBrokeOff() {
-        form();
+    void shouldReportDownAndUpWhenNodeLeftDuringAbortedSynchronisation() {
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         joined(two, 20, "g");
         a.events();
@@ -430,7 +430,7 @@ final class CpgServiceTest {
 
     @Test
     void shouldSendInitialTotemConfigurationOnceWhenAnyGroupChanges() {
-        form();
+        formRing();
         final CpgClient a = new CpgClient(one, 10);
         assertEquals(CsError.OK, a.join("g", CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION));
         joined(two, 20, "other");
@@ -445,7 +445,7 @@ final class CpgServiceTest {
 
     @Test
     void shouldInterruptPartialMulticastWhenGroupChanges() {
-        form();
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         assertEquals(CsError.OK, a.partial("abc", 9, CpgMessages.PARTIAL_FIRST));
         assertEquals(CsError.OK, a.partial("def", 9, CpgMessages.PARTIAL_CONTINUED));
@@ -459,7 +459,7 @@ final class CpgServiceTest {
 
     @Test
     void shouldIterateInOrderOfGroupsAndProcesses() {
-        form();
+        formRing();
         joined(one, 12, "b");
         joined(one, 11, "b");
         joined(one, 13, "a");
@@ -474,24 +474,24 @@ final class CpgServiceTest {
 
     @Test
     void shouldListMembershipInFixedSize() {
-        form();
+        formRing();
         final CpgClient a = joined(one, 12, "b");
         joined(two, 11, "b");
         final MemorySegment request = CpgClient.allocate(CpgMessages.MEMBERSHIP_GET_LENGTH);
         RequestHeader.put(request, 0, CpgMessages.MEMBERSHIP_GET, CpgMessages.MEMBERSHIP_GET_LENGTH);
         Marshal.putCpgName(request, CpgMessages.REQUEST_GROUP, CpgClient.bytes("b"));
-        final MemorySegment answer = a.call(request);
-        assertEquals(9248, answer.byteSize());
-        assertEquals(3, ResponseHeader.id(answer, 0));
-        assertEquals(2, Marshal.getInt(answer, CpgMessages.MEMBERSHIP_COUNT));
-        assertEquals(11, CpgMessages.recordPid(answer, CpgMessages.MEMBERSHIP_RECORDS + 24));
+        final MemorySegment response = a.call(request);
+        assertEquals(9248, response.byteSize());
+        assertEquals(3, ResponseHeader.id(response, 0));
+        assertEquals(2, Marshal.getInt(response, CpgMessages.MEMBERSHIP_COUNT));
+        assertEquals(11, CpgMessages.recordPid(response, CpgMessages.MEMBERSHIP_RECORDS + 24));
         Marshal.putCpgName(request, CpgMessages.REQUEST_GROUP, CpgClient.bytes("none"));
         assertEquals(0, Marshal.getInt(a.call(request), CpgMessages.MEMBERSHIP_COUNT));
     }
 
     @Test
     void shouldNotDeliverWhenSenderHasNoProcessInGroup() {
-        form();
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         final byte[] bytes = new byte[CpgExec.MULTICAST_DATA + 3];
         final MemorySegment message = MemorySegment.ofArray(bytes);
@@ -507,7 +507,7 @@ final class CpgServiceTest {
 
     @Test
     void shouldDropGarbageFromTheRing() {
-        form();
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         final MemorySegment message = MemorySegment.ofArray(new byte[2000]);
         final Random random = new Random(7);
@@ -537,7 +537,7 @@ final class CpgServiceTest {
 
     @Test
     void shouldSendFromZeroCopyBuffer() throws IOException {
-        form();
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         final Path file = Files.createTempFile(Path.of("/dev/shm"), "gatun-test-", "");
         Files.write(file, new byte[4096]);
@@ -565,8 +565,8 @@ final class CpgServiceTest {
     }
 
     @Test
-    void shouldRefuseAnImpossibleMessageAndSendTheNext() throws IOException {
-        form();
+    void shouldRejectInvalidZeroCopyMessageAndSendNext() throws IOException {
+        formRing();
         final CpgClient a = joined(one, 10, "g");
         final Path file = Files.createTempFile(Path.of("/dev/shm"), "gatun-test-", "");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {

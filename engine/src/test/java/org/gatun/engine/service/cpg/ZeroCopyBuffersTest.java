@@ -24,11 +24,11 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the mapping of files named by clients. Cases with a different client uid require root. */
 @Timeout(value = 20, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ZeroCopyBuffersTest {
-    private static final int SOMEBODY = 65_534;
+    private static final int OTHER_UID = 65_534;
     private static final int SIZE = 4096;
 
-    private final Queue<Supplier<Runnable>> waiting = new ArrayDeque<>();
-    private final ZeroCopyBuffers buffers = new ZeroCopyBuffers((work, whenFailed) -> waiting.add(work));
+    private final Queue<Supplier<Runnable>> pending = new ArrayDeque<>();
+    private final ZeroCopyBuffers buffers = new ZeroCopyBuffers((work, whenFailed) -> pending.add(work));
     private Path file;
 
     @BeforeEach
@@ -40,14 +40,14 @@ class ZeroCopyBuffersTest {
     @AfterEach
     void remove() throws IOException {
         buffers.close();
-        runWaiting();
+        runPending();
         assertEquals(List.of(), mappings());
         Files.deleteIfExists(file);
     }
 
-    private void runWaiting() {
-        while (!waiting.isEmpty()) {
-            waiting.remove().get().run();
+    private void runPending() {
+        while (!pending.isEmpty()) {
+            pending.remove().get().run();
         }
     }
 
@@ -58,26 +58,26 @@ class ZeroCopyBuffersTest {
     private int map(final String name, final long size, final int user) {
         final int[] result = {1};
         buffers.map(name, size, user, user, rc -> result[0] = rc);
-        runWaiting();
+        runPending();
         return result[0];
     }
 
     private void own(final Path path) throws IOException {
         assumeTrue(Processes.getuid() == 0, "needs root");
-        Files.setAttribute(path, "unix:uid", SOMEBODY);
+        Files.setAttribute(path, "unix:uid", OTHER_UID);
     }
 
     @Test
-    void shouldTakeNoFileButTheClientsOwn() throws IOException {
+    void shouldMapOnlyFilesOwnedByClient() throws IOException {
         assumeTrue(Processes.getuid() == 0, "needs root");
         Files.write(file, new byte[] {1, 2, 3});
-        assertEquals(-Errno.EACCES, map(file.toString(), SOMEBODY));
+        assertEquals(-Errno.EACCES, map(file.toString(), OTHER_UID));
         // Write permission on another user's file does not allow unlinking it.
         Files.setAttribute(file, "unix:mode", 0666);
-        assertEquals(-Errno.EPERM, map(file.toString(), SOMEBODY));
+        assertEquals(-Errno.EPERM, map(file.toString(), OTHER_UID));
         assertEquals(3, Files.size(file));
         own(file);
-        assertEquals(0, map(file.toString(), SOMEBODY));
+        assertEquals(0, map(file.toString(), OTHER_UID));
         assertFalse(Files.exists(file));
         final Path mine = Files.createFile(file);
         assertTrue(Files.isReadable(mine), "this thread has its own rights again");
@@ -85,7 +85,7 @@ class ZeroCopyBuffersTest {
     }
 
     @Test
-    void shouldGoNowhereElse() throws IOException {
+    void shouldRejectAnythingButFilesDirectlyInDevShm() throws IOException {
         final Path directory = Files.createDirectory(Path.of(file + ".d"));
         final Path below = Files.write(directory.resolve("file"), new byte[SIZE]);
         final Path link = Files.createSymbolicLink(directory.resolveSibling(directory.getFileName() + ".l"), file);
@@ -113,28 +113,28 @@ class ZeroCopyBuffersTest {
     }
 
     @Test
-    void shouldUnmapWhatIsMappedBehindTheClientsEnd() throws IOException {
+    void shouldUnmapBufferMappedAfterDisconnect() throws IOException {
         final List<Integer> results = new ArrayList<>();
         buffers.map(file.toString(), SIZE, 0, 0, results::add);
         buffers.map(file.toString(), SIZE, 0, 0, results::add);
         assertEquals(List.of(-Errno.EBUSY), results);
-        final Runnable mapped = waiting.remove().get();
+        final Runnable mapped = pending.remove().get();
         assertEquals(1, mappings().size());
         buffers.close();
         mapped.run();
-        runWaiting();
+        runPending();
         assertEquals(List.of(), mappings());
     }
 
     @Test
-    void shouldNotWaitForAFifo() throws IOException, InterruptedException {
+    void shouldNotBlockOnFifo() throws IOException, InterruptedException {
         Files.delete(file);
         assertEquals(0, new ProcessBuilder("mkfifo", file.toString()).start().waitFor());
         assertTrue(map(file.toString(), 0) < 0);
     }
 
     @Test
-    void shouldRefuseAnEmptyFileAndTooMany() throws IOException {
+    void shouldRejectEmptyFileAndTooManyBuffers() throws IOException {
         assertEquals(-Errno.EINVAL, map(file.toString(), -1, 0));
         Files.write(file, new byte[0]);
         assertEquals(-Errno.EFAULT, map(file.toString(), 0));

@@ -64,7 +64,7 @@ final class MonServiceTest {
         node.config().put(key, Value.ofString(text));
     }
 
-    private void pass(final long ms) {
+    private void advance(final long ms) {
         nowNs += ms * MS;
         node.manager().doWork(nowNs);
     }
@@ -78,13 +78,13 @@ final class MonServiceTest {
     @Test
     void shouldMeasureNothingWithoutALimit() throws IOException {
         start();
-        pass(10_000);
+        advance(10_000);
         assertLoad("stopped", 0, 0);
         assertEquals(Value.ofI32(0), node.config().get(MEMORY + "current"));
         assertEquals(Value.ofU64(3000), node.config().get(MEMORY + "poll_period"));
         // As in corosync, adding the limit key does not count as modifying it.
         set(LOAD + "max", "1");
-        pass(10_000);
+        advance(10_000);
         assertLoad("stopped", 0, 0);
     }
 
@@ -92,41 +92,41 @@ final class MonServiceTest {
     void shouldMeasureInEachPeriodAndFailAboveTheLimit() throws IOException {
         start(LOAD + "max", "2.5");
         assertLoad("running", 1.5, 0);
-        pass(2999);
+        advance(2999);
         load = 2.75;
         assertLoad("running", 1.5, 0);
-        pass(1);
+        advance(1);
         assertLoad("failed", 2.75, 3000);
         load = 0.5;
-        pass(3000);
+        advance(3000);
         assertLoad("failed", 0.5, 6000);
         set(LOAD + "max", "3");
         assertLoad("running", 0.5, 6000);
     }
 
     @Test
-    void shouldUsePeriodsThatAreTextAndInRange() throws IOException {
+    void shouldUsePeriodOnlyIfStringAndInRange() throws IOException {
         start(LOAD + "max", "9", LOAD + "poll_period", "600");
-        pass(600);
+        advance(600);
         assertLoad("running", 1.5, 600);
         set(LOAD + "poll_period", "1000");
-        pass(999);
+        advance(999);
         assertLoad("running", 1.5, 600);
-        pass(1);
+        advance(1);
         assertLoad("running", 1.5, 1600);
         for (final String wrong : List.of("499", "120001", "soon")) {
             set(LOAD + "poll_period", wrong);
         }
         node.config().put(LOAD + "poll_period", Value.ofU64(600));
-        pass(1000);
+        advance(1000);
         assertLoad("running", 1.5, 2600);
     }
 
     @Test
-    void shouldStopAtALimitThatIsNone() throws IOException {
+    void shouldStopWhenLimitIsNotNumeric() throws IOException {
         start(LOAD + "max", "9");
         set(LOAD + "max", "none");
-        pass(10_000);
+        advance(10_000);
         assertLoad("stopped", 1.5, 0);
     }
 
@@ -138,12 +138,12 @@ final class MonServiceTest {
         node.config().delete(LOAD + "max");
         assertLoad("running", 0.5, 0);
         load = 1.5;
-        pass(3000);
+        advance(3000);
         assertLoad("failed", 1.5, 3000);
     }
 
     @Test
-    void shouldReckonMemoryAndSwapWithoutThePageCache() throws IOException {
+    void shouldCountMemoryAndSwapExcludingPageCache() throws IOException {
         start(MEMORY + "max", "29x");
         assertEquals(Value.ofU32(30), node.config().get(MEMORY + "current"));
         assertEquals("failed", node.config().getString(MEMORY + "state"));

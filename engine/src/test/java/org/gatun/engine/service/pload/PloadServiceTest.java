@@ -21,7 +21,7 @@ final class PloadServiceTest {
     private final TestNode two = new TestNode(ring, 2, new PloadService());
 
     @BeforeEach
-    void form() {
+    void formRing() {
         ring.install(1, 2);
         ring.run();
         one.control().clear();
@@ -39,7 +39,7 @@ final class PloadServiceTest {
     }
 
     @Test
-    void shouldMakeAllNodesSendAndEnd() {
+    void shouldMakeAllNodesSendAndExit() {
         start(one, 50, 2000);
         ring.run();
         for (final TestNode node : List.of(one, two)) {
@@ -53,7 +53,7 @@ final class PloadServiceTest {
     }
 
     @Test
-    void shouldWaitForRoomInTheQueue() {
+    void shouldRetryWhenSendQueueIsFull() {
         two.ring().capacity(3);
         start(one, 50, 16);
         ring.run();
@@ -64,7 +64,7 @@ final class PloadServiceTest {
     }
 
     @Test
-    void shouldStartOnceAndWithTheConsentOnly() {
+    void shouldStartOnlyOnceAndOnlyWithConsentString() {
         one.config().put("pload.start", Value.ofString("yes"));
         ring.run();
         assertEquals(0, counter(one, "0.tx"));
@@ -77,7 +77,7 @@ final class PloadServiceTest {
     }
 
     @Test
-    void shouldLimitItsOwnSize() {
+    void shouldCapMessageSize() {
         start(one, 1, 0xffff_ffffL);
         ring.run();
         assertEquals(2, counter(one, "1.rx"));
@@ -89,7 +89,7 @@ final class PloadServiceTest {
      * data.
      */
     @Test
-    void shouldTakeTheMessagesOfCorosync() {
+    void shouldAcceptMessagesFromCCorosync() {
         deliver("000004002e7f0000e0fb47d1ac5500000200000064000000");
         ring.run();
         assertEquals(2, counter(one, "1.tx"));
@@ -98,7 +98,7 @@ final class PloadServiceTest {
     }
 
     @Test
-    void shouldRefuseWhatCannotBeSent() {
+    void shouldIgnoreTruncatedOrOversizedStartMessage() {
         deliver("000004000000000018000000000000000a000000" + "01001000");
         deliver("000004000000000018000000000000000a000000");
         deliver("000004000000000018000000000000000a000000" + "ffffffff");

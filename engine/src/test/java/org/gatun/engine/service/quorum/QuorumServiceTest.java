@@ -37,7 +37,7 @@ final class QuorumServiceTest {
         return node;
     }
 
-    private void form(final int... ids) {
+    private void formRing(final int... ids) {
         ring.install(ids);
         ring.run();
     }
@@ -66,8 +66,8 @@ final class QuorumServiceTest {
         return error(node.call(QuorumService.ID, session, request(QuorumMessages.TRACK_START, flags)));
     }
 
-    private static CsError error(final MemorySegment answer) {
-        return CsError.of(ResponseHeader.error(answer, 0));
+    private static CsError error(final MemorySegment response) {
+        return CsError.of(ResponseHeader.error(response, 0));
     }
 
     private static int result(final TestNode node, final TestSession session, final int request, final int argument) {
@@ -84,11 +84,11 @@ final class QuorumServiceTest {
 
     /** Removes the received events and returns them as text, including their ring ids. */
     private static List<String> take(final TestSession session) {
-        final List<String> words = new ArrayList<>();
+        final List<String> descriptions = new ArrayList<>();
         for (final MemorySegment e : session.takeEvents()) {
             final int id = Marshal.getInt(e, 0);
             assertEquals(e.byteSize(), Marshal.getInt(e, 8), "length in the header");
-            words.add(switch (id) {
+            descriptions.add(switch (id) {
                 case QuorumMessages.NOTIFICATION_EVENT -> "v0 " + Marshal.getInt(e, QuorumMessages.NOTIFICATION_QUORATE)
                     + ' '
                     + ids(e, QuorumMessages.NOTIFICATION_NODES, Marshal.getInt(e, QuorumMessages.NOTIFICATION_COUNT))
@@ -111,47 +111,47 @@ final class QuorumServiceTest {
                 default -> "event " + id;
             });
         }
-        return words;
+        return descriptions;
     }
 
     private TestNode threeNodes() {
         final TestNode first = node(1, "corosync_votequorum");
         node(2, "corosync_votequorum");
         node(3, "corosync_votequorum");
-        form(1, 2, 3);
+        formRing(1, 2, 3);
         return first;
     }
 
     @Test
-    void shouldTellTrackersOfTheFirstModelTheVerdictOfEachRing() {
+    void shouldNotifyModelV0TrackersOfQuorumStateForEachRing() {
         final TestNode node = threeNodes();
         final TestSession session = connect(node, V0);
         assertEquals(CsError.OK, track(node, session, QuorumMessages.TRACK_CHANGES));
         assertEquals(List.of("event 3", "response"), session.order());
         assertEquals(List.of("v0 1 [1, 2, 3] seq 4"), take(session));
-        form(1, 2);
-        form(1);
+        formRing(1, 2);
+        formRing(1);
         assertEquals(List.of("v0 1 [1, 2] seq 8", "v0 0 [1] seq 12"), take(session));
     }
 
     @Test
-    void shouldTellTrackersOfTheSecondModelWhoCameAndWentBeforeTheVerdict() {
+    void shouldSendNodelistBeforeQuorumStateToModelV1Trackers() {
         final TestNode node = threeNodes();
         final TestSession session = connect(node, V1);
         assertEquals(CsError.OK, track(node, session, QuorumMessages.TRACK_CURRENT | QuorumMessages.TRACK_CHANGES));
         assertEquals(List.of("event 7", "event 6", "response"), session.order().subList(1, 4));
         assertEquals(List.of("nodes [1, 2, 3] joined [] left [] ring 1.4", "v1 1 [1, 2, 3] ring 1.4"), take(session));
-        form(1, 2);
+        formRing(1, 2);
         assertEquals(List.of("nodes [1, 2] joined [] left [3] ring 1.8", "v1 1 [1, 2] ring 1.8"), take(session));
         node(2, "corosync_votequorum");
-        form(1, 2);
+        formRing(1, 2);
         assertEquals(List.of("nodes [1, 2] joined [2] left [2] ring 1.12", "v1 1 [1, 2] ring 1.12"), take(session));
-        form(1);
+        formRing(1);
         assertEquals(List.of("nodes [1] joined [] left [2] ring 1.16", "v1 0 [1] ring 1.16"), take(session));
     }
 
     @Test
-    void shouldTellWhoAsksTooEarlyThatTheVerdictIsOfTheRingBefore() {
+    void shouldReportPreviousRingIdInQuorumStateDuringSynchronisation() {
         final TestNode node = threeNodes();
         final TestSession session = connect(node, V1);
         ring.install(1);
@@ -163,7 +163,7 @@ final class QuorumServiceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {V0, V1})
-    void shouldTellEachTrackerWhatItAskedFor(final int model) {
+    void shouldNotifyTrackersAccordingToTheirFlags(final int model) {
         final TestNode node = threeNodes();
         final TestSession once = connect(node, model);
         final TestSession changes = connect(node, model);
@@ -171,29 +171,29 @@ final class QuorumServiceTest {
         assertEquals(CsError.OK, track(node, changes, QuorumMessages.TRACK_CHANGES_ONLY));
         assertEquals(1 + model, take(once).size());
         assertEquals(List.of(), take(changes));
-        form(1, 2);
+        formRing(1, 2);
         assertEquals(List.of(), take(once));
         assertEquals(1 + model, take(changes).size());
         assertEquals(CsError.EXIST, track(node, changes, QuorumMessages.TRACK_CURRENT));
         assertEquals(1 + model, take(changes).size(), "told all the same");
         assertEquals(CsError.OK, error(node.call(QuorumService.ID, changes, request(QuorumMessages.TRACK_STOP, 0))));
         assertEquals(CsError.OK, error(node.call(QuorumService.ID, changes, request(QuorumMessages.TRACK_STOP, 0))));
-        form(1, 2, 3);
+        formRing(1, 2, 3);
         assertEquals(List.of(), take(changes));
     }
 
     @Test
-    void shouldAnswerWhetherItIsQuorateAndWhoSaysSo() {
+    void shouldReturnQuorateFlagAndProviderType() {
         final TestNode node = threeNodes();
         final TestSession session = connect(node, V0);
         assertEquals(1, result(node, session, QuorumMessages.GET_QUORATE, 0));
         assertEquals(1, result(node, session, QuorumMessages.GET_TYPE, 0));
-        form(1);
+        formRing(1);
         assertEquals(0, result(node, session, QuorumMessages.GET_QUORATE, 0));
     }
 
     @Test
-    void shouldRefuseAnUnknownModelAndKeepTheOld() {
+    void shouldRejectUnknownModelAndKeepCurrentOne() {
         final TestNode node = threeNodes();
         final TestSession session = connect(node, V0);
         assertEquals(CsError.INVALID_PARAM,
@@ -205,19 +205,19 @@ final class QuorumServiceTest {
     @Test
     void shouldBeQuorateAndSilentWithoutAProvider() {
         final TestNode node = node(1, null);
-        form(1);
+        formRing(1);
         final TestSession session = connect(node, V0);
         assertEquals(1, result(node, session, QuorumMessages.GET_QUORATE, 0));
         assertEquals(0, result(node, session, QuorumMessages.GET_TYPE, 0));
         assertEquals(CsError.OK, track(node, session, QuorumMessages.TRACK_CHANGES));
         assertEquals(List.of("v0 1 [] seq 0"), take(session));
         node(2, null);
-        form(1, 2);
+        formRing(1, 2);
         assertEquals(List.of(), take(session));
     }
 
     @Test
-    void shouldRefuseAProviderItDoesNotKnow() {
+    void shouldRejectUnknownProvider() {
         assertThrows(ServiceStartException.class, () -> node(1, "corosync_magic"));
     }
 }

@@ -22,7 +22,7 @@ final class SynchroniserTest {
     private static final class Recorder implements SyncService {
         private final int id;
         private final List<String> hooks;
-        private int turnsToWait;
+        private int visitsToWait;
 
         private Recorder(final int id, final List<String> hooks) {
             this.id = id;
@@ -47,7 +47,7 @@ final class SynchroniserTest {
         @Override
         public boolean syncProcess() {
             hooks.add(id + " process");
-            return turnsToWait-- <= 0;
+            return visitsToWait-- <= 0;
         }
 
         @Override
@@ -128,7 +128,7 @@ final class SynchroniserTest {
     }
 
     @Test
-    void shouldWorkOffUnionWhenMembersHaveOtherServices() {
+    void shouldProcessUnionWhenMembersHaveDifferentServices() {
         final Member one = new Member(1, 0, 2, 5);
         final Member two = new Member(2, 2, 9);
         final Member three = new Member(3);
@@ -156,7 +156,7 @@ final class SynchroniserTest {
     void shouldWaitForSlowServiceWhenItIsNotDone() {
         final Member one = new Member(1, 5);
         final Member two = new Member(2, 5);
-        one.recorders.getFirst().turnsToWait = 3;
+        one.recorders.getFirst().visitsToWait = 3;
 
         ring.install(1, 2);
         for (int i = 0; i < 3; i++) {
@@ -171,7 +171,7 @@ final class SynchroniserTest {
     }
 
     @Test
-    void shouldGiveTransitionalMembersWhenNodeRestarts() {
+    void shouldPassTransitionalMembersWhenNodeRestarts() {
         final Member one = new Member(1, 2);
         new Member(2, 2);
         ring.install(1, 2);
@@ -190,12 +190,12 @@ final class SynchroniserTest {
     void shouldAbortCurrentServiceWhenConfigurationChangesInItsProcess() {
         final Member one = new Member(1, 0, 2);
         new Member(2, 0, 2);
-        one.recorders.get(1).turnsToWait = 1000;
+        one.recorders.get(1).visitsToWait = 1000;
         ring.install(1, 2);
         for (int i = 0; i < 8; i++) {
             ring.round();
         }
-        one.recorders.get(1).turnsToWait = 0;
+        one.recorders.get(1).visitsToWait = 0;
         one.takeHooks();
 
         ring.install(1);

@@ -15,7 +15,7 @@ final class NodeInfoTest {
     private final VoteRing ring = VoteRing.of(3, Map.of()).start(1, 2, 3).ring(1, 2, 3);
 
     /** Delivers to node 1 a message from {@code from} claiming that node {@code id} has one vote. */
-    private void tell(final int from, final int id) {
+    private void deliverNodeInfo(final int from, final int id) {
         final MemorySegment message = MemorySegment.ofArray(new byte[VoteMessages.NODE_INFO_LENGTH]);
         ExecHeader.put(message, 0, VoteQuorumService.ID, VoteMessages.NODE_INFO, VoteMessages.NODE_INFO_LENGTH);
         Marshal.putInt(message, 16, id);
@@ -25,26 +25,26 @@ final class NodeInfoTest {
     }
 
     @Test
-    void shouldTakeANodesVotesFromItselfOnly() {
-        tell(2, 4);
+    void shouldAcceptVotesOnlyFromTheNodeItself() {
+        deliverNodeInfo(2, 4);
         ring.expect("yes 3 3 3 2", 1, 2, 3);
-        tell(4, 4);
+        deliverNodeInfo(4, 4);
         ring.expect("yes 4 4 4 3", 1);
     }
 
     @Test
-    void shouldKnowNoMoreNodesThanARingCanHave() {
+    void shouldLimitNodeListToMaximumRingSize() {
         for (int id = 1000; id < 1390; id++) {
-            tell(id, id);
+            deliverNodeInfo(id, id);
         }
         ring.expect("yes 384 384 384 193", 1);
     }
 
     @Test
-    void shouldForgetADeadNodeWhenThereAreAsManyAsMayBe() {
+    void shouldEvictDeadNodeWhenNodeListIsFull() {
         ring.ring(1, 2);
         for (int id = 1000; id < 1390; id++) {
-            tell(id, id);
+            deliverNodeInfo(id, id);
         }
         ring.expect("yes 384 384 384 193", 1);
     }

@@ -39,16 +39,16 @@ final class QdeviceTest {
     private VoteRing ring;
     private RingId ringId;
 
-    private void whole(final int size, final Map<String, Value> options) {
+    private void startCluster(final int size, final Map<String, Value> options) {
         final int[] all = new int[size];
         for (int i = 0; i < size; i++) {
             all[i] = i + 1;
         }
         ring = VoteRing.of(size, options).start(all);
-        form(all);
+        formRing(all);
     }
 
-    private void form(final int... ids) {
+    private void formRing(final int... ids) {
         ringId = ring.wire().install(ids);
         ring.wire().run();
     }
@@ -76,11 +76,11 @@ final class QdeviceTest {
         return VoteRing.error(ring.send(node, message));
     }
 
-    private CsError poll(final int node, final String name, final boolean cast, final RingId of) {
+    private CsError poll(final int node, final String name, final boolean cast, final RingId polledRing) {
         final MemorySegment message = named(VoteQuorumMessages.QDEVICE_POLL, VoteQuorumMessages.POLL_LENGTH, name);
         Marshal.putInt(message, VoteQuorumMessages.POLL_CAST_VOTE, cast ? 1 : 0);
-        Marshal.putInt(message, VoteQuorumMessages.POLL_RING, of.representative());
-        Marshal.putLong(message, VoteQuorumMessages.POLL_RING + 8, of.sequence());
+        Marshal.putInt(message, VoteQuorumMessages.POLL_RING, polledRing.representative());
+        Marshal.putLong(message, VoteQuorumMessages.POLL_RING + 8, polledRing.sequence());
         return VoteRing.error(ring.send(node, message));
     }
 
@@ -100,8 +100,8 @@ final class QdeviceTest {
     }
 
     @Test
-    void shouldCountTheDevicesVoteOnItsNodeAloneWhenItIsCast() {
-        whole(2, ONE_VOTE);
+    void shouldCountDeviceVoteOnlyOnNodeWhereItIsCast() {
+        startCluster(2, ONE_VOTE);
         ring.expect("yes 3 3 2 2", 1, 2);
         assertEquals(CsError.OK, register(1, "disk"));
         assertEquals("disk", knownName(2));
@@ -113,17 +113,17 @@ final class QdeviceTest {
     }
 
     @Test
-    void shouldExpectTheVotesOfTheDeviceOnlyWithTheNodesThatArePresent() {
+    void shouldAddDeviceVotesToExpectedOnlyForPresentNodes() {
         ring = VoteRing.of(3, ONE_VOTE).start(1, 2, 3);
-        form(1, 2);
+        formRing(1, 2);
         ring.expect("yes 3 3 2 2", 1, 2);
-        form(1, 2, 3);
+        formRing(1, 2, 3);
         ring.expect("yes 4 4 3 3", 1, 2, 3);
     }
 
     @Test
-    void shouldTellOtherNodesOfTheDeviceOfANode() {
-        whole(2, ONE_VOTE);
+    void shouldPropagateDeviceStateToOtherNodes() {
+        startCluster(2, ONE_VOTE);
         register(1, "disk");
         poll(1, "disk", true, ringId);
         final MemorySegment seen = ring.call(2, VoteQuorumMessages.GET_INFO, 1, 0);
@@ -133,8 +133,8 @@ final class QdeviceTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNotRegisteredOrOfAnotherNameOrRing() {
-        whole(2, ONE_VOTE);
+    void shouldRejectUnregisteredDeviceWrongNameOrWrongRing() {
+        startCluster(2, ONE_VOTE);
         assertEquals(CsError.NOT_EXIST, unregister(1, "disk"));
         assertEquals(CsError.NOT_EXIST, update(1, "disk", "other"));
         assertEquals(CsError.NOT_EXIST, poll(1, "disk", true, ringId));
@@ -153,8 +153,8 @@ final class QdeviceTest {
     }
 
     @Test
-    void shouldForgetTheNameWhenTheLastNodeUnregisters() {
-        whole(2, ONE_VOTE);
+    void shouldClearDeviceNameWhenLastNodeUnregisters() {
+        startCluster(2, ONE_VOTE);
         register(1, "disk");
         register(2, "disk");
         assertEquals(CsError.OK, update(2, "disk", "third"));
@@ -169,22 +169,22 @@ final class QdeviceTest {
 
     @Test
     void shouldLoseTheVoteWhenTheDeviceNoLongerPolls() {
-        whole(2, ONE_VOTE);
+        startCluster(2, ONE_VOTE);
         register(1, "disk");
         poll(1, "disk", true, ringId);
-        ring.pass(999);
+        ring.advance(999);
         assertEquals(REGISTERED | ALIVE | CASTS, deviceFlags(1));
         poll(1, "disk", true, ringId);
-        ring.pass(999);
+        ring.advance(999);
         assertEquals(REGISTERED | ALIVE | CASTS, deviceFlags(1));
-        ring.pass(1);
+        ring.advance(1);
         assertEquals(REGISTERED, deviceFlags(1));
         ring.expect("yes 3 3 2 2", 1, 2);
     }
 
     @Test
     void shouldKeepQuorumByTheDeviceOnceItHasPolledForTheNewRing() {
-        whole(2, ONE_VOTE);
+        startCluster(2, ONE_VOTE);
         register(1, "disk");
         poll(1, "disk", true, ringId);
         final RingId before = ringId;
@@ -201,24 +201,24 @@ final class QdeviceTest {
     }
 
     /** Sends a device poll while synchronisation is waiting for it. */
-    private CsError pollInSync(final RingId of) {
+    private CsError pollInSync(final RingId polledRing) {
         final MemorySegment message = named(VoteQuorumMessages.QDEVICE_POLL, VoteQuorumMessages.POLL_LENGTH, "disk");
         Marshal.putInt(message, VoteQuorumMessages.POLL_CAST_VOTE, 1);
-        Marshal.putInt(message, VoteQuorumMessages.POLL_RING, of.representative());
-        Marshal.putLong(message, VoteQuorumMessages.POLL_RING + 8, of.sequence());
+        Marshal.putInt(message, VoteQuorumMessages.POLL_RING, polledRing.representative());
+        Marshal.putLong(message, VoteQuorumMessages.POLL_RING + 8, polledRing.sequence());
         return VoteRing.error(ring.node(1).call(VoteQuorumService.ID, ring.client(1), message));
     }
 
     @Test
-    void shouldEndTheWaitForTheDeviceWhenItsTimeIsUp() {
-        whole(2, ONE_VOTE);
+    void shouldStopWaitingForDeviceAfterSyncTimeout() {
+        startCluster(2, ONE_VOTE);
         register(1, "disk");
         poll(1, "disk", true, ringId);
         ringId = ring.wire().install(1);
         ring.wire().run();
         assertFalse(ring.wire().round(), "the token may be held while the device is awaited");
         final int done = ring.node(1).ring().synchronisations();
-        ring.pass(3000);
+        ring.advance(3000);
         assertEquals(done + 1, ring.node(1).ring().synchronisations());
         assertEquals(REGISTERED, deviceFlags(1));
         ring.expect("no 3 3 1 2", 1);
@@ -226,7 +226,7 @@ final class QdeviceTest {
 
     @Test
     void shouldBeQuorateWithTheMasterWhenMasterWins() {
-        whole(3, ONE_VOTE);
+        startCluster(3, ONE_VOTE);
         register(1, "disk");
         poll(1, "disk", true, ringId);
         assertEquals(CsError.OK, masterWins(1, "disk", true));
@@ -235,39 +235,39 @@ final class QdeviceTest {
         assertEquals(CsError.OK, pollInSync(ringId));
         ring.wire().run();
         ring.expect("yes 4 4 2 3", 1);
-        ring.pass(1000).expect("no 4 4 1 3", 1);
+        ring.advance(1000).expect("no 4 4 1 3", 1);
         assertEquals(CsError.OK, poll(1, "disk", false, ringId));
         ring.expect("no 4 4 1 3", 1);
     }
 
     @Test
-    void shouldLetANewcomerLearnTheName() {
-        whole(2, ONE_VOTE);
+    void shouldSendDeviceNameToJoiningNode() {
+        startCluster(2, ONE_VOTE);
         register(1, "disk");
         ring.start(2);
-        form(1);
-        form(1, 2);
+        formRing(1);
+        formRing(1, 2);
         assertEquals("disk", knownName(2));
         assertEquals(CsError.EXIST, register(2, "other"));
     }
 
     @Test
     void shouldRegisterADeviceWithoutVotesWhenNoneIsConfigured() {
-        whole(2, Map.of());
+        startCluster(2, Map.of());
         assertEquals(CsError.OK, register(1, "disk"));
         assertEquals(CsError.OK, poll(1, "disk", true, ringId));
         ring.expect("yes 2 2 2 2", 1, 2);
     }
 
     @Test
-    void shouldGiveTheDeviceAVoteLessThanThereAreNodesWhenItsVotesAreNotConfigured() {
-        whole(3, Map.of("device.model", text("net")));
+    void shouldDefaultDeviceVotesToNodeCountMinusOne() {
+        startCluster(3, Map.of("device.model", text("net")));
         ring.expect("yes 5 5 3 3", 1, 2, 3);
     }
 
     @ParameterizedTest
     @CsvSource({"expected_votes, 3, '', 0", "device.votes, 3, expected_votes, 4"})
-    void shouldRefuseToStartWhenTheVotesMakeNoSense(final String key, final int value, final String key2,
+    void shouldFailToStartWhenVotesAreInconsistent(final String key, final int value, final String key2,
         final int value2) {
         final Map<String, Value> options = new HashMap<>(Map.of("device.model", text("net"), key, u32(value)));
         if (!key2.isEmpty()) {
@@ -277,8 +277,8 @@ final class QdeviceTest {
     }
 
     @Test
-    void shouldNotOperateWhenTwoNodeComesAtRunTime() {
-        whole(2, ONE_VOTE);
+    void shouldDisableDeviceWhenTwoNodeIsSetAtRunTime() {
+        startCluster(2, ONE_VOTE);
         ring.node(1).config().put("quorum.two_node", on());
         ring.wire().run();
         assertEquals(CsError.ACCESS, register(1, "disk"));
@@ -288,8 +288,8 @@ final class QdeviceTest {
     }
 
     @Test
-    void shouldKeepTheDeviceWhenItIsRegisteredBeforeTwoNodeComes() {
-        whole(2, ONE_VOTE);
+    void shouldKeepDeviceRegisteredBeforeTwoNodeIsSet() {
+        startCluster(2, ONE_VOTE);
         register(1, "disk");
         ring.node(1).config().put("quorum.two_node", on());
         ring.wire().run();

@@ -34,11 +34,11 @@ final class VoteOptionsTest {
         return IntStream.rangeClosed(1, count).toArray();
     }
 
-    private static int[] ids(final String words) {
-        return Arrays.stream(words.split(" ")).mapToInt(Integer::parseInt).toArray();
+    private static int[] ids(final String idList) {
+        return Arrays.stream(idList.split(" ")).mapToInt(Integer::parseInt).toArray();
     }
 
-    private static VoteRing whole(final int size, final Map<String, Value> options) {
+    private static VoteRing startCluster(final int size, final Map<String, Value> options) {
         return VoteRing.of(size, options).start(first(size)).ring(first(size));
     }
 
@@ -50,26 +50,26 @@ final class VoteOptionsTest {
         "4, 2, no 4 4 2 3", "4, 3, yes 4 4 3 3",
         "5, 2, no 5 5 2 3", "5, 3, yes 5 5 3 3", "5, 5, yes 5 5 5 3"})
     void shouldNeedTheMajorityWhenNoOptionIsSet(final int size, final int present, final String view) {
-        final VoteRing parted = whole(size, NONE).ring(first(present));
-        parted.expect(view, first(present));
-        final VoteRing young = VoteRing.of(size, NONE).start(first(present)).ring(first(present));
-        young.expect(view, first(present));
+        final VoteRing partitioned = startCluster(size, NONE).ring(first(present));
+        partitioned.expect(view, first(present));
+        final VoteRing freshlyStarted = VoteRing.of(size, NONE).start(first(present)).ring(first(present));
+        freshlyStarted.expect(view, first(present));
     }
 
     @ParameterizedTest
     @CsvSource({"1, yes 5 5 3 3", "2 3, no 5 5 2 3", "1 2, yes 5 5 4 3"})
-    void shouldCountVotesWhenNodesHaveDifferentOnes(final String members, final String view) {
+    void shouldCountWeightedVotes(final String members, final String view) {
         VoteRing.weighted(NONE, 3, 1, 1).start(1, 2, 3).ring(1, 2, 3).ring(ids(members)).expect(view, ids(members));
     }
 
     @Test
-    void shouldTakeExpectedVotesFromTheSectionWhenItHasThem() {
-        whole(3, Map.of("expected_votes", u32(5))).expect("yes 5 5 3 3", 1, 2, 3).ring(1, 2).expect("no 5 5 2 3", 1, 2);
+    void shouldPreferConfiguredExpectedVotes() {
+        startCluster(3, Map.of("expected_votes", u32(5))).expect("yes 5 5 3 3", 1, 2, 3).ring(1, 2).expect("no 5 5 2 3", 1, 2);
     }
 
     @Test
     void shouldRaiseExpectedVotesWhenMoreArePresent() {
-        whole(3, Map.of("expected_votes", u32(2))).expect("yes 3 3 3 2", 1, 2, 3);
+        startCluster(3, Map.of("expected_votes", u32(2))).expect("yes 3 3 3 2", 1, 2, 3);
     }
 
     @Test
@@ -83,13 +83,13 @@ final class VoteOptionsTest {
     }
 
     @Test
-    void shouldNotWaitWhenTwoNodeSaysNotTo() {
+    void shouldNotWaitInTwoNodeModeWhenWaitForAllIsOff() {
         VoteRing.of(2, Map.of("two_node", on(), "wait_for_all", Value.ofU8(0))).start(1)
             .ring(1).expect("yes 2 2 1 1", 1);
     }
 
     @Test
-    void shouldWaitForAllAtFirstOnlyWhenAsked() {
+    void shouldWaitForAllOnlyAtStartup() {
         final VoteRing ring = VoteRing.of(3, Map.of("wait_for_all", on())).start(1, 2, 3).ring(1, 2);
         ring.expect("no 3 3 2 2", 1, 2);
         ring.ring(1, 2, 3).expect("yes 3 3 3 2", 1, 2, 3).ring(2, 3).expect("yes 3 3 2 2", 2, 3);
@@ -98,8 +98,8 @@ final class VoteOptionsTest {
     }
 
     @Test
-    void shouldWaitAgainWhenTheLastQuorateOnesAreGone() {
-        final VoteRing ring = whole(3, Map.of("wait_for_all", on())).ring(1).start(2).ring(1, 2);
+    void shouldWaitForAllAgainAfterLosingQuorum() {
+        final VoteRing ring = startCluster(3, Map.of("wait_for_all", on())).ring(1).start(2).ring(1, 2);
         ring.expect("no 3 3 2 2", 1, 2);
         ring.start(3).ring(1, 2, 3).expect("yes 3 3 3 2", 1, 2, 3);
     }
@@ -117,27 +117,27 @@ final class VoteOptionsTest {
 
     @Test
     void shouldShrinkToTheSurvivorsAfterTheWindowWhenLastManStanding() {
-        final VoteRing ring = whole(5, Map.of("last_man_standing", on(), "last_man_standing_window", u32(2000)));
+        final VoteRing ring = startCluster(5, Map.of("last_man_standing", on(), "last_man_standing_window", u32(2000)));
         ring.ring(1, 2, 3).expect("yes 5 5 3 3", 1, 2, 3);
-        ring.pass(1999).expect("yes 5 5 3 3", 1, 2, 3).pass(1).expect("yes 3 3 3 2", 1, 2, 3);
-        ring.ring(2, 3).expect("yes 3 3 2 2", 2, 3).pass(2000).expect("yes 2 2 2 2", 2, 3);
-        ring.ring(3).expect("no 2 2 1 2", 3).pass(2000).expect("no 2 2 1 2", 3);
+        ring.advance(1999).expect("yes 5 5 3 3", 1, 2, 3).advance(1).expect("yes 3 3 3 2", 1, 2, 3);
+        ring.ring(2, 3).expect("yes 3 3 2 2", 2, 3).advance(2000).expect("yes 2 2 2 2", 2, 3);
+        ring.ring(3).expect("no 2 2 1 2", 3).advance(2000).expect("no 2 2 1 2", 3);
         ring.start(1, 2, 4, 5).ring(1, 2, 3, 4, 5).expect("yes 5 5 5 3", 1, 2, 3, 4, 5);
     }
 
     @Test
     void shouldNotShrinkTheMinorityWhenLastManStanding() {
-        whole(5, Map.of("last_man_standing", on(), "last_man_standing_window", u32(2000)))
-            .ring(4, 5).pass(5000).expect("no 5 5 2 3", 4, 5);
+        startCluster(5, Map.of("last_man_standing", on(), "last_man_standing_window", u32(2000)))
+            .ring(4, 5).advance(5000).expect("no 5 5 2 3", 4, 5);
     }
 
     @Test
-    void shouldEndWithOneNodeWhenLastManStandingBreaksTies() {
-        final VoteRing ring = whole(4, Map.of("last_man_standing", on(), "last_man_standing_window", u32(2000),
+    void shouldShrinkToOneNodeWithLastManStandingAndTieBreaker() {
+        final VoteRing ring = startCluster(4, Map.of("last_man_standing", on(), "last_man_standing_window", u32(2000),
             "auto_tie_breaker", on(), "wait_for_all", on()));
         ring.ring(1, 2).ring(3, 4).expect("yes 4 4 2 3", 1, 2).expect("no 4 4 2 3", 3, 4);
-        ring.pass(2000).expect("yes 2 2 2 2", 1, 2).expect("no 4 4 2 3", 3, 4);
-        ring.ring(1).expect("yes 2 2 1 2", 1).pass(2000).expect("yes 1 1 1 1", 1);
+        ring.advance(2000).expect("yes 2 2 2 2", 1, 2).expect("no 4 4 2 3", 3, 4);
+        ring.ring(1).expect("yes 2 2 1 2", 1).advance(2000).expect("yes 1 1 1 1", 1);
     }
 
     @Test
@@ -145,7 +145,7 @@ final class VoteOptionsTest {
         final VoteRing ring = VoteRing.weighted(Map.of("last_man_standing", on()), 2, 1, 1)
             .start(1, 2, 3).ring(1, 2, 3);
         assertEquals(0, ring.flags(2) & VoteQuorumMessages.INFO_FLAG_LAST_MAN_STANDING);
-        ring.ring(1, 2).pass(60_000).expect("yes 4 4 3 3", 1, 2);
+        ring.ring(1, 2).advance(60_000).expect("yes 4 4 3 3", 1, 2);
     }
 
     @ParameterizedTest
@@ -155,38 +155,38 @@ final class VoteOptionsTest {
         "3, 1 2, no, yes", "3, 3 4, yes, no",
         "2 3, 3 4, no, yes", "2 3, 1 2, yes, no",
         "9 4 1, 1 2, no, yes"})
-    void shouldGiveTheTieToTheNamedHalfWhenAutoTieBreaker(final String node, final String half, final String verdict,
-        final String otherVerdict) {
+    void shouldGiveTheTieToTheNamedHalfWhenAutoTieBreaker(final String node, final String half, final String quorate,
+        final String otherQuorate) {
         final int[] others = Arrays.stream(first(4)).filter(id -> !TieBreaker.contains(ids(half), id)).toArray();
-        whole(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text(node))).ring(ids(half)).ring(others)
-            .expect(verdict + " 4 4 2 3", ids(half)).expect(otherVerdict + " 4 4 2 3", others);
+        startCluster(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text(node))).ring(ids(half)).ring(others)
+            .expect(quorate + " 4 4 2 3", ids(half)).expect(otherQuorate + " 4 4 2 3", others);
     }
 
     @Test
-    void shouldLetTheNextOfTheListDecideWhenTheFirstWasGoneBefore() {
-        whole(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text("1 3")))
+    void shouldUseNextTieBreakerNodeWhenFirstHasAlreadyLeft() {
+        startCluster(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text("1 3")))
             .ring(2, 3, 4).ring(3, 4).ring(2)
             .expect("yes 4 4 2 3", 3, 4).expect("no 4 4 1 3", 2);
     }
 
     @Test
-    void shouldNotBreakTiesOfYoungNodesWhenTheyWereNeverQuorate() {
+    void shouldNotBreakTieWhenNodesWereNeverQuorate() {
         VoteRing.of(4, Map.of("auto_tie_breaker", on())).start(1, 2).ring(1, 2).expect("no 4 4 2 3", 1, 2);
     }
 
     @Test
-    void shouldBreakNoTieWhenVotesAreOddOrTheNodeMeansNothing() {
-        final VoteRing odd = whole(3, Map.of("auto_tie_breaker", on()));
+    void shouldDisableTieBreakerWhenVotesAreOddOrNodeIsInvalid() {
+        final VoteRing odd = startCluster(3, Map.of("auto_tie_breaker", on()));
         assertEquals(0, odd.flags(1) & VoteQuorumMessages.INFO_FLAG_AUTO_TIE_BREAKER);
         assertEquals(0, odd.node(1).config().getU32("runtime.votequorum.atb_type", 9));
-        final VoteRing wrong = whole(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text("first")));
+        final VoteRing wrong = startCluster(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text("first")));
         wrong.ring(1, 2).expect("no 4 4 2 3", 1, 2);
     }
 
     @Test
-    void shouldExpectLessWhenNodesLeaveInOrderAndDownscaleIsAllowed(@TempDir final Path state) {
+    void shouldLowerExpectedVotesOnGracefulLeaveWhenDownscaleIsAllowed(@TempDir final Path state) {
         final VoteRing ring =
-            whole(5, Map.of("allow_downscale", on(), "expected_votes", u32(3), "state_dir", text(state.toString())));
+            startCluster(5, Map.of("allow_downscale", on(), "expected_votes", u32(3), "state_dir", text(state.toString())));
         ring.expect("yes 5 5 5 3", 1, 2, 3, 4, 5);
         ring.leave(5, 1, 2, 3, 4).expect("yes 4 4 4 3", 1, 2, 3, 4);
         ring.leave(4, 1, 2, 3).expect("yes 3 3 3 3", 1, 2, 3);
@@ -216,7 +216,7 @@ final class VoteOptionsTest {
 
     @ParameterizedTest
     @CsvSource({"two_node, 2", "last_man_standing, 4", "auto_tie_breaker, 4", "allow_downscale, 4"})
-    void shouldRefuseToStartWhenADeviceMeetsAnOptionItCannotLiveWith(final String option, final int size,
+    void shouldFailToStartWhenOptionIsIncompatibleWithDevice(final String option, final int size,
         @TempDir final Path state) {
         final VoteRing ring =
             VoteRing.of(size, Map.of(option, on(), "device.model", text("net"), "state_dir", text(state.toString())));
@@ -225,7 +225,7 @@ final class VoteOptionsTest {
 
     @Test
     void shouldLetAClientSetExpectedVotesFromTotalToTwiceTheTotalLessOne() {
-        final VoteRing ring = whole(3, NONE);
+        final VoteRing ring = startCluster(3, NONE);
         assertEquals(CsError.INVALID_PARAM, ring.setExpected(1, 2));
         assertEquals(CsError.INVALID_PARAM, ring.setExpected(1, 6));
         assertEquals(CsError.OK, ring.setExpected(2, 5));
@@ -237,7 +237,7 @@ final class VoteOptionsTest {
 
     @Test
     void shouldLetAClientSetANodesVotes() {
-        final VoteRing ring = whole(3, NONE);
+        final VoteRing ring = startCluster(3, NONE);
         assertEquals(CsError.NAME_NOT_FOUND, ring.setVotes(1, 9, 1));
         assertEquals(CsError.OK, ring.setVotes(1, 3, 3));
         ring.expect("yes 5 5 5 3", 1, 2, 3);
@@ -245,8 +245,8 @@ final class VoteOptionsTest {
     }
 
     @Test
-    void shouldTakeNewVotesOfTheNodelistWhenTheyChangeAtRunTime() {
-        final VoteRing ring = whole(3, NONE);
+    void shouldApplyNodelistVotesChangedAtRunTime() {
+        final VoteRing ring = startCluster(3, NONE);
         for (final int id : first(3)) {
             ring.node(id).config().put("nodelist.node.0.quorum_votes", u32(2));
         }
@@ -255,7 +255,7 @@ final class VoteOptionsTest {
     }
 
     @Test
-    void shouldKeepItsQuorumInAByteAsTheOthersDo() {
+    void shouldTruncateQuorumToOneByteLikeCCorosync() {
         VoteRing.weighted(NONE, 300, 300).start(1, 2).ring(1, 2).expect("yes 600 600 600 45", 1, 2);
     }
 }

@@ -91,7 +91,7 @@ final class VoteRing {
     }
 
     /** Advances the clock on all nodes. */
-    VoteRing pass(final long milliseconds) {
+    VoteRing advance(final long milliseconds) {
         nowMs += milliseconds;
         nodes.values().forEach(node -> node.manager().doWork(nowMs * MS));
         ring.run();
@@ -99,10 +99,10 @@ final class VoteRing {
     }
 
     /** Stops one node gracefully and forms a ring of the remaining nodes. */
-    VoteRing leave(final int id, final int... rest) {
+    VoteRing leave(final int id, final int... remaining) {
         nodes.get(id).manager().stop(() -> { });
         ring.run();
-        return ring(rest);
+        return ring(remaining);
     }
 
     TestNode node(final int id) {
@@ -141,8 +141,8 @@ final class VoteRing {
         return error(call(id, VoteQuorumMessages.SET_VOTES, newVotes, of));
     }
 
-    static CsError error(final MemorySegment answer) {
-        return CsError.of(ResponseHeader.error(answer, 0));
+    static CsError error(final MemorySegment response) {
+        return CsError.of(ResponseHeader.error(response, 0));
     }
 
     /** Returns a node's get-info response about itself. */

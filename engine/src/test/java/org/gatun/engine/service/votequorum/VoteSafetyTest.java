@@ -49,38 +49,38 @@ final class VoteSafetyTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldNeverHaveTwoQuorateParts(final Options options) {
+    void shouldNeverHaveTwoQuoratePartitions(final Options options) {
         int quorateSteps = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             final Random random = new Random(seed);
             final int size = 2 + random.nextInt(5);
             final int[] all = IntStream.rangeClosed(1, size).toArray();
             final VoteRing ring = VoteRing.of(size, options.map).start(all).ring(all);
-            List<int[]> parts = List.of(all);
+            List<int[]> partitions = List.of(all);
             for (int step = 0; step < STEPS; step++) {
                 if (options.restarts && random.nextInt(3) == 0) {
                     ring.start(1 + random.nextInt(size));
                 }
-                final List<int[]> next = parts(random, size);
-                splinters(parts, next).forEach(ring::ring);
+                final List<int[]> next = partitions(random, size);
+                fragments(partitions, next).forEach(ring::ring);
                 next.forEach(ring::ring);
-                parts = next;
+                partitions = next;
                 if (random.nextBoolean()) {
-                    ring.pass(1000);
+                    ring.advance(1000);
                 }
-                quorateSteps += assertSafe(ring, parts, "seed " + seed + ", step " + step);
+                quorateSteps += assertSafe(ring, partitions, "seed " + seed + ", step " + step);
             }
         }
         assertTrue(quorateSteps > SEEDS * STEPS / 10, "hardly ever quorate: " + quorateSteps);
     }
 
     /** Asserts the safety properties and returns the number of quorate partitions, 0 or 1. */
-    private static int assertSafe(final VoteRing ring, final List<int[]> parts, final String when) {
+    private static int assertSafe(final VoteRing ring, final List<int[]> partitions, final String when) {
         int quorate = 0;
-        for (final int[] part : parts) {
-            final boolean first = ring.isQuorate(part[0]);
-            for (final int id : part) {
-                assertEquals(first, ring.isQuorate(id), () -> when + ": node " + id + " differs from node " + part[0]);
+        for (final int[] partition : partitions) {
+            final boolean first = ring.isQuorate(partition[0]);
+            for (final int id : partition) {
+                assertEquals(first, ring.isQuorate(id), () -> when + ": node " + id + " differs from node " + partition[0]);
             }
             quorate += first ? 1 : 0;
         }
@@ -89,21 +89,21 @@ final class VoteSafetyTest {
     }
 
     /** Returns the fragments into which the partitions split before they merge into the next partitions. */
-    private static List<int[]> splinters(final List<int[]> parts, final List<int[]> next) {
-        return parts.stream().flatMap(part -> next.stream()
-            .map(other -> Arrays.stream(part).filter(id -> TieBreaker.contains(other, id)).toArray()))
-            .filter(splinter -> splinter.length > 0).toList();
+    private static List<int[]> fragments(final List<int[]> partitions, final List<int[]> next) {
+        return partitions.stream().flatMap(partition -> next.stream()
+            .map(other -> Arrays.stream(partition).filter(id -> TieBreaker.contains(other, id)).toArray()))
+            .filter(fragment -> fragment.length > 0).toList();
     }
 
-    private static List<int[]> parts(final Random random, final int size) {
-        final List<List<Integer>> parts =
+    private static List<int[]> partitions(final Random random, final int size) {
+        final List<List<Integer>> partitions =
             new ArrayList<>(List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
         final int count = 1 + random.nextInt(3);
         for (int id = 1; id <= size; id++) {
-            parts.get(random.nextInt(count)).add(id);
+            partitions.get(random.nextInt(count)).add(id);
         }
-        Collections.shuffle(parts, random);
-        return parts.stream().filter(part -> !part.isEmpty())
-            .map(part -> part.stream().mapToInt(Integer::intValue).toArray()).toList();
+        Collections.shuffle(partitions, random);
+        return partitions.stream().filter(partition -> !partition.isEmpty())
+            .map(partition -> partition.stream().mapToInt(Integer::intValue).toArray()).toList();
     }
 }

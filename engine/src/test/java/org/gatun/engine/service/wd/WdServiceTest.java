@@ -28,10 +28,10 @@ final class WdServiceTest {
     private long nowNs;
 
     /** Fake hardware that records calls. Its device either accepts a new timeout or keeps a fixed one. */
-    private static final class FakeHardware implements Hardware, Hardware.Device {
+    private static final class FakeHardware implements WatchdogHardware, WatchdogHardware.Device {
         private final List<String> calls = new ArrayList<>();
         private boolean writable = true;
-        private boolean trained = true;
+        private boolean timeoutSettable = true;
         private int timeout = 60;
 
         private List<String> take() {
@@ -68,9 +68,9 @@ final class WdServiceTest {
         }
 
         @Override
-        public boolean hasTimeout() {
+        public boolean supportsSetTimeout() {
             calls.add("has timeout");
-            return trained;
+            return timeoutSettable;
         }
 
         @Override
@@ -96,7 +96,7 @@ final class WdServiceTest {
         }
 
         @Override
-        public int sayGoodbye() {
+        public int magicClose() {
             calls.add("goodbye");
             return 1;
         }
@@ -104,7 +104,7 @@ final class WdServiceTest {
 
     private void start(final Runnable keys) {
         node = new TestNode(new TestRing(), 1);
-        pass(1);
+        advance(1);
         keys.run();
         node.manager().load(new WdService(hardware));
     }
@@ -113,7 +113,7 @@ final class WdServiceTest {
         node.config().put(key, Value.ofString(text));
     }
 
-    private void pass(final long ms) {
+    private void advance(final long ms) {
         nowNs += ms * MS;
         node.manager().doWork(nowNs);
     }
@@ -136,29 +136,29 @@ final class WdServiceTest {
         assertEquals(List.of("open /dev/watchdog", "identity", "timeout", "has timeout",
             "set timeout 6", "timeout", "enable"), hardware.take());
         assertEquals(Value.ofU32(6), node.config().get(TIMEOUT));
-        pass(2999);
+        advance(2999);
         assertEquals(List.of(), hardware.take());
-        pass(1);
-        pass(3000);
+        advance(1);
+        advance(3000);
         assertEquals(List.of("keep alive", "keep alive"), hardware.take());
         node.manager().stop(() -> { });
-        pass(3000);
+        advance(3000);
         assertEquals(List.of("goodbye"), hardware.take());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "off"})
-    void shouldDoWithoutADevice(final String word) {
-        start(() -> set(DEVICE, word));
-        pass(10_000);
+    void shouldRunWithoutDeviceWhenDisabled(final String devicePath) {
+        start(() -> set(DEVICE, devicePath));
+        advance(10_000);
         assertEquals(List.of(), hardware.take());
     }
 
     @Test
-    void shouldDoWithoutADeviceThatIsNotThere() {
+    void shouldRunWithoutDeviceWhenItIsMissing() {
         hardware.writable = false;
         start(() -> set(DEVICE, "/dev/none"));
-        pass(10_000);
+        advance(10_000);
         assertEquals(List.of(), hardware.take());
     }
 
@@ -175,76 +175,76 @@ final class WdServiceTest {
         node.config().put(TIMEOUT, Value.ofU32(1));
         assertEquals(Value.ofU32(20), node.config().get(TIMEOUT));
         hardware.take();
-        pass(9999);
+        advance(9999);
         assertEquals(List.of(), hardware.take());
-        pass(1);
+        advance(1);
         assertEquals(List.of("keep alive"), hardware.take());
     }
 
     @Test
-    void shouldKeepTheRhythmWhereTheDeviceKeepsItsTimeout() {
-        hardware.trained = false;
+    void shouldKeepPeriodWhenDeviceTimeoutIsFixed() {
+        hardware.timeoutSettable = false;
         start(() -> set(DEVICE, "dog"));
         assertEquals(List.of("open dog", "identity", "timeout", "has timeout", "timeout", "enable"), hardware.take());
-        pass(3000);
+        advance(3000);
         assertEquals(List.of("keep alive"), hardware.take());
     }
 
     @ParameterizedTest
     @CsvSource({"watchdog,", "quit,", "reboot,reboot", "shutdown,power off", "none,"})
-    void shouldRecoverFromAProcessThatIsSilent(final String recovery, final String action) {
+    void shouldRunRecoveryWhenProcessStopsUpdating(final String recovery, final String action) {
         start(() -> set(DEVICE, "dog"));
         makeProcess(recovery, 1000);
         for (int i = 0; i < 10; i++) {
-            pass(1000);
+            advance(1000);
             update();
         }
         hardware.take();
-        pass(1400);
+        advance(1400);
         assertEquals(List.of(), hardware.take());
-        pass(1000);
+        advance(1000);
         assertEquals(action == null ? List.of() : List.of("flush logs"), node.control());
         assertEquals(action == null ? List.of() : List.of(action),
             hardware.take().stream().filter(c -> !c.equals("keep alive")).toList());
-        pass(20_000);
-        pass(20_000);
-        final boolean ended = recovery.equals("watchdog") || recovery.equals("quit");
-        assertEquals(ended ? List.of() : List.of("keep alive", "keep alive"), hardware.take());
+        advance(20_000);
+        advance(20_000);
+        final boolean keepAlivesStopped = recovery.equals("watchdog") || recovery.equals("quit");
+        assertEquals(keepAlivesStopped ? List.of() : List.of("keep alive", "keep alive"), hardware.take());
     }
 
     @Test
-    void shouldBelieveAProcessThatSaysItHasFailed() {
+    void shouldRunRecoveryWhenProcessReportsFailure() {
         start(() -> { });
         makeProcess("shutdown", 1000);
-        pass(100);
+        advance(100);
         set(PROCESS + "state", "failed");
         update();
-        pass(1000);
+        advance(1000);
         assertEquals(List.of("power off"), hardware.take());
         // A failed resource can recover.
         set(PROCESS + "state", "running");
         update();
-        pass(900);
+        advance(900);
         update();
-        pass(900);
+        advance(900);
         assertEquals(List.of(), hardware.take());
     }
 
     @Test
-    void shouldNotWatchWhatIsStoppedOrDeleted() {
+    void shouldIgnoreStoppedOrDeletedResource() {
         start(() -> { });
         makeProcess("reboot", 1000);
         set(PROCESS + "state", "stopped");
-        pass(30_000);
+        advance(30_000);
         assertEquals(List.of(), hardware.take());
         set(PROCESS + "state", "running");
         node.config().delete(PROCESS + "state");
-        pass(30_000);
+        advance(30_000);
         assertEquals(List.of(), hardware.take());
         set(PROCESS + "state", "running");
-        pass(5999);
+        advance(5999);
         assertEquals(List.of(), hardware.take());
-        pass(1);
+        advance(1);
         assertEquals(List.of("reboot"), hardware.take());
     }
 
@@ -255,39 +255,39 @@ final class WdServiceTest {
             node.config().put("resources.system.memory_used.last_updated", Value.ofU64(0));
         });
         assertEquals(Value.ofU64(6000), node.config().get("resources.system.memory_used.poll_period"));
-        pass(60_000);
+        advance(60_000);
         set("resources.system.memory_used.recovery", "shutdown");
-        pass(60_000);
+        advance(60_000);
         assertEquals(List.of(), hardware.take());
         node.config().put("resources.system.memory_used.last_updated", Value.ofU64(1));
-        pass(6000);
+        advance(6000);
         assertEquals(List.of("power off"), hardware.take());
     }
 
     @Test
-    void shouldGiveNewResourcesTimeToBegin() {
+    void shouldGiveNewResourcesGracePeriod() {
         start(() -> { });
         makeProcess("shutdown", 4000);
-        pass(7999);
+        advance(7999);
         assertEquals(List.of(), hardware.take());
-        pass(1);
+        advance(1);
         assertEquals(List.of("power off"), hardware.take());
     }
 
     @Test
-    void shouldBearAFileThatIsNoDevice(@TempDir final Path directory) throws Exception {
+    void shouldTolerateRegularFileAsDevice(@TempDir final Path directory) throws Exception {
         final Path file = java.nio.file.Files.writeString(directory.resolve("dog"), "");
-        final Hardware machine = new SystemHardware();
+        final WatchdogHardware machine = new SystemHardware();
         assertEquals(false, machine.isWritable(directory.resolve("none").toString()));
         assertNull(machine.open(directory.resolve("none").toString()));
-        final Hardware.Device device = machine.open(file.toString());
+        final WatchdogHardware.Device device = machine.open(file.toString());
         assertEquals("", device.identity());
-        assertEquals(false, device.hasTimeout());
+        assertEquals(false, device.supportsSetTimeout());
         assertEquals(7, device.timeout(7));
         device.setTimeout(5);
         device.enable();
         device.keepAlive();
-        assertEquals(1, device.sayGoodbye());
+        assertEquals(1, device.magicClose());
         assertEquals("V", java.nio.file.Files.readString(file));
     }
 }

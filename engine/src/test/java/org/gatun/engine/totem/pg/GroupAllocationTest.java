@@ -20,7 +20,7 @@ final class GroupAllocationTest {
     @ParameterizedTest
     @ValueSource(ints = {64, 1400, 20_000})
     void shouldAllocateNothingFromMulticastToDeliveryWhenWarm(final int length) {
-        try (LoneRing node = new LoneRing().started(); Arena arena = Arena.ofConfined()) {
+        try (SingleNodeRing node = new SingleNodeRing().started(); Arena arena = Arena.ofConfined()) {
             final MemorySegment s = arena.allocate(length);
             node.recording = false;
             sendAll(node, s, length);
@@ -40,16 +40,16 @@ final class GroupAllocationTest {
 
     @Test
     void shouldAllocateNothingWhenItAssemblesFragments() {
-        final Received node = new Received();
+        final RecordingPacketReceiver node = new RecordingPacketReceiver();
         node.recording = false;
-        final MemorySegment first = MemorySegment.ofArray(Received.packetOf(1, 0, Received.message(1), new byte[1000]));
-        final MemorySegment last = MemorySegment.ofArray(Received.packetOf(0, 1, new byte[900], Received.message(1)));
+        final MemorySegment first = MemorySegment.ofArray(RecordingPacketReceiver.packetOf(1, 0, RecordingPacketReceiver.message(1), new byte[1000]));
+        final MemorySegment last = MemorySegment.ofArray(RecordingPacketReceiver.packetOf(0, 1, new byte[900], RecordingPacketReceiver.message(1)));
         long allocated = Long.MAX_VALUE;
         for (int attempt = 0; attempt < ATTEMPTS && allocated != 0; attempt++) {
             final long before = threads.getCurrentThreadAllocatedBytes();
             for (int i = 0; i < MESSAGES; i++) {
-                node.layer.onDeliver(Received.SENDER, first, 0, (int)first.byteSize(), false);
-                node.layer.onDeliver(Received.SENDER, last, 0, (int)last.byteSize(), false);
+                node.layer.onDeliver(RecordingPacketReceiver.SENDER, first, 0, (int)first.byteSize(), false);
+                node.layer.onDeliver(RecordingPacketReceiver.SENDER, last, 0, (int)last.byteSize(), false);
             }
             allocated = threads.getCurrentThreadAllocatedBytes() - before;
         }
@@ -57,7 +57,7 @@ final class GroupAllocationTest {
         assertTrue(node.counters.packetsDropped > 0);
     }
 
-    private static void sendAll(final LoneRing node, final MemorySegment s, final int length) {
+    private static void sendAll(final SingleNodeRing node, final MemorySegment s, final int length) {
         int sent = 0;
         while (sent < MESSAGES) {
             if (node.send(s, length / 2, length - length / 2)) {

@@ -22,7 +22,7 @@ final class InterruptedMessageTest {
     void shouldDeliverTheSameMessagesToOldAndNewMembers(final int length, final int changes) {
         // With few packets on each visit, later changes interrupt the restart of a long message.
         final TotemParameters.Builder slow = new TotemParameters.Builder(1).with("max_messages", 1);
-        try (LoneRing node = new LoneRing(LoneRing.NET_MTU, slow).started()) {
+        try (SingleNodeRing node = new SingleNodeRing(SingleNodeRing.NET_MTU, slow).started()) {
             final List<byte[]> sent = fillQueue(node, length);
             node.runUntilNextPacket();
             for (int i = 0; i < changes; i++) {
@@ -33,7 +33,7 @@ final class InterruptedMessageTest {
             assertTrue(deliveredBefore < sent.size(), "the queue must not be empty yet");
             node.run(2000);
 
-            final Received newMember = new Received();
+            final RecordingPacketReceiver newMember = new RecordingPacketReceiver();
             node.packets.forEach(newMember::packet);
             assertMessages(sent, node.messages);
             assertMessages(sent.subList(deliveredBefore, sent.size()), newMember.messages);
@@ -45,7 +45,7 @@ final class InterruptedMessageTest {
     @ParameterizedTest
     @CsvSource({"100", "1000"})
     void shouldKeepTheOrderWhenTheQueueIsFullAtAChange(final int length) {
-        try (LoneRing node = new LoneRing().started()) {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             node.gather();
             final List<byte[]> sent = fillQueue(node, length);
             node.installRing();
@@ -54,7 +54,7 @@ final class InterruptedMessageTest {
         }
     }
 
-    private static List<byte[]> fillQueue(final LoneRing node, final int length) {
+    private static List<byte[]> fillQueue(final SingleNodeRing node, final int length) {
         final Random random = new Random(length);
         final List<byte[]> sent = new ArrayList<>();
         while (true) {

@@ -22,11 +22,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class PackerTest {
     private static final int HEADER = 5;
-    private static final int PACKET_MAX = LoneRing.NET_MTU - Packet.HEADER_LENGTH;
+    private static final int PACKET_MAX = SingleNodeRing.NET_MTU - Packet.HEADER_LENGTH;
 
     @Test
-    void shouldCutALargeMessageBehindASmallOneAsTheCEngineDoes() {
-        try (LoneRing node = new LoneRing().started()) {
+    void shouldFragmentLargeMessageAfterSmallOneLikeCCorosync() {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             final MemorySegment s = segment(8192, 1);
             assertTrue(node.send(s, 168, 0));
             assertTrue(node.send(s, 0, 4184));
@@ -38,7 +38,7 @@ final class PackerTest {
 
     @Test
     void shouldLetSmallMessagesShareAPacketOfTheNextVisit() {
-        try (LoneRing node = new LoneRing().started()) {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             final MemorySegment s = segment(100, 2);
             for (int i = 0; i < 3; i++) {
                 assertTrue(node.send(s, 16, 16));
@@ -51,8 +51,8 @@ final class PackerTest {
 
     /** The caller gets the exception, and no part of the invalid message is left in front of the next one. */
     @Test
-    void shouldTakeNothingOfAMessageThatLiesOutsideItsMemory() {
-        try (LoneRing node = new LoneRing().started()) {
+    void shouldQueueNothingWhenMessageIsOutOfBounds() {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             final MemorySegment s = segment(100, 2);
             assertThrows(IndexOutOfBoundsException.class, () -> node.send(s, 16, 85));
             assertThrows(IndexOutOfBoundsException.class, () -> node.send(s, 101, 0));
@@ -64,7 +64,7 @@ final class PackerTest {
 
     @Test
     void shouldSendAMessageThatFillsAPacketUnfragmented() {
-        try (LoneRing node = new LoneRing().started()) {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             assertTrue(node.send(segment(PACKET_MAX, 3), 0, PACKET_MAX - 2 - HEADER));
             node.run(300);
             assertEquals(List.of("f0 c0 [1400]"), describe(node.packets));
@@ -73,7 +73,7 @@ final class PackerTest {
 
     @Test
     void shouldRestartFragmentNumbersWhenSomethingWasStaged() {
-        try (LoneRing node = new LoneRing().started()) {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             final MemorySegment s = segment(2000, 4);
             assertTrue(node.send(s, 1000, 1000));
             assertTrue(node.send(s, 1000, 1000));
@@ -83,15 +83,15 @@ final class PackerTest {
     }
 
     @Test
-    void shouldBeginAPacketWithAMessageApart() {
-        try (LoneRing node = new LoneRing().started()) {
+    void shouldStartNewPacketForNewPacketMessage() {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             final MemorySegment s = segment(4000, 6);
-            assertTrue(node.sendApart(s, 8));
+            assertTrue(node.sendInNewPacket(s, 8));
             assertTrue(node.send(s, 16, 16));
-            assertTrue(node.sendApart(s, 18));
+            assertTrue(node.sendInNewPacket(s, 18));
             assertTrue(node.send(s, 1000, 1000));
-            assertTrue(node.sendApart(s, 28));
-            assertTrue(node.sendApart(s, 1500));
+            assertTrue(node.sendInNewPacket(s, 28));
+            assertTrue(node.sendInNewPacket(s, 1500));
             node.run(300);
             assertEquals(List.of("f0 c0 [13, 37]", "f1 c0 [23, 1375]", "f0 c1 [630]", "f0 c0 [33]",
                 "f1 c0 [1400]", "f0 c1 [105]"), describe(node.packets));
@@ -100,26 +100,26 @@ final class PackerTest {
 
     /** The sender is in the middle of a fragment chain of small messages whenever the new node joins. */
     @Test
-    void shouldLoseNoMessageApartToANodeThatComes() {
-        try (LoneRing node = new LoneRing().started()) {
+    void shouldDeliverNewPacketMessageToJoiningNode() {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             final MemorySegment s = segment(4000, 7);
             for (int i = 0; i < 100; i++) {
                 assertTrue(node.send(s, 50, i));
             }
-            assertTrue(node.sendApart(s, 1));
+            assertTrue(node.sendInNewPacket(s, 1));
             for (int i = 0; i < 100; i++) {
                 assertTrue(node.send(s, 50, i));
             }
             node.run(300);
-            final List<byte[]> apart = List.of(node.messages.get(100));
+            final List<byte[]> newPacketMessages = List.of(node.messages.get(100));
             final int at = describe(node.packets)
                 .indexOf(describe(node.packets).stream().filter(packet -> packet.contains("c0 [6, ")).findAny()
                 .orElseThrow());
             assertTrue(at > 3);
-            for (int come = 0; come <= at; come++) {
-                final Received other = new Received();
-                node.packets.subList(come, node.packets.size()).forEach(other::packet);
-                assertSame(apart, other.messages.stream().filter(message -> message.length == 1).toList());
+            for (int joinIndex = 0; joinIndex <= at; joinIndex++) {
+                final RecordingPacketReceiver other = new RecordingPacketReceiver();
+                node.packets.subList(joinIndex, node.packets.size()).forEach(other::packet);
+                assertSame(newPacketMessages, other.messages.stream().filter(message -> message.length == 1).toList());
                 assertSame(node.messages.subList(101, 201),
                     other.messages.subList(other.messages.size() - 100, other.messages.size()));
             }
@@ -128,7 +128,7 @@ final class PackerTest {
 
     @Test
     void shouldWrapFragmentNumbersPastZero() {
-        try (LoneRing node = new LoneRing().started()) {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             final int body = 1400 * 300;
             assertTrue(node.send(segment(body, 5), 0, body));
             node.run(2000);
@@ -144,13 +144,13 @@ final class PackerTest {
     /** Every message is delivered intact and in order, both at the sender and at another receiver. */
     @Property(tries = 60)
     void shouldDeliverWhatWasSent(@ForAll("messages") final List<int[]> lengths, @ForAll final long seed) {
-        try (LoneRing node = new LoneRing().started()) {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             final Random random = new Random(seed);
             final List<byte[]> sent = new ArrayList<>();
             for (final int[] parts : lengths) {
                 final byte[] bytes = new byte[parts[0] + parts[1]];
                 random.nextBytes(bytes);
-                assertTrue(random.nextInt(4) == 0 ? node.sendApart(MemorySegment.ofArray(bytes), bytes.length)
+                assertTrue(random.nextInt(4) == 0 ? node.sendInNewPacket(MemorySegment.ofArray(bytes), bytes.length)
                     : node.send(MemorySegment.ofArray(bytes), parts[0], parts[1]));
                 sent.add(bytes);
                 if (random.nextInt(3) == 0) {
@@ -158,7 +158,7 @@ final class PackerTest {
                 }
             }
             node.run(2000);
-            final Received other = new Received();
+            final RecordingPacketReceiver other = new RecordingPacketReceiver();
             for (final byte[] packet : node.packets) {
                 assertTrue(packet.length <= PACKET_MAX + Packet.HEADER_LENGTH);
                 other.packet(packet);
@@ -181,20 +181,20 @@ final class PackerTest {
     /** Fills the send queue. A rejected message must leave no trace, and an accepted one must never be truncated. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void shouldTakeAllOrNothingWhenTheQueueIsFull(final long seed) {
-        try (LoneRing node = new LoneRing().started()) {
+    void shouldQueueMessagesAtomicallyWhenQueueIsFull(final long seed) {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             final Random random = new Random(seed);
             final int largest = seed % 2 == 0 ? 3000 : 30_000;
             final MemorySegment s = segment(2 * largest, seed);
             final List<byte[]> sent = new ArrayList<>();
-            int refused = 0;
-            while (refused < 200) {
+            int rejected = 0;
+            while (rejected < 200) {
                 final int head = random.nextInt(largest);
                 final int body = random.nextInt(largest);
-                if (random.nextInt(4) == 0 ? node.sendApart(s, head + body) : node.send(s, head, body)) {
-                    sent.add(LoneRing.bytes(s, 0, head + body));
+                if (random.nextInt(4) == 0 ? node.sendInNewPacket(s, head + body) : node.send(s, head, body)) {
+                    sent.add(SingleNodeRing.bytes(s, 0, head + body));
                 } else {
-                    refused++;
+                    rejected++;
                 }
             }
             node.run(5000);
@@ -203,8 +203,8 @@ final class PackerTest {
     }
 
     @Test
-    void shouldRefuseBeforeTheFirstByteWhenLargePartsNeedMorePacketsThanReckoned() {
-        try (LoneRing node = new LoneRing().started()) {
+    void shouldRejectUpFrontWhenLargePartsNeedMorePacketsThanEstimated() {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             final MemorySegment s = segment(4000, 9);
             int sent = 0;
             // Each message needs four packets, where C corosync estimates three.
@@ -219,15 +219,15 @@ final class PackerTest {
 
     @Test
     void shouldRejectAMessageThatNoReceiverCouldAssemble() {
-        try (LoneRing node = new LoneRing().started()) {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             final MemorySegment s = segment(Reassembly.MAX, 10);
             assertThrows(IllegalArgumentException.class, () -> node.send(s, 0, Reassembly.MAX - HEADER + 1));
         }
     }
 
     @Test
-    void shouldReserveAsTheCEngineReckons() {
-        try (LoneRing node = new LoneRing().started()) {
+    void shouldReserveSameUnitsAsCCorosync() {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             assertEquals(1386, node.layer.bytesPerUnit());
             assertEquals(4_117_806, node.layer.maximumBytes());
             assertEquals(1, node.layer.reserve(1384));
@@ -247,7 +247,7 @@ final class PackerTest {
 
     @Test
     void shouldKeepTheLevelBetweenTheBands() {
-        try (LoneRing node = new LoneRing().started()) {
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
             final int capacity = node.ring.queueCapacity();
             assertEquals(QueueLevel.LOW, node.layer.queueLevel());
             final int third = reservePercent(node, capacity, 35);
@@ -269,7 +269,7 @@ final class PackerTest {
         }
     }
 
-    private static int reservePercent(final LoneRing node, final int capacity, final int percent) {
+    private static int reservePercent(final SingleNodeRing node, final int capacity, final int percent) {
         int units = 0;
         for (int i = 0; i < capacity * percent / 100; i++) {
             units += node.layer.reserve(1000);

@@ -30,41 +30,41 @@ final class PacketFuzzTest {
     @FuzzTest
     void shouldSurvivePackets(final byte[] bytes) {
         final FuzzInput input = new FuzzInput(bytes);
-        final Received node = new Received();
-        long came = 0;
+        final RecordingPacketReceiver node = new RecordingPacketReceiver();
+        long receivedBytes = 0;
         for (int i = 0; i < PACKETS_MAX && input.hasRemaining(); i++) {
-            final int what = input.u8();
+            final int opcode = input.u8();
             final int sender = FIRST_SENDER + input.u8() % 4;
-            switch (what & 7) {
-                case 0 -> came += deliver(node, sender, input.block(), what);
+            switch (opcode & 7) {
+                case 0 -> receivedBytes += deliver(node, sender, input.block(), opcode);
                 case 1 -> {
                     final byte[] captured = CAPTURED.get(input.u8() % CAPTURED.size());
-                    came += deliver(node, sender, input.patched(captured, input.u8()), what);
+                    receivedBytes += deliver(node, sender, input.patched(captured, input.u8()), opcode);
                 }
-                case 2 -> came += deliver(node, sender, Received.packetOf(input.u8(), input.u8(), input.block()), what);
-                case 3 -> came += deliver(node, sender,
-                    Received.packetOf(input.u8(), input.u8(), input.block(), input.block()), what);
-                case 4 -> came += deliver(node, sender,
-                    Received.packetOf(input.u8(), input.u8(), new byte[input.u16() % 65_000]), what);
-                case 5 -> node.layer.onWaitingTransAck((what & BIG) != 0);
+                case 2 -> receivedBytes += deliver(node, sender, RecordingPacketReceiver.packetOf(input.u8(), input.u8(), input.block()), opcode);
+                case 3 -> receivedBytes += deliver(node, sender,
+                    RecordingPacketReceiver.packetOf(input.u8(), input.u8(), input.block(), input.block()), opcode);
+                case 4 -> receivedBytes += deliver(node, sender,
+                    RecordingPacketReceiver.packetOf(input.u8(), input.u8(), new byte[input.u16() % 65_000]), opcode);
+                case 5 -> node.layer.onWaitingTransAck((opcode & BIG) != 0);
                 case 6 -> node.layer.onConfigurationChange(true, new RingId(1, 8), new int[] {1},
                     new int[] {sender}, new int[0]);
                 default -> {
                     for (int other = 0; other < SENDERS; other++) {
-                        came += deliver(node, 1000 + other * (1 + what >> 4),
-                            Received.packetOf(1, 0, new byte[1]), what);
+                        receivedBytes += deliver(node, 1000 + other * (1 + opcode >> 4),
+                            RecordingPacketReceiver.packetOf(1, 0, new byte[1]), opcode);
                     }
                 }
             }
         }
-        assertTrue(node.messages.stream().mapToLong(message -> message.length).sum() <= came);
+        assertTrue(node.messages.stream().mapToLong(message -> message.length).sum() <= receivedBytes);
         final int before = node.messages.size();
-        node.packet(FIRST_SENDER + 4, Received.packetOf(0, 0, Received.message(1)));
+        node.packet(FIRST_SENDER + 4, RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(1)));
         assertEquals(before + 1, node.messages.size());
     }
 
-    private static int deliver(final Received node, final int sender, final byte[] packet, final int what) {
-        node.layer.onDeliver(sender, MemorySegment.ofArray(packet), 0, packet.length, (what & BIG) != 0);
+    private static int deliver(final RecordingPacketReceiver node, final int sender, final byte[] packet, final int opcode) {
+        node.layer.onDeliver(sender, MemorySegment.ofArray(packet), 0, packet.length, (opcode & BIG) != 0);
         return packet.length;
     }
 }

@@ -20,7 +20,7 @@ final class ReassemblyTest {
     private static final int MCAST_LENGTH = 45;
     private static final int TYPE_MCAST = 1;
 
-    private final Received node = new Received();
+    private final RecordingPacketReceiver node = new RecordingPacketReceiver();
 
     /** The packet is a node's first message, a votequorum node info, as one piece of 37 bytes. */
     @Test
@@ -61,98 +61,98 @@ final class ReassemblyTest {
             swap(packet, piece, piece + 2);
             piece += length;
         }
-        node.layer.onDeliver(Received.SENDER, s, 0, packet.length, true);
+        node.layer.onDeliver(RecordingPacketReceiver.SENDER, s, 0, packet.length, true);
         assertEquals(List.of(32, 32, 32), lengths());
         node.packet(packet);
         assertEquals(1, node.counters.packetsDropped);
     }
 
     @Test
-    void shouldThrowAwayUpToTheFirstWholePacketWhenItJoinsInAChain() {
-        node.packet(Received.packetOf(5, 4, Received.message(1)));
-        node.packet(Received.packetOf(6, 5, Received.message(2)));
-        node.packet(Received.packetOf(0, 6, Received.message(3), Received.message(4)));
+    void shouldDiscardUpToFirstUnfragmentedPacketWhenJoiningMidChain() {
+        node.packet(RecordingPacketReceiver.packetOf(5, 4, RecordingPacketReceiver.message(1)));
+        node.packet(RecordingPacketReceiver.packetOf(6, 5, RecordingPacketReceiver.message(2)));
+        node.packet(RecordingPacketReceiver.packetOf(0, 6, RecordingPacketReceiver.message(3), RecordingPacketReceiver.message(4)));
         assertEquals(0, node.messages.size());
-        node.packet(Received.packetOf(0, 0, Received.message(5)));
+        node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(5)));
         assertEquals(1, node.messages.size());
     }
 
     /** Messages that a C node would discard in the same situation must not reach the services here either. */
     @Test
-    void shouldThrowAwayAChainThatBeginsInTheMiddleOfAnother() {
-        node.packet(Received.packetOf(2, 1, Received.message(1)));
-        final byte[] message = Received.message(2);
-        node.packet(Received.packetOf(1, 2, Received.message(3), Arrays.copyOf(message, 4)));
-        node.packet(Received.packetOf(0, 1, Arrays.copyOfRange(message, 4, 6), Received.message(4)));
+    void shouldDiscardChainThatStartsInsideAnother() {
+        node.packet(RecordingPacketReceiver.packetOf(2, 1, RecordingPacketReceiver.message(1)));
+        final byte[] message = RecordingPacketReceiver.message(2);
+        node.packet(RecordingPacketReceiver.packetOf(1, 2, RecordingPacketReceiver.message(3), Arrays.copyOf(message, 4)));
+        node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 4, 6), RecordingPacketReceiver.message(4)));
         assertEquals(0, node.messages.size());
-        node.packet(Received.packetOf(0, 0, Received.message(5)));
+        node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(5)));
         assertEquals(1, node.messages.size());
     }
 
     @Test
     void shouldStartCleanlyWhenAnUnfragmentedPacketBreaksAChain() {
-        final byte[] message = Received.message(1);
-        node.packet(Received.packetOf(1, 0, Arrays.copyOf(message, 3)));
-        node.packet(Received.packetOf(0, 0, Received.message(2)));
+        final byte[] message = RecordingPacketReceiver.message(1);
+        node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
+        node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(2)));
         assertEquals(0, node.messages.size());
-        node.packet(Received.packetOf(0, 0, Received.message(3)));
+        node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(3)));
         assertEquals(List.of(1), lengths());
     }
 
     @Test
-    void shouldKeepSendersApart() {
-        final byte[] message = Received.message(1);
-        node.packet(3, Received.packetOf(1, 0, Arrays.copyOf(message, 3)));
-        node.packet(4, Received.packetOf(1, 0, Arrays.copyOf(message, 2)));
-        node.packet(3, Received.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
-        node.packet(4, Received.packetOf(0, 1, Arrays.copyOfRange(message, 2, 6)));
+    void shouldReassembleEachSenderSeparately() {
+        final byte[] message = RecordingPacketReceiver.message(1);
+        node.packet(3, RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
+        node.packet(4, RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 2)));
+        node.packet(3, RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
+        node.packet(4, RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 2, 6)));
         assertEquals(List.of(1, 1), lengths());
     }
 
     @Test
-    void shouldKeepThePhasesApart() {
-        final byte[] message = Received.message(1);
+    void shouldReassembleEachPhaseSeparately() {
+        final byte[] message = RecordingPacketReceiver.message(1);
         node.layer.onWaitingTransAck(false);
-        node.packet(Received.packetOf(1, 0, Arrays.copyOf(message, 3)));
+        node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
         node.layer.onWaitingTransAck(true);
-        node.packet(Received.packetOf(0, 0, Received.message(2)));
+        node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(2)));
         assertEquals(1, node.messages.size());
         node.layer.onWaitingTransAck(false);
-        node.packet(Received.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
+        node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(List.of(1, 1), lengths());
     }
 
     @Test
-    void shouldForgetWhatANodeThatLeftBegan() {
-        final byte[] message = Received.message(1);
-        node.packet(Received.packetOf(1, 0, Arrays.copyOf(message, 3)));
+    void shouldDiscardPartialMessageOfDepartedNode() {
+        final byte[] message = RecordingPacketReceiver.message(1);
+        node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
         node.layer.onConfigurationChange(true, new RingId(1, 8), new int[] {1},
-            new int[] {Received.SENDER}, new int[0]);
+            new int[] {RecordingPacketReceiver.SENDER}, new int[0]);
         node.layer.onConfigurationChange(false, new RingId(1, 8), new int[] {1}, new int[0], new int[0]);
-        node.packet(Received.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
+        node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(0, node.messages.size());
-        node.packet(Received.packetOf(0, 0, Received.message(2)));
+        node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(2)));
         assertEquals(1, node.messages.size());
     }
 
     /** Safe messages of departed nodes are delivered between the transitional and the regular configuration. */
     @Test
-    void shouldPutTogetherWhatANodeThatLeftHasSent() {
-        final byte[] message = Received.message(1);
-        node.packet(Received.packetOf(1, 0, Arrays.copyOf(message, 3)));
+    void shouldReassembleDepartedNodesMessageInTransitionalConfiguration() {
+        final byte[] message = RecordingPacketReceiver.message(1);
+        node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
         node.layer.onConfigurationChange(true, new RingId(1, 8), new int[] {1},
-            new int[] {Received.SENDER}, new int[0]);
-        node.packet(Received.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
+            new int[] {RecordingPacketReceiver.SENDER}, new int[0]);
+        node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(1, node.messages.size());
     }
 
     @Test
-    void shouldKeepWhatANodeThatStaysBegan() {
-        final byte[] message = Received.message(1);
-        node.packet(Received.packetOf(1, 0, Arrays.copyOf(message, 3)));
-        node.layer.onConfigurationChange(false, new RingId(1, 8), new int[] {1, Received.SENDER}, new int[0],
+    void shouldKeepPartialMessageOfRemainingNode() {
+        final byte[] message = RecordingPacketReceiver.message(1);
+        node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
+        node.layer.onConfigurationChange(false, new RingId(1, 8), new int[] {1, RecordingPacketReceiver.SENDER}, new int[0],
             new int[] {4});
-        node.packet(Received.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
+        node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(1, node.messages.size());
     }
 
@@ -160,15 +160,15 @@ final class ReassemblyTest {
     void shouldDropAMessageThatGrowsTooLong() {
         final byte[] piece = new byte[60_000];
         int fragment = 1;
-        node.packet(Received.packetOf(fragment, 0, piece));
+        node.packet(RecordingPacketReceiver.packetOf(fragment, 0, piece));
         for (int i = 0; i < 40; i++) {
-            node.packet(Received.packetOf(fragment + 1, fragment, piece));
+            node.packet(RecordingPacketReceiver.packetOf(fragment + 1, fragment, piece));
             fragment++;
         }
         assertEquals(1, node.counters.messagesTooLong);
-        node.packet(Received.packetOf(0, fragment, piece));
+        node.packet(RecordingPacketReceiver.packetOf(0, fragment, piece));
         assertEquals(0, node.messages.size());
-        node.packet(Received.packetOf(0, 0, Received.message(1)));
+        node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(1)));
         assertEquals(1, node.messages.size());
     }
 
@@ -178,34 +178,34 @@ final class ReassemblyTest {
         final byte[] names = new byte[2 + 2 * 65_535];
         Arrays.fill(names, (byte)0xff);
         final int cut = 60_000;
-        node.packet(Received.packetOf(1, 0, Arrays.copyOf(names, cut)));
-        node.packet(Received.packetOf(2, 1, Arrays.copyOfRange(names, cut, 2 * cut)));
-        node.packet(Received.packetOf(0, 2, Arrays.copyOfRange(names, 2 * cut, names.length)));
+        node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(names, cut)));
+        node.packet(RecordingPacketReceiver.packetOf(2, 1, Arrays.copyOfRange(names, cut, 2 * cut)));
+        node.packet(RecordingPacketReceiver.packetOf(0, 2, Arrays.copyOfRange(names, 2 * cut, names.length)));
         assertEquals(0, node.messages.size());
         assertEquals(1, node.counters.packetsDropped);
     }
 
     @Test
-    void shouldDropWhatHasNoOrUnknownGroups() {
-        node.packet(Received.packetOf(0, 0, new byte[0], new byte[] {1}, new byte[] {0, 0},
+    void shouldDropMessagesWithoutKnownGroup() {
+        node.packet(RecordingPacketReceiver.packetOf(0, 0, new byte[0], new byte[] {1}, new byte[] {0, 0},
             new byte[] {1, 0, 9, 0, 'a'}));
         assertEquals(4, node.counters.packetsDropped);
-        node.packet(Received.packetOf(0, 0, new byte[] {1, 0, 1, 0, 'b', 5}, new byte[] {1, 0, 2, 0, 'a', 'a'}));
+        node.packet(RecordingPacketReceiver.packetOf(0, 0, new byte[] {1, 0, 1, 0, 'b', 5}, new byte[] {1, 0, 2, 0, 'a', 'a'}));
         assertEquals(0, node.messages.size());
-        node.packet(Received.packetOf(0, 0, new byte[] {2, 0, 1, 0, 1, 0, 'b', 'a', 5}));
+        node.packet(RecordingPacketReceiver.packetOf(0, 0, new byte[] {2, 0, 1, 0, 1, 0, 'b', 'a', 5}));
         assertEquals(List.of(1), lengths());
     }
 
     /** Otherwise a 1 MiB message that repeats one group name could be delivered tens of thousands of times. */
     @Test
-    void shouldDeliverOnceWhatNamesAGroupTwice() {
-        node.packet(Received.packetOf(0, 0, new byte[] {2, 0, 1, 0, 1, 0, 'a', 'a', 5}));
+    void shouldDeliverOnceWhenGroupIsListedTwice() {
+        node.packet(RecordingPacketReceiver.packetOf(0, 0, new byte[] {2, 0, 1, 0, 1, 0, 'a', 'a', 5}));
         assertEquals(List.of(1), lengths());
     }
 
     @Test
     void shouldDropPacketsWhoseLengthsDoNotAddUp() {
-        final byte[] packet = Received.packetOf(0, 0, Received.message(1), Received.message(2));
+        final byte[] packet = RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(1), RecordingPacketReceiver.message(2));
         for (int length = 0; length < packet.length; length++) {
             node.packet(Arrays.copyOf(packet, length));
         }
@@ -218,7 +218,7 @@ final class ReassemblyTest {
     void shouldSurviveAnyBytes(@ForAll final List<@Size(max = 80) byte[]> packets) {
         packets.forEach(node::packet);
         final int before = node.messages.size();
-        node.packet(99, Received.packetOf(0, 0, Received.message(1)));
+        node.packet(99, RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(1)));
         assertEquals(before + 1, node.messages.size());
     }
 
@@ -230,7 +230,7 @@ final class ReassemblyTest {
         @ForAll @Size(min = 1, max = 4) final List<@Size(max = 12) byte[]> pieces) {
         int last = 0;
         for (final int fragment : fragments) {
-            node.packet(Received.packetOf(fragment, last, pieces.toArray(byte[][]::new)));
+            node.packet(RecordingPacketReceiver.packetOf(fragment, last, pieces.toArray(byte[][]::new)));
             last = fragment;
         }
         assertTrue(node.counters.messagesTooLong == 0);

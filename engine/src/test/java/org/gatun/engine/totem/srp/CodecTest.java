@@ -32,35 +32,35 @@ final class CodecTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldEncodeAsDecodedWhenOrfToken(final boolean big) {
+    void shouldEncodeAsDecodedWhenOrfToken(final boolean bigEndian) {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.ORF_TOKEN)) {
             final OrfToken token = new OrfToken(MemorySegment.ofArray(new byte[OrfToken.LENGTH_MAX]));
-            final MemorySegment in = received(frame, big);
-            assertTrue(token.decode(in, 1, frame.length, big));
-            final int length = token.encode(TotemHeader.nodeId(in, 1, big));
+            final MemorySegment in = received(frame, bigEndian);
+            assertTrue(token.decode(in, 1, frame.length, bigEndian));
+            final int length = token.encode(TotemHeader.nodeId(in, 1, bigEndian));
             assertEncoded(frame, token.bytes, length);
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldEncodeAsDecodedWhenCommitToken(final boolean big) {
+    void shouldEncodeAsDecodedWhenCommitToken(final boolean bigEndian) {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.COMMIT_TOKEN)) {
             final CommitToken token = new CommitToken();
-            final MemorySegment in = received(frame, big);
-            assertTrue(token.decode(in, 1, frame.length, big));
+            final MemorySegment in = received(frame, bigEndian);
+            assertTrue(token.decode(in, 1, frame.length, bigEndian));
             final MemorySegment out = MemorySegment.ofArray(new byte[CommitToken.LENGTH_MAX]);
-            assertEncoded(frame, out, token.encode(out, TotemHeader.nodeId(in, 1, big)));
+            assertEncoded(frame, out, token.encode(out, TotemHeader.nodeId(in, 1, bigEndian)));
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldEncodeAsDecodedWhenJoin(final boolean big) {
+    void shouldEncodeAsDecodedWhenJoin(final boolean bigEndian) {
         boolean leaves = false;
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.JOIN)) {
             final Join join = new Join();
-            assertTrue(join.decode(received(frame, big), 1, frame.length, big));
+            assertTrue(join.decode(received(frame, bigEndian), 1, frame.length, bigEndian));
             leaves |= join.leave;
             final MemorySegment out = MemorySegment.ofArray(new byte[Join.LENGTH_MAX]);
             assertEncoded(frame, out,
@@ -71,42 +71,42 @@ final class CodecTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldEncodeAsDecodedWhenMergeDetect(final boolean big) {
+    void shouldEncodeAsDecodedWhenMergeDetect(final boolean bigEndian) {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.MERGE_DETECT)) {
-            final MemorySegment in = received(frame, big);
+            final MemorySegment in = received(frame, bigEndian);
             final MemorySegment out = MemorySegment.ofArray(new byte[MergeDetect.LENGTH]);
-            assertEquals(TotemHeader.nodeId(in, 1, big), MergeDetect.systemFrom(in, 1, big));
+            assertEquals(TotemHeader.nodeId(in, 1, bigEndian), MergeDetect.systemFrom(in, 1, bigEndian));
             assertEncoded(frame, out,
-                MergeDetect.encode(out, MergeDetect.systemFrom(in, 1, big), MergeDetect.ringRep(in, 1, big),
-                MergeDetect.ringSeq(in, 1, big)));
+                MergeDetect.encode(out, MergeDetect.systemFrom(in, 1, bigEndian), MergeDetect.ringRep(in, 1, bigEndian),
+                MergeDetect.ringSeq(in, 1, bigEndian)));
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldEncodeAsDecodedWhenHoldCancel(final boolean big) {
+    void shouldEncodeAsDecodedWhenHoldCancel(final boolean bigEndian) {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.HOLD_CANCEL)) {
-            final MemorySegment in = received(frame, big);
+            final MemorySegment in = received(frame, bigEndian);
             final MemorySegment out = MemorySegment.ofArray(new byte[HoldCancel.LENGTH]);
             assertEncoded(frame, out,
-                HoldCancel.encode(out, TotemHeader.nodeId(in, 1, big), HoldCancel.ringRep(in, 1, big),
-                HoldCancel.ringSeq(in, 1, big)));
+                HoldCancel.encode(out, TotemHeader.nodeId(in, 1, bigEndian), HoldCancel.ringRep(in, 1, bigEndian),
+                HoldCancel.ringSeq(in, 1, bigEndian)));
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldEncodeAsDecodedWhenMcast(final boolean big) {
+    void shouldEncodeAsDecodedWhenMcast(final boolean bigEndian) {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.MCAST)) {
-            final MemorySegment in = received(frame, big);
+            final MemorySegment in = received(frame, bigEndian);
             final MemorySegment out = MemorySegment.ofArray(frame.clone());
             out.asSlice(0, Mcast.LENGTH).fill((byte)0xee);
-            assertEquals(TotemHeader.nodeId(in, 1, big), Mcast.systemFrom(in, 1, big));
+            assertEquals(TotemHeader.nodeId(in, 1, bigEndian), Mcast.systemFrom(in, 1, bigEndian));
             final MemorySegment captured = MemorySegment.ofArray(frame);
-            Mcast.write(out, 0, TotemHeader.encapsulated(in, 1), Mcast.systemFrom(in, 1, big),
+            Mcast.write(out, 0, TotemHeader.encapsulated(in, 1), Mcast.systemFrom(in, 1, bigEndian),
                 Wire.getInt(captured, 41, false));
-            Mcast.stamp(out, 0, Mcast.seq(in, 1, big), Wire.getInt(captured, 21, false), Mcast.ringRep(in, 1, big),
-                Mcast.ringSeq(in, 1, big));
+            Mcast.stamp(out, 0, Mcast.seq(in, 1, bigEndian), Wire.getInt(captured, 21, false), Mcast.ringRep(in, 1, bigEndian),
+                Mcast.ringSeq(in, 1, bigEndian));
             assertEncoded(frame, out, frame.length);
         }
     }
@@ -143,7 +143,7 @@ final class CodecTest {
     }
 
     @Test
-    void shouldRefuseEveryShorterLength() {
+    void shouldRejectTruncatedFrames() {
         for (final byte[] frame : CapturedFrames.all()) {
             for (int length = 0; length < frame.length; length++) {
                 assertFalse(decodes(Arrays.copyOf(frame, length), frame[3], length),
@@ -154,7 +154,7 @@ final class CodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, 31, 385, 0x4000_0000, 0x1000_0000})
-    void shouldRefuseCountsOutOfBounds(final int count) {
+    void shouldRejectCountsOutOfBounds(final int count) {
         final MemorySegment s = Arena.ofAuto().allocate(65_536);
         TotemHeader.write(s, 0, TotemHeader.ORF_TOKEN, 0, 1);
         Wire.putInt(s, 53, count);
@@ -176,7 +176,7 @@ final class CodecTest {
     }
 
     @Test
-    void shouldRefuseCommitTokenWhenMembersAreNotAscendingOrTheRepresentativeIsNotTheFirst() {
+    void shouldRejectCommitTokenWithUnsortedMembersOrWrongRepresentative() {
         final byte[] frame = CapturedFrames.ofType(TotemHeader.COMMIT_TOKEN).stream()
             .filter(candidate -> candidate.length == CommitToken.LENGTH + 3 * 28).findFirst().orElseThrow();
         final MemorySegment s = MemorySegment.ofArray(frame);
@@ -191,7 +191,7 @@ final class CodecTest {
     }
 
     @Test
-    void shouldRefuseHeadersOfOthers() {
+    void shouldRejectHeaderWithWrongMagicVersionOrLength() {
         final byte[] frame = CapturedFrames.all().getFirst();
         assertTrue(TotemHeader.isValid(MemorySegment.ofArray(frame), 0, frame.length));
         assertFalse(TotemHeader.isValid(MemorySegment.ofArray(frame), 0, 12));
@@ -218,10 +218,10 @@ final class CodecTest {
     }
 
     /** Returns the frame in the given byte order, at an unaligned offset. */
-    private static MemorySegment received(final byte[] frame, final boolean big) {
+    private static MemorySegment received(final byte[] frame, final boolean bigEndian) {
         final MemorySegment s = MemorySegment.ofArray(new byte[frame.length + 1]);
-        s.asSlice(1).copyFrom(MemorySegment.ofArray(big ? CapturedFrames.swapped(frame) : frame));
-        assertEquals(big, TotemHeader.isBig(s, 1));
+        s.asSlice(1).copyFrom(MemorySegment.ofArray(bigEndian ? CapturedFrames.swapped(frame) : frame));
+        assertEquals(bigEndian, TotemHeader.isBigEndian(s, 1));
         return s;
     }
 

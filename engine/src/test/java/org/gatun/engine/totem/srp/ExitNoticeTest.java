@@ -25,7 +25,7 @@ final class ExitNoticeTest {
     }
 
     @Test
-    void shouldExcludeAMemberAtOnce() {
+    void shouldExcludeExitedMemberImmediately() {
         try (RingCluster cluster = ring(3)) {
             cluster.node(1).kill();
             notify(cluster, cluster.node(1).exitNotice, 2, 3);

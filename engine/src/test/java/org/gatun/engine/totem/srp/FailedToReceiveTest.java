@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a busy ring in which node 3 receives the token but no messages. */
 final class FailedToReceiveTest {
-    private static RingCluster ringWithDeafNode(final boolean mixed, final int failRecvConst) {
+    private static RingCluster ringWithMcastLoss(final boolean mixed, final int failRecvConst) {
         final RingCluster cluster = new RingCluster(3, RingCluster.defaults().with("fail_recv_const", failRecvConst));
         if (mixed) {
             cluster.node(3).capabilities = Set.of();
@@ -42,11 +42,11 @@ final class FailedToReceiveTest {
 
     @Test
     void shouldSurviveALossShorterThanTheTokenTimeout() {
-        try (RingCluster cluster = ringWithDeafNode(false, 2500)) {
-            final RingCluster.Node deaf = cluster.node(3);
-            final long visitsBefore = deaf.counters.orfTokenRx;
-            runBusy(cluster, deaf.parameters.token() - 50);
-            assertTrue(deaf.counters.orfTokenRx - visitsBefore > 2 * 2500, "an all-Gatun ring is not paced");
+        try (RingCluster cluster = ringWithMcastLoss(false, 2500)) {
+            final RingCluster.Node victim = cluster.node(3);
+            final long visitsBefore = victim.counters.orfTokenRx;
+            runBusy(cluster, victim.parameters.token() - 50);
+            assertTrue(victim.counters.orfTokenRx - visitsBefore > 2 * 2500, "an all-Gatun ring is not paced");
             assertRecoversInTheSameRing(cluster);
         }
     }
@@ -54,23 +54,23 @@ final class FailedToReceiveTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldFailToReceiveAtTheTokenTimeout(final boolean mixed) {
-        try (RingCluster cluster = ringWithDeafNode(mixed, 2500)) {
-            final RingCluster.Node deaf = cluster.node(3);
-            runBusy(cluster, deaf.parameters.token() - 10);
-            assertFalse(deaf.failedToReceive);
+        try (RingCluster cluster = ringWithMcastLoss(mixed, 2500)) {
+            final RingCluster.Node victim = cluster.node(3);
+            runBusy(cluster, victim.parameters.token() - 10);
+            assertFalse(victim.failedToReceive);
             runBusy(cluster, 30);
-            assertTrue(deaf.failedToReceive);
+            assertTrue(victim.failedToReceive);
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {50, 2500})
     void shouldPaceTheTokenSoThatACMemberDoesNotRunOutOfVisits(final int failRecvConst) {
-        try (RingCluster cluster = ringWithDeafNode(true, failRecvConst)) {
-            final RingCluster.Node deaf = cluster.node(3);
-            final long visitsBefore = deaf.counters.orfTokenRx;
-            runBusy(cluster, deaf.parameters.token() - deaf.parameters.tokenRetransmit());
-            final long visits = deaf.counters.orfTokenRx - visitsBefore;
+        try (RingCluster cluster = ringWithMcastLoss(true, failRecvConst)) {
+            final RingCluster.Node victim = cluster.node(3);
+            final long visitsBefore = victim.counters.orfTokenRx;
+            runBusy(cluster, victim.parameters.token() - victim.parameters.tokenRetransmit());
+            final long visits = victim.counters.orfTokenRx - visitsBefore;
             assertTrue(visits > failRecvConst / 2 && visits < failRecvConst, "visits=" + visits);
         }
     }

@@ -35,12 +35,12 @@ final class FormationTest {
             cluster.run(700);
             assertEquals(List.of("1:7", "1:8"), node.takeEvents());
             assertEquals(2, node.counters.mcastRx);
-            assertEquals(RingCluster.TOKEN_KEPT_MS, node.counters.meanTokenWorkloadMs());
+            assertEquals(RingCluster.TOKEN_WORKLOAD_MS, node.counters.meanTokenWorkloadMs());
         }
     }
 
     @Test
-    void shouldTakeANewRingIdWhenRestarted() {
+    void shouldUseNewRingIdWhenRestarted() {
         try (RingCluster cluster = new RingCluster(1, RingCluster.defaults())) {
             final RingCluster.Node node = cluster.node(1);
             node.stored = 5;
@@ -52,7 +52,7 @@ final class FormationTest {
     }
 
     @Test
-    void shouldDrawTheRingIdByLotWhenTheDiskDoesNotTakeIt() {
+    void shouldRandomiseRingIdWhenItCannotBePersisted() {
         try (RingCluster cluster = new RingCluster(1, RingCluster.defaults())) {
             final RingCluster.Node node = cluster.node(1);
             node.diskFull = true;
@@ -86,8 +86,8 @@ final class FormationTest {
     @Test
     void shouldNotBeInterruptedByANodeThatIsNotInTheList() {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
-            cluster.node(1).stranger = 3;
-            cluster.node(2).stranger = 3;
+            cluster.node(1).unconfiguredNode = 3;
+            cluster.node(2).unconfiguredNode = 3;
             cluster.form(1, 2);
             final RingId ring = cluster.node(1).ring.ringId();
             cluster.node(3).start();
@@ -116,7 +116,7 @@ final class FormationTest {
     }
 
     @Test
-    void shouldTakeAThirdNodeIn() {
+    void shouldAdmitThirdNode() {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
             cluster.node(1).stored = 8;
             cluster.form(1, 2);
@@ -185,7 +185,7 @@ final class FormationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {40, 300})
-    void shouldPauseBeforeJoinsWhenAsked(final int sendJoin) {
+    void shouldDelayJoinsWhenSendJoinIsSet(final int sendJoin) {
         try (RingCluster cluster = new RingCluster(2, RingCluster.defaults().with("send_join", sendJoin))) {
             cluster.node(1).start();
             cluster.node(2).start();
@@ -229,7 +229,7 @@ final class FormationTest {
     }
 
     @Test
-    void shouldIgnoreTheCommitTokensOfTheRingThatStands() {
+    void shouldIgnoreCommitTokensOfInstalledRing() {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults(), 0)) {
             cluster.form(1, 2, 3);
             for (final RingCluster.Sent late : cluster.sent(0, TotemHeader.COMMIT_TOKEN)) {

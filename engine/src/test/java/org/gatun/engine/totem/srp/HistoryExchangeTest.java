@@ -56,7 +56,7 @@ class HistoryExchangeTest {
     /** Clients control the request rate, so requests could otherwise fill the transport's queue. */
     @Test
     void shouldNotRequestUnderBackPressure() {
-        cluster.node(1).waits = true;
+        cluster.node(1).backPressured = true;
         exchange.request();
         cluster.run(200);
         assertEquals(List.of(), received);

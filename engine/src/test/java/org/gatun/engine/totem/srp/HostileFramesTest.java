@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class HostileFramesTest {
     private static final List<byte[]> CAPTURED = CapturedFrames.all();
-    private static final int[] NASTY =
+    private static final int[] EDGE_VALUES =
         {0, 1, 2, 3, -1, 31, 385, 16_383, 16_384, 16_385, 0x7fff_ffff, 0x8000_0000,
         0x8000_0001, 0xffff_0000, 0x4000_0000};
 
@@ -42,7 +42,7 @@ final class HostileFramesTest {
     }
 
     @Test
-    void shouldCountWhatIsDropped() {
+    void shouldCountDroppedFrames() {
         try (RingCluster cluster = new RingCluster(1, RingCluster.defaults())) {
             cluster.form(1);
             final RingCounters counters = cluster.node(1).counters;
@@ -90,7 +90,7 @@ final class HostileFramesTest {
     /** Only some nodes have seen a forged ring sequence number. The rings must still merge. */
     @ParameterizedTest
     @ValueSource(longs = {1L << 33, 1L << 40, 1L << 41, 1L << 61, (1L << 62) - 1})
-    void shouldGoOnFromARaisedRingSequence(final long ringSeq) {
+    void shouldContinueFromRaisedRingSequence(final long ringSeq) {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
             cluster.form(1, 2, 3);
             cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
@@ -106,7 +106,7 @@ final class HostileFramesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1L << 62, Long.MAX_VALUE, Long.MIN_VALUE, -1})
-    void shouldNotBelieveARingSequenceThatUsesTheNumbersUp(final long ringSeq) {
+    void shouldRejectRingSequenceThatWouldExhaustNumberSpace(final long ringSeq) {
         try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
             cluster.form(1, 2);
             final RingCluster.Node node = cluster.node(2);
@@ -129,7 +129,7 @@ final class HostileFramesTest {
 
     /** Otherwise the services would count the votes of a node that is in no ring. */
     @Test
-    void shouldDropMessagesOfWhoIsNoMember() {
+    void shouldDropMessagesFromNonMembers() {
         try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
             cluster.form(1, 2);
             cluster.node(2).send(5);
@@ -196,7 +196,7 @@ final class HostileFramesTest {
 
     /** Normally only the node that set the retransmission flag clears it, so a forged flag would stay set forever. */
     @Test
-    void shouldEndARecoveryWhenNobodyHasSetItsFlag() {
+    void shouldCompleteRecoveryWhenRetransmitFlagIsForged() {
         try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
             cluster.form(1, 2);
             cluster.node(2).ring.forceGather();
@@ -224,14 +224,14 @@ final class HostileFramesTest {
      * them.
      */
     @Test
-    void shouldComeToRestWhenJoinsFilledTheLists() {
+    void shouldConvergeWhenForgedJoinsFillTheLists() {
         try (RingCluster cluster = new RingCluster(8, RingCluster.defaults())) {
             cluster.form(1, 2, 3, 4, 5, 6, 7, 8);
             final int from = cluster.wire.size();
             for (final RingCluster.Node node : cluster.nodes) {
-                final int[] strangers = new int[NodeSet.MAX - 100];
-                Arrays.setAll(strangers, i -> 1000 * node.id + i);
-                node.inject(join(node.id % 8 + 1, node.ring.ringId().sequence(), strangers));
+                final int[] forgedIds = new int[NodeSet.MAX - 100];
+                Arrays.setAll(forgedIds, i -> 1000 * node.id + i);
+                node.inject(join(node.id % 8 + 1, node.ring.ringId().sequence(), forgedIds));
             }
             cluster.runUntil("one ring", 60_000,
                 all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3, 4, 5, 6, 7, 8)));
@@ -269,7 +269,7 @@ final class HostileFramesTest {
         for (int n = random.nextInt(4); n > 0; n--) {
             final int field =
                 TotemHeader.LENGTH + 4 * random.nextInt(Math.min(30, (frame.length - TotemHeader.LENGTH) / 4));
-            Wire.putInt(s, field, random.nextBoolean() ? NASTY[random.nextInt(NASTY.length)] : random.nextInt(20));
+            Wire.putInt(s, field, random.nextBoolean() ? EDGE_VALUES[random.nextInt(EDGE_VALUES.length)] : random.nextInt(20));
         }
         if (random.nextInt(20) == 0) {
             frame = CapturedFrames.swapped(CAPTURED.get(random.nextInt(CAPTURED.size())));

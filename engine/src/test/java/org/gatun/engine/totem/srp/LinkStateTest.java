@@ -72,7 +72,7 @@ final class LinkStateTest {
         "5, 1-3 3-1 1-4 4-1 1-5 5-1, 2 3 4 5",
         "7, 1-2 3-4 5-6, 1 3 5 7"
     })
-    void shouldInstallOneViewOfTheLargestCliqueAtTheTimeOfC(final int nodes, final String cuts, final String winners) {
+    void shouldInstallOneViewOfLargestCliqueAfterSameTimeoutAsCCorosync(final int nodes, final String cuts, final String winners) {
         for (int phaseMs = 0; phaseMs < 1200; phaseMs += 410) {
             try (RingCluster cluster = ring(nodes)) {
                 cluster.run(phaseMs);
@@ -169,7 +169,7 @@ final class LinkStateTest {
 
     @ParameterizedTest
     @CsvSource({"3, 1, 50", "3, 3, 90", "5, 3, 50", "5, 1, 40"})
-    void shouldExcludeALossyNodeForGood(final int nodes, final int lossy, final int percent) {
+    void shouldExcludeLossyNodePermanently(final int nodes, final int lossy, final int percent) {
         try (RingCluster cluster = ring(nodes)) {
             final Random random = new Random(percent);
             cluster.loss = hop -> (hop.from() == lossy || hop.to().id == lossy) && random.nextInt(100) < percent;
@@ -185,7 +185,7 @@ final class LinkStateTest {
 
     @ParameterizedTest
     @ValueSource(ints = {10, 25, 40})
-    void shouldExcludeNobodyForLossThatAffectsAllAlike(final int percent) {
+    void shouldExcludeNoNodeUnderUniformLoss(final int percent) {
         try (RingCluster cluster = ring(4)) {
             final Random random = new Random(percent);
             cluster.loss = hop -> random.nextInt(100) < percent;
@@ -205,7 +205,7 @@ final class LinkStateTest {
      * must stay silent.
      */
     @Test
-    void shouldNotDisturbOthersWhileDeaf() {
+    void shouldNotDisturbOthersWhileUnableToReceive() {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
             cluster.node(2).capabilities.clear();
             cluster.form(1, 2, 3);
@@ -273,7 +273,7 @@ final class LinkStateTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldEvictNobodyWhenAllNodesWerePaused(final boolean duringGather) {
+    void shouldEvictNoNodeWhenAllWerePaused(final boolean duringGather) {
         try (RingCluster cluster = ring(3)) {
             cluster.loss = hop -> duringGather;
             cluster.run(cluster.node(1).parameters.token() + 500);
@@ -291,7 +291,7 @@ final class LinkStateTest {
 
     /** By C corosync's rules, node 2 would not follow the votes. */
     @Test
-    void shouldNotFallBackToTheRulesOfCForAPauseDuringTheGather() {
+    void shouldNotFallBackToCorosyncRulesAfterPauseDuringGather() {
         try (RingCluster cluster = ring(3, new TotemParameters.Builder(3).withVotes(3, 2))) {
             cluster.loss = hop -> true;
             cluster.run(cluster.node(1).parameters.token() + 500);
@@ -468,7 +468,7 @@ final class LinkStateTest {
 
     /** With {@code two_node}, installing a singleton view would make the returning node fence the healthy one. */
     @Test
-    void shouldReturnFromAPauseWithoutAViewOfItsOwn() {
+    void shouldRejoinAfterPauseWithoutSingletonView() {
         try (RingCluster cluster = ring(2)) {
             cluster.node(2).pause();
             cluster.run(2 * timeoutMs(cluster));
@@ -480,7 +480,7 @@ final class LinkStateTest {
 
     /** A node that is kept out although its links work may be the one that the ring needs for quorum. */
     @Test
-    void shouldReadmitANodeAtOnceHoweverOftenItWasEvicted() {
+    void shouldReadmitRepeatedlyEvictedNodeImmediately() {
         try (RingCluster cluster = ring(3)) {
             for (int i = 0; i < 7; i++) {
                 cluster.loss = cut("1-3 3-1");
@@ -506,17 +506,17 @@ final class LinkStateTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2000, 4000, 6000})
-    void shouldDropQuorumInTimeWhenMuteFirstAndDeafLater(final int deafAfterMs) {
+    void shouldDropQuorumInTimeWhenOutboundFailsBeforeInbound(final int inboundFailsAfterMs) {
         try (RingCluster cluster = ring(3)) {
             cluster.loss = hop -> hop.from() == 3;
-            cluster.run(deafAfterMs);
+            cluster.run(inboundFailsAfterMs);
             cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
             assertFencingOrder(cluster, 3, 1, cluster.node(1).parameters.hold());
         }
     }
 
     @Test
-    void shouldFallBackToTheRulesOfCWhenNodesDisagreeAboutVotes() {
+    void shouldFallBackToCorosyncRulesWhenNodesDisagreeAboutVotes() {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
             cluster.node(3).parameters = RingCluster.defaults().withVotes(3, 2).build(3);
             cluster.form(1, 2, 3);
@@ -587,7 +587,7 @@ final class LinkStateTest {
     }
 
     @Test
-    void shouldNotTakeRestartsForADuplicate() {
+    void shouldNotMistakeRestartsForDuplicateNode() {
         try (RingCluster cluster = ring(3)) {
             cluster.node(1).ring.forceGather();
             for (int i = 0; i < 20; i++) {
@@ -601,7 +601,7 @@ final class LinkStateTest {
     }
 
     @Test
-    void shouldSettleWhateverLinksAreMissing() {
+    void shouldConvergeUnderArbitraryLinkFailures() {
         for (int seed = 0; seed < Integer.getInteger("gatun.seeds", 12); seed++) {
             final Random random = new Random(seed * 104_729L);
             final int nodes = 3 + random.nextInt(5);

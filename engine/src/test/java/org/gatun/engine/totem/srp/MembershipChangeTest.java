@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class MembershipChangeTest {
     /** Maximum batching delay of a join that follows another. */
-    private static final int PAUSE_MS = 1;
+    private static final int JOIN_BATCH_MS = 1;
 
     private static RingCluster ring(final int count) {
         final RingCluster cluster = new RingCluster(count, RingCluster.defaults()).withoutLinkState();
@@ -62,14 +62,14 @@ final class MembershipChangeTest {
     }
 
     @Test
-    void shouldDoubtOnceThatTheNextNodeCanReadTheToken() {
+    void shouldReportOverdueTokenOnce() {
         try (RingCluster cluster = ring(3)) {
             runUntilTokenLeavesNode3(cluster);
             final long fromNs = cluster.nowNs();
             cluster.loss = hop -> hop.from() == 3;
             cluster.runUntil("the token is lost", 5000, all -> all.node(3).ring.state() == RingState.GATHER);
-            assertEquals(1, cluster.node(3).doubts.size());
-            final long waited = (cluster.node(3).doubts.getFirst() - fromNs) / 1_000_000;
+            assertEquals(1, cluster.node(3).overdueTokenTimes.size());
+            final long waited = (cluster.node(3).overdueTokenTimes.getFirst() - fromNs) / 1_000_000;
             assertTrue(waited >= 1825 && waited <= 685 + 1825 + 869 + 10,
                 "the token comes once more when it is held no longer; then half of"
                 + " the token timeout, at most a retransmit timeout later: " + waited);
@@ -77,46 +77,46 @@ final class MembershipChangeTest {
     }
 
     @Test
-    void shouldForgetWhoFailedWhenAMemberHasInstalledTheRingThatItRecovers() {
-        final Join answer = answerInRecovery(set(1, 2, 4), set());
-        assertEquals(0, answer.failed.size());
-        assertArrayEquals(new int[] {1, 2, 4}, answer.proc.toArray());
+    void shouldClearFailedListWhenMemberHasInstalledRecoveringRing() {
+        final Join reply = replyInRecovery(set(1, 2, 4), set());
+        assertEquals(0, reply.failed.size());
+        assertArrayEquals(new int[] {1, 2, 4}, reply.proc.toArray());
     }
 
     @Test
-    void shouldKeepWhoFailedWhenAMemberGivesUpTheRingThatItRecovers() {
-        final Join answer = answerInRecovery(set(1, 2, 3), set(3));
-        assertArrayEquals(new int[] {3}, answer.failed.toArray());
+    void shouldKeepFailedListWhenMemberAbandonsRecoveringRing() {
+        final Join reply = replyInRecovery(set(1, 2, 3), set(3));
+        assertArrayEquals(new int[] {3}, reply.failed.toArray());
     }
 
     /** Returns node 1's reply to a join from node 2 while both are recovering a ring without node 3. */
-    private static Join answerInRecovery(final NodeSet proc, final NodeSet failed) {
+    private static Join replyInRecovery(final NodeSet proc, final NodeSet failed) {
         try (RingCluster cluster = ring(3)) {
             cluster.node(3).kill();
             cluster.runUntil("node 1 recovers", 9000, all -> all.node(1).ring.state() == RingState.RECOVERY);
-            return answer(cluster, cluster.node(1), 2, proc, failed);
+            return reply(cluster, cluster.node(1), 2, proc, failed);
         }
     }
 
     @Test
-    void shouldFailANodeThatFailsAsManyAsItKeeps() {
+    void shouldFailSenderWhoseJoinFailsThisNode() {
         try (RingCluster cluster = ring(4)) {
             final RingCluster.Node node = cluster.node(4);
             gatherAlone(cluster, node);
-            assertArrayEquals(new int[] {1}, answer(cluster, node, 1, set(1, 2, 3, 4), set(3, 4)).failed.toArray());
+            assertArrayEquals(new int[] {1}, reply(cluster, node, 1, set(1, 2, 3, 4), set(3, 4)).failed.toArray());
         }
     }
 
     /** A C node that returns from an outage fails the others one by one: first this node, then its neighbour. */
     @Test
-    void shouldKeepItsRingWhenAStrangerFailsItFirst() {
+    void shouldFailOnlyTheNonMemberThatFailsThisNode() {
         try (RingCluster cluster = ring(3)) {
             cluster.node(3).kill();
             cluster.runUntil("a ring of two", 9000, all -> all.node(1).operational(1, 2)
                 && all.node(2).operational(1, 2));
             gatherAlone(cluster, cluster.node(1));
             assertArrayEquals(new int[] {3},
-                answer(cluster, cluster.node(1), 3, set(1, 2, 3), set(1)).failed.toArray());
+                reply(cluster, cluster.node(1), 3, set(1, 2, 3), set(1)).failed.toArray());
         }
     }
 
@@ -126,7 +126,7 @@ final class MembershipChangeTest {
         try (RingCluster cluster = new RingCluster(4, RingCluster.defaults())) {
             cluster.form(4);
             final RingCluster.Node node = cluster.node(4);
-            assertEquals(0, answer(cluster, node, 2, set(1, 2, 3, 4), set(1, 2)).failed.size());
+            assertEquals(0, reply(cluster, node, 2, set(1, 2, 3, 4), set(1, 2)).failed.size());
         }
     }
 
@@ -143,11 +143,11 @@ final class MembershipChangeTest {
             cluster.nowNs());
     }
 
-    private static Join answer(final RingCluster cluster, final RingCluster.Node to, final int from, final NodeSet proc,
+    private static Join reply(final RingCluster cluster, final RingCluster.Node to, final int from, final NodeSet proc,
         final NodeSet failed) {
         final int sent = cluster.wire.size();
         join(cluster, to, from, proc, failed);
-        cluster.run(PAUSE_MS);
+        cluster.run(JOIN_BATCH_MS);
         return cluster.sent(sent, TotemHeader.JOIN).stream().filter(frame -> frame.from() == to.id)
             .map(RingCluster.Sent::join).toList().getLast();
     }
@@ -228,7 +228,7 @@ final class MembershipChangeTest {
     }
 
     @Test
-    void shouldMergeAtOnceWhenThereIsTraffic() {
+    void shouldMergeImmediatelyWhenThereIsTraffic() {
         try (RingCluster cluster = ring(2)) {
             cluster.loss = hop -> true;
             cluster.runUntil("two rings", 10_000, all -> all.node(1).operational(1) && all.node(2).operational(2));
@@ -267,7 +267,7 @@ final class MembershipChangeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldThrowOldJoinsAwayAfterAPause(final boolean timersFirst) {
+    void shouldDiscardStaleJoinsAfterPause(final boolean timersFirst) {
         try (RingCluster cluster = ring(3)) {
             cluster.node(2).pause();
             cluster.runUntil("a ring of two", 12_000, all -> all.node(1).operational(1, 3)

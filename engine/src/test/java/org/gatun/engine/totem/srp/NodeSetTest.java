@@ -24,7 +24,7 @@ final class NodeSetTest {
     }
 
     @Test
-    void shouldRefuseMoreThanARingCanHave() {
+    void shouldRejectIdsBeyondMaximumRingSize() {
         final NodeSet set = new NodeSet();
         for (int i = 0; i < NodeSet.MAX; i++) {
             assertTrue(set.add(i));

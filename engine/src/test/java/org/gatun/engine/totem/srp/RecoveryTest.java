@@ -42,7 +42,7 @@ final class RecoveryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 0x7fff_fff8, 0xffff_fff0, -2})
-    void shouldDeliverInTheOldRingWhatAMemberHas(final int firstSeq) {
+    void shouldDeliverRecoveredMessagesInOldConfiguration(final int firstSeq) {
         try (RingCluster cluster = ring(firstSeq)) {
             loseAndKill(cluster);
             final int from = cluster.wire.size();
@@ -101,7 +101,7 @@ final class RecoveryTest {
 
     @ParameterizedTest
     @CsvSource({"false, 3", "true, 6"})
-    void shouldSkipWhatAnotherMemberHasResentOnlyAmongGatunNodes(final boolean mixed, final int frames) {
+    void shouldSkipDuplicateRetransmissionsOnlyAmongGatunNodes(final boolean mixed, final int frames) {
         try (RingCluster cluster = new RingCluster(4, RingCluster.defaults().with("fail_recv_const", 1_000_000))) {
             if (mixed) {
                 cluster.node(1).capabilities.clear();
@@ -112,7 +112,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void shouldSkipTheGapOfANodeThatIsGone() {
+    void shouldSkipGapOfDepartedNode() {
         try (RingCluster cluster = ring(0)) {
             final int[] lostSeq = new int[1];
             cluster.loss = hop -> {
@@ -233,7 +233,7 @@ final class RecoveryTest {
     /** A second copy of each message would not fit into the pool of large frames. */
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
-    void shouldSendAgainLargeMessagesThatFillTheStore(final int lossOneIn) {
+    void shouldRetransmitLargeMessagesThatFillFrameStore(final int lossOneIn) {
         final TotemParameters.Builder parameters = RingCluster.defaults().withNetMtu(65_000)
             .with("fail_recv_const", 1_000_000).with("window_size", 200).with("max_messages", 60);
         try (RingCluster cluster = new RingCluster(3, parameters)) {

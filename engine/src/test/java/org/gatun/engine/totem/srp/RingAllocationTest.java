@@ -7,7 +7,7 @@ import com.sun.management.ThreadMXBean;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
-import org.gatun.engine.totem.SilentHost;
+import org.gatun.engine.totem.StubRingHost;
 import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * Verifies that messages and tokens allocate nothing after warm-up, on a two-node ring whose other member is simulated
  * by the test.
  */
-final class RingAllocationTest extends SilentHost implements RingListener {
+final class RingAllocationTest extends StubRingHost implements RingListener {
     private static final int OTHER = 2;
     private static final int MESSAGES_PER_VISIT = 5;
     private static final ThreadMXBean THREADS = (ThreadMXBean)ManagementFactory.getThreadMXBean();

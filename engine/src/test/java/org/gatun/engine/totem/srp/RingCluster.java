@@ -32,7 +32,7 @@ import org.gatun.sim.SimWorld;
 final class RingCluster implements AutoCloseable {
     static final long MS = 1_000_000;
     /** The simulated token processing time that each node's counters report. */
-    static final int TOKEN_KEPT_MS = 3;
+    static final int TOKEN_WORKLOAD_MS = 3;
     private static final long LATENCY_NS = 50_000;
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
 
@@ -102,12 +102,12 @@ final class RingCluster implements AutoCloseable {
     }
 
     /** Runs until the condition holds and returns the elapsed virtual time in milliseconds. */
-    long runUntil(final String what, final long limitMs, final Predicate<RingCluster> condition) {
+    long runUntil(final String description, final long limitMs, final Predicate<RingCluster> condition) {
         final long start = nowNs();
         final long end = nowNs() + limitMs * MS;
         while (!condition.test(this)) {
             if (!step(end)) {
-                throw new AssertionError("not within " + limitMs + " ms: " + what + ": " + nodes);
+                throw new AssertionError("not within " + limitMs + " ms: " + description + ": " + nodes);
             }
         }
         return (nowNs() - start) / MS;
@@ -120,7 +120,7 @@ final class RingCluster implements AutoCloseable {
 
     /** Returns the number of frames in flight. */
     int inFlight() {
-        return world.underWay();
+        return world.inFlight();
     }
 
     /** Returns the frames of the given type, starting at the given index of {@link #wire}. */
@@ -197,9 +197,9 @@ final class RingCluster implements AutoCloseable {
         /** The exit notice of the current incarnation. */
         ExitNotice exitNotice;
         /** Whether the transport reports back pressure. */
-        boolean waits;
+        boolean backPressured;
         /** A node id that is missing from this node's nodelist, or 0 for none. */
-        int stranger;
+        int unconfiguredNode;
         boolean alive;
         boolean paused;
         int incarnation;
@@ -208,7 +208,7 @@ final class RingCluster implements AutoCloseable {
         int pauses;
         int interfaceChecks;
         /** The times at which the ring reported an overdue token to the transport. */
-        final List<Long> doubts = new ArrayList<>();
+        final List<Long> overdueTokenTimes = new ArrayList<>();
         /** Token warnings: milliseconds since the last token. */
         final List<Long> warnings = new ArrayList<>();
         final List<RingState> tokensLost = new ArrayList<>();
@@ -237,7 +237,7 @@ final class RingCluster implements AutoCloseable {
                 .array());
             inbox.clear();
             events.clear();
-            counters = new RingCounters(() -> nowNs() + TOKEN_KEPT_MS * MS);
+            counters = new RingCounters(() -> nowNs() + TOKEN_WORKLOAD_MS * MS);
             layer = grouped ? new GroupLayer(arena, id, parameters.netMtu(), this, new GroupCounters()) : null;
             ring = new SingleRing(parameters, this, this, grouped ? layer : this, counters, this,
                 new RingOptions(arena, bound -> bound / 2, firstSeq, this,
@@ -255,8 +255,8 @@ final class RingCluster implements AutoCloseable {
         }
 
         @Override
-        public boolean isWaiting() {
-            return waits;
+        public boolean isBackPressured() {
+            return backPressured;
         }
 
         void kill() {
@@ -400,12 +400,12 @@ final class RingCluster implements AutoCloseable {
 
         @Override
         public boolean isConfigured(final int nodeId) {
-            return nodeId != stranger;
+            return nodeId != unconfiguredNode;
         }
 
         @Override
-        public void tokenUnanswered() {
-            doubts.add(nowNs());
+        public void onTokenOverdue() {
+            overdueTokenTimes.add(nowNs());
         }
 
         @Override
@@ -498,7 +498,7 @@ final class RingCluster implements AutoCloseable {
         }
 
         @Override
-        public void linksMissing(final String pairs, final String companions) {
+        public void linksMissing(final String pairs, final String clique) {
             missingLinks.add(pairs);
         }
 

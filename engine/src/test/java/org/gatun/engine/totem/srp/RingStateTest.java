@@ -9,7 +9,7 @@ final class RingStateTest {
     @ParameterizedTest
     @CsvSource({"OPERATIONAL, false, true, true, false", "GATHER, false, true, true, false",
         "COMMIT, false, true, true, true", "RECOVERY, true, true, true, false"})
-    void shouldLeadOnlyToTheStatesOfTheTable(final RingState from, final boolean operational, final boolean gather,
+    void shouldAllowOnlyDocumentedTransitions(final RingState from, final boolean operational, final boolean gather,
         final boolean commit, final boolean recovery) {
         assertEquals(operational, from.leadsTo(RingState.OPERATIONAL));
         assertEquals(gather, from.leadsTo(RingState.GATHER));

@@ -51,9 +51,9 @@ final class SafeDeliveryTest {
     /** Also covers loss at the representative, which does not know that delivery is blocked. */
     @ParameterizedTest
     @CsvSource({"1, 20", "1, 300", "3, 20", "3, 300"})
-    void shouldWaitNoLongerThanTwiceTheTimeInWhichNothingCame(final int deaf, final int lostMs) {
+    void shouldDeliverWithinTwiceTheOutageDuration(final int lossyNode, final int lostMs) {
         try (RingCluster cluster = ring(3, 0)) {
-            cluster.loss = messagesTo(deaf);
+            cluster.loss = messagesTo(lossyNode);
             cluster.node(2).sendSafe(1);
             cluster.run(lostMs);
             cluster.nodes.forEach(node -> assertEquals(List.of(), node.events));
@@ -81,7 +81,7 @@ final class SafeDeliveryTest {
     }
 
     @Test
-    void shouldTakeARotation() {
+    void shouldDeliverSafeMessageWithinOneMillisecond() {
         try (RingCluster cluster = ring(3, 0)) {
             cluster.node(1).sendSafe(1);
             cluster.runUntil("delivery to the sender", 1, all -> !all.node(1).events.isEmpty());
@@ -90,7 +90,7 @@ final class SafeDeliveryTest {
     }
 
     @Test
-    void shouldWaitForNobodyWhereNotAllMembersDo() {
+    void shouldFallBackToAgreedWhenMemberLacksSafeDelivery() {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
             cluster.node(3).capabilities.remove(Capability.SAFE_DELIVERY);
             form(cluster);
@@ -104,7 +104,7 @@ final class SafeDeliveryTest {
     }
 
     @Test
-    void shouldDeliverInTheTransitionalConfigurationWhatAMemberMayLack() {
+    void shouldDeliverUnconfirmedSafeMessageInTransitionalConfiguration() {
         try (RingCluster cluster = ring(3, 0)) {
             cluster.loss = messagesTo(3);
             cluster.node(1).send(1);
@@ -125,7 +125,7 @@ final class SafeDeliveryTest {
 
     /** Node 2 has the message but never gets the token that confirms it as safe. Node 1 does. */
     @Test
-    void shouldDeliverInTheOldRingWhatAMemberKnowsToBeSafe() {
+    void shouldDeliverInOldConfigurationWhenAnyMemberConfirmedSafety() {
         try (RingCluster cluster = ring(3, 0)) {
             cluster.node(1).sendSafe(1);
             cluster.runUntil("delivery to the sender", 1000, all -> !all.node(1).events.isEmpty());
@@ -148,7 +148,7 @@ final class SafeDeliveryTest {
      * survivors' ring and delivers its own safe message after the gap. Node 2 has committed to that ring but loses the
      * token that would install it. Node 5, if present, is paused throughout.
      */
-    private static void deliverBehindAGap(final RingCluster cluster, final int losesMessages) {
+    private static void deliverAfterGap(final RingCluster cluster, final int losesMessages) {
         cluster.loss = hop -> hop.type() == TotemHeader.MCAST && (hop.bytes()[5] == 4 || hop.to().id == losesMessages);
         cluster.node(4).send(1);
         cluster.runUntil("the message that is lost", 1000, all -> all.node(4).events.size() == 1);
@@ -179,7 +179,7 @@ final class SafeDeliveryTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldKeepWhatARecoveryBroughtWhereAllMembersDeliverSafeMessages(final boolean allSafe) {
+    void shouldKeepRecoveredMessagesOnlyWhenAllSupportSafeDelivery(final boolean allSafe) {
         try (RingCluster cluster = new RingCluster(4, RingCluster.defaults().with("fail_recv_const", 1_000_000))) {
             if (!allSafe) {
                 cluster.node(3).capabilities.remove(Capability.SAFE_DELIVERY);
@@ -202,9 +202,9 @@ final class SafeDeliveryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
-    void shouldDeliverWhatOthersHaveDeliveredInARingThatItDidNotInstall(final int losesMessages) {
+    void shouldDeliverMessagesOthersDeliveredInUninstalledRing(final int losesMessages) {
         try (RingCluster cluster = ring(4, 0)) {
-            deliverBehindAGap(cluster, losesMessages);
+            deliverAfterGap(cluster, losesMessages);
             cluster.loss = hop -> hop.from() == 2 || hop.to().id == 2;
             cluster.runUntil("node 2 alone", 30_000, all -> all.node(2).operational(2));
             final List<String> events = cluster.node(2).takeEvents();
@@ -217,9 +217,9 @@ final class SafeDeliveryTest {
     /** Node 5 never saw the interrupted ring, and comes from the same old ring as nodes 2 and 3. */
     @ParameterizedTest
     @ValueSource(ints = {0, 2, 5})
-    void shouldTellOthersWhatIsToBeDeliveredOverAGap(final int losesMessages) {
+    void shouldPropagateOwedMessagesAfterGap(final int losesMessages) {
         try (RingCluster cluster = ring(5, 0)) {
-            deliverBehindAGap(cluster, losesMessages);
+            deliverAfterGap(cluster, losesMessages);
             cluster.node(5).discardPending();
             cluster.node(5).resume(true);
             cluster.runUntil("one ring", 40_000, all -> all.nodes.stream().allMatch(node -> node.id == 4

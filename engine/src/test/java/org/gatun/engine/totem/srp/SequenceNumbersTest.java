@@ -18,7 +18,7 @@ final class SequenceNumbersTest {
         "7FFFFFFF, 80000000, true",
         "80000000, 80000001, true",
     })
-    void shouldOrderAsTheRingDoes(final String a, final String b, final boolean less) {
+    void shouldCompareAcrossWrapAround(final String a, final String b, final boolean less) {
         final int left = Integer.parseUnsignedInt(a, 16);
         final int right = Integer.parseUnsignedInt(b, 16);
 

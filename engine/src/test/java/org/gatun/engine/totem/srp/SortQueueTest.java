@@ -31,7 +31,7 @@ final class SortQueueTest {
     }
 
     @Test
-    void shouldForgetWhenReleased() {
+    void shouldFreeFramesAndAdvanceWhenReleased() {
         final SortQueue queue = new SortQueue(store, -2);
         final int frame = store.allocate(60);
         queue.put(-1, frame);
@@ -48,7 +48,7 @@ final class SortQueueTest {
     }
 
     @Test
-    void shouldCountMissesAgainWhenPut() {
+    void shouldResetMissCountOnPut() {
         final SortQueue queue = new SortQueue(store, 0);
         queue.miss(3);
         queue.put(3, store.allocate(50));

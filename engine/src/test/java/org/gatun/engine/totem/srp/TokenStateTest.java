@@ -31,9 +31,9 @@ final class TokenStateTest {
     void shouldRejectHandOffOfATokenThatWasPassed() {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults()); Arena arena = Arena.ofConfined()) {
             final RingCluster.Node node = cluster.node(1);
-            final LastToken token = new Ring(node.parameters, node, node, node, new RingCounters(() -> 0), node,
+            final LastToken token = new RingContext(node.parameters, node, node, node, new RingCounters(() -> 0), node,
                 new RingOptions(arena, bound -> 0, 0)).lastToken;
-            token.remember(2, arena.allocate(OrfToken.LENGTH), OrfToken.LENGTH);
+            token.store(2, arena.allocate(OrfToken.LENGTH), OrfToken.LENGTH);
             token.send();
             assertThrows(IllegalStateException.class, () -> token.handOff(3));
             token.send();

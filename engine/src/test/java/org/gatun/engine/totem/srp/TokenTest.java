@@ -38,13 +38,13 @@ final class TokenTest {
     }
 
     @Test
-    void shouldAddNothingThatCanWaitWhileTheNetworkHasNoRoom() {
+    void shouldSuppressMergeDetectUnderBackPressure() {
         try (RingCluster cluster = ring(0)) {
             final int from = cluster.wire.size();
-            cluster.node(1).waits = true;
+            cluster.node(1).backPressured = true;
             cluster.run(2000);
             assertEquals(List.of(), cluster.sent(from, TotemHeader.MERGE_DETECT));
-            cluster.node(1).waits = false;
+            cluster.node(1).backPressured = false;
             cluster.run(2000);
             assertNotEquals(List.of(), cluster.sent(from, TotemHeader.MERGE_DETECT));
         }
@@ -68,7 +68,7 @@ final class TokenTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void shouldLetAHeldTokenGoWhenThereIsSomethingToSend(final int sender) {
+    void shouldReleaseHeldTokenWhenMessageIsQueued(final int sender) {
         try (RingCluster cluster = ring(0)) {
             final int from = cluster.wire.size();
             assertTrue(cluster.node(sender).send(42, 43));
@@ -78,9 +78,9 @@ final class TokenTest {
             }
             // The representative holds the token and needs no hold cancel. Any other sender gets the token by direct
             // hand-off.
-            final int asked = sender == 1 ? 0 : 1;
-            assertEquals(asked, cluster.sent(from, TotemHeader.HOLD_CANCEL).size());
-            assertEquals(asked, cluster.node(sender).counters.tokenHoldCancelTx);
+            final int holdCancels = sender == 1 ? 0 : 1;
+            assertEquals(holdCancels, cluster.sent(from, TotemHeader.HOLD_CANCEL).size());
+            assertEquals(holdCancels, cluster.node(sender).counters.tokenHoldCancelTx);
             final List<RingCluster.Sent> tokens = cluster.sent(from, TotemHeader.ORF_TOKEN);
             assertEquals(1, tokens.getFirst().from());
             assertEquals(sender == 1 ? 2 : sender, tokens.getFirst().to());
@@ -92,7 +92,7 @@ final class TokenTest {
     /** In a quiet cluster, the next sender is usually the node that sent last. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void shouldRestWhereTheRingWasWokenLast(final int sender) {
+    void shouldHoldTokenAtLastSender(final int sender) {
         try (RingCluster cluster = ring(0)) {
             cluster.node(sender % 3 + 1).send(0);
             cluster.run(2000);
@@ -116,19 +116,19 @@ final class TokenTest {
     /** The reply is queued before the token arrives, so the responder needs no hold cancel. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void shouldRestWithWhoAsksAndNotWithWhoAnswers(final int asker) {
-        final int other = asker % 3 + 1;
+    void shouldHoldTokenAtRequesterNotResponder(final int requester) {
+        final int other = requester % 3 + 1;
         try (RingCluster cluster = ring(0)) {
-            cluster.node(asker).send(0);
+            cluster.node(requester).send(0);
             for (int i = 1; i < 5; i++) {
                 cluster.run(2000);
                 final int from = cluster.wire.size();
-                final String question = asker + ":" + i;
-                cluster.node(asker).send(i);
-                cluster.runUntil(question, 2, all -> all.node(other).events.contains(question));
+                final String requestEvent = requester + ":" + i;
+                cluster.node(requester).send(i);
+                cluster.runUntil(requestEvent, 2, all -> all.node(other).events.contains(requestEvent));
                 cluster.node(other).send(i);
-                final String answer = other + ":" + i;
-                cluster.runUntil(answer, 2, all -> all.node(asker).events.contains(answer));
+                final String replyEvent = other + ":" + i;
+                cluster.runUntil(replyEvent, 2, all -> all.node(requester).events.contains(replyEvent));
                 assertEquals(List.of(), cluster.sent(from, TotemHeader.HOLD_CANCEL));
             }
         }
@@ -136,12 +136,12 @@ final class TokenTest {
 
     /** The token lingers, but the client has nothing more to send. */
     @Test
-    void shouldRestWhereATokenWasKeptInVain() {
+    void shouldHoldTokenAtSenderAfterLingerMiss() {
         try (RingCluster cluster = ring(0)) {
             final RingCluster.Node node = cluster.node(2);
             node.send(0);
             cluster.run(2);
-            node.ring.keepToken(true);
+            node.ring.allowLinger(true);
             node.send(1);
             cluster.runUntil("a token that is kept", 10, all -> node.ring.hasToken());
             node.ring.passToken(false, cluster.nowNs());
@@ -156,7 +156,7 @@ final class TokenTest {
 
     /** Uses random senders, and random other nodes that cancel the hold in between. */
     @Test
-    void shouldKeepNoMessageWaitingWhileTheTokenRests() {
+    void shouldNeverDelayMessageDuringTokenHold() {
         final Random random = new Random(7);
         try (RingCluster cluster = ring(0)) {
             for (int i = 0; i < 1000; i++) {
@@ -175,12 +175,12 @@ final class TokenTest {
     /** Covers a sender that is the representative and one that is not. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void shouldKeepTheTokenForAClientThatGoesOnWhileOthersAreSilent(final int sender) {
+    void shouldLingerForActiveClientWhileOthersAreIdle(final int sender) {
         try (RingCluster cluster = ring(0)) {
             final SingleRing ring = cluster.node(sender).ring;
             cluster.node(sender).send(1);
             cluster.runUntil("a first message", 10, all -> all.node(sender).events.contains(sender + ":1"));
-            ring.keepToken(true);
+            ring.allowLinger(true);
             cluster.node(sender).send(2);
             cluster.runUntil("a token that is kept", 10, all -> ring.hasToken());
             final int from = cluster.wire.size();
@@ -197,7 +197,7 @@ final class TokenTest {
             assertEquals(List.of(sender + ":4"), cluster.node(3).takeEvents());
             cluster.node(3).send(5);
             cluster.runUntil("a message of another", 10, all -> all.node(sender).events.contains("3:5"));
-            ring.keepToken(true);
+            ring.allowLinger(true);
             cluster.node(sender).send(6);
             cluster.runUntil("an own one", 10, all -> all.node(sender).events.contains(sender + ":6"));
             assertFalse(ring.hasToken(), "another node sends, too");
@@ -206,10 +206,10 @@ final class TokenTest {
 
     /** A singleton ring's token is looped back internally and bypasses the caller that would end a linger. */
     @Test
-    void shouldKeepNoTokenOfALaterRing() {
+    void shouldNotCarryLingerPermissionIntoLaterRing() {
         try (RingCluster cluster = ring(0)) {
             final RingCluster.Node survivor = cluster.node(1);
-            survivor.ring.keepToken(true);
+            survivor.ring.allowLinger(true);
             cluster.node(2).kill();
             cluster.node(3).kill();
             cluster.runUntil("a ring of one", 20_000, all -> survivor.operational(1));
@@ -224,11 +224,11 @@ final class TokenTest {
 
     /** Otherwise more than a window of messages could be sent between two visits to the skipped member. */
     @Test
-    void shouldPassNobodyByWhenMessagesWentWithTheHeldToken() {
+    void shouldNotHandOffTokenThatCarriedMessages() {
         try (RingCluster cluster = ring(0)) {
             cluster.run(2000);
             final RingCluster.Node holder = cluster.node(1);
-            holder.ring.keepToken(true);
+            holder.ring.allowLinger(true);
             holder.send(1);
             cluster.runUntil("a held token that is kept", 10, all -> holder.ring.hasToken());
             final int from = cluster.wire.size();
@@ -239,7 +239,7 @@ final class TokenTest {
     }
 
     @Test
-    void shouldFreeNothingThatANodeLacksWhomTheTokenHasPassedBy() {
+    void shouldNotFreeMessagesMissingAtSkippedNode() {
         try (RingCluster cluster = ring(0)) {
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 2;
             cluster.node(3).send(7);
@@ -263,7 +263,7 @@ final class TokenTest {
     }
 
     @Test
-    void shouldSendTheSameTokenAgainWhenItIsLost() {
+    void shouldRetransmitLostToken() {
         try (RingCluster cluster = ring(0)) {
             final boolean[] lost = new boolean[1];
             cluster.loss = hop -> {
@@ -286,7 +286,7 @@ final class TokenTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 0x7fff_fff0, 0xffff_fff0, -300})
-    void shouldAskForAMissingMessageAtTheFifthVisit(final int firstSeq) {
+    void shouldRequestRetransmissionOnFifthVisit(final int firstSeq) {
         try (RingCluster cluster = ring(firstSeq)) {
             final RingCluster.Node sender = cluster.node(2);
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 1;
@@ -314,7 +314,7 @@ final class TokenTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 0x7fff_ff00, 0xffff_ff00, -3000})
-    void shouldKeepOneOrderAndTheWindow(final int firstSeq) {
+    void shouldKeepTotalOrderAndRespectWindow(final int firstSeq) {
         try (RingCluster cluster = ring(firstSeq)) {
             final int from = cluster.wire.size();
             final int each = 1500;
@@ -344,7 +344,7 @@ final class TokenTest {
     }
 
     @Test
-    void shouldGatherWhenAForeignMessageComes() {
+    void shouldGatherOnForeignMessage() {
         try (RingCluster cluster = ring(0)) {
             final RingCluster.Node node = cluster.node(2);
             final MemorySegment foreign = MemorySegment.ofArray(new byte[Mcast.LENGTH]);
@@ -359,7 +359,7 @@ final class TokenTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-1, 16_384, 0x4000_0000, Integer.MIN_VALUE})
-    void shouldDropATokenWhoseNumbersCannotBeOfThisRing(final int distance) {
+    void shouldDropTokenWithSeqOutsideWindow(final int distance) {
         try (RingCluster cluster = ring(0)) {
             final RingCluster.Node node = cluster.node(2);
             final OrfToken token = cluster.sent(0, TotemHeader.ORF_TOKEN).getLast().orfToken();
@@ -374,7 +374,7 @@ final class TokenTest {
     }
 
     @Test
-    void shouldRefuseWhenTheQueueIsFull() {
+    void shouldRejectClaimWhenQueueIsFull() {
         try (RingCluster cluster = ring(0)) {
             final RingCluster.Node node = cluster.node(2);
             final int capacity = node.ring.queueCapacity();
@@ -389,7 +389,7 @@ final class TokenTest {
     }
 
     @Test
-    void shouldReleaseAHeldTokenWhenMessagesAreSentAgainAndThatIsConfigured() {
+    void shouldCancelHoldOnRetransmitWhenConfigured() {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults().with("fail_recv_const", 1_000_000)
             .with("cancel_token_hold_on_retransmit", "yes"))) {
             cluster.form(1, 2, 3);
@@ -406,7 +406,7 @@ final class TokenTest {
     }
 
     @Test
-    void shouldKeepFramesBackUntilSynchronised() {
+    void shouldDeferMessagesUntilSynchronised() {
         try (RingCluster cluster = ring(0)) {
             final RingCluster.Node node = cluster.node(1);
             cluster.node(3).ring.forceGather();

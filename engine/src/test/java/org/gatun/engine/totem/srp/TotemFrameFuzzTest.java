@@ -67,9 +67,9 @@ final class TotemFrameFuzzTest {
     }
 
     private void step(final FuzzInput input) {
-        final int what = input.u8();
-        final RingCluster.Node node = cluster.node(1 + (what >> 4) % NODES);
-        switch (what & 7) {
+        final int opcode = input.u8();
+        final RingCluster.Node node = cluster.node(1 + (opcode >> 4) % NODES);
+        switch (opcode & 7) {
             case 0 -> node.inject(input.block());
             case 1 -> node.inject(patched(CAPTURED.get(input.u16() % CAPTURED.size()).clone(), node, input));
             case 2 -> node.inject(patched(CapturedFrames.swapped(CAPTURED.get(input.u16() % CAPTURED.size())), node,
@@ -94,8 +94,8 @@ final class TotemFrameFuzzTest {
 
     /** Corrupts a frame, optionally after giving it the node's current ring id. */
     private static byte[] patched(final byte[] frame, final RingCluster.Node node, final FuzzInput input) {
-        final int how = input.u8();
-        if ((how & 8) != 0 && frame.length > 41) {
+        final int mode = input.u8();
+        if ((mode & 8) != 0 && frame.length > 41) {
             final int at = switch (frame[3]) {
                 case 0 -> 29;
                 case 1 -> 25;
@@ -105,7 +105,7 @@ final class TotemFrameFuzzTest {
             ByteBuffer.wrap(frame).order(ByteOrder.LITTLE_ENDIAN).putInt(at, ring.representative())
                 .putLong(at + 4, ring.sequence());
         }
-        return input.patched(frame, how);
+        return input.patched(frame, mode);
     }
 
     private void runNs(final long ns) {

@@ -13,13 +13,13 @@ class VisitBudgetTest {
     private static final int LONG = 65_000;
 
     private final VisitBudget budget = new VisitBudget(LONG);
-    private int room = Integer.MAX_VALUE;
+    private int receiveBufferBytes = Integer.MAX_VALUE;
     private long nowNs = 1;
 
     private int frames(final int rotation, final boolean waited, final int length) {
-        budget.begin(MAX_MESSAGES, room, rotation, true, waited, nowNs);
+        budget.begin(MAX_MESSAGES, receiveBufferBytes, rotation, true, waited, nowNs);
         int frames = 0;
-        while (frames < MAX_MESSAGES && budget.take(length)) {
+        while (frames < MAX_MESSAGES && budget.tryConsume(length)) {
             frames++;
         }
         return frames;
@@ -28,7 +28,7 @@ class VisitBudgetTest {
     /** All nodes send their full budget. A rotation takes the path latency plus a fixed time per frame. */
     @ParameterizedTest
     @CsvSource({"250, 2000, 1, 1", "3000, 500, 1, 3", "20000, 500, 8, 17"})
-    void shouldSendLongFramesOneByOneUnlessTheyTakeLessThanTheWay(final long wayUs, final long frameUs, final int least,
+    void shouldSendOneLargeFramePerVisitUnlessPathLatencyDominates(final long pathUs, final long frameUs, final int least,
         final int most) {
         long sent = 0;
         int longest = 0;
@@ -37,7 +37,7 @@ class VisitBudgetTest {
             assertEquals(rotation % 64 < 2 ? 0 : Math.max(1, frames), frames);
             longest = Math.max(longest, frames);
             sent += frames;
-            nowNs += (wayUs + NODES * frames * frameUs) * 1000;
+            nowNs += (pathUs + NODES * frames * frameUs) * 1000;
         }
         assertTrue(longest <= most, "longest=" + longest);
         assertTrue(sent >= 600L * least, "sent=" + sent);
@@ -45,8 +45,8 @@ class VisitBudgetTest {
 
     /** The path latency is high, so many frames would otherwise be in flight at once. */
     @Test
-    void shouldSendNoMoreThanOthersHaveRoomFor() {
-        room = 3 * LONG;
+    void shouldNotExceedReceiveBufferSize() {
+        receiveBufferBytes = 3 * LONG;
         int longest = 0;
         for (int rotation = 0; rotation < 640; rotation++) {
             longest = Math.max(longest, frames(rotation, false, LONG));
@@ -56,7 +56,7 @@ class VisitBudgetTest {
     }
 
     @Test
-    void shouldLetShortFramesBe() {
+    void shouldNotLimitSmallFrames() {
         for (int rotation = 2; rotation < 64; rotation++) {
             assertEquals(MAX_MESSAGES, frames(rotation, false, 1500));
             nowNs += 100_000;
@@ -64,7 +64,7 @@ class VisitBudgetTest {
     }
 
     @Test
-    void shouldLetAnythingGoAtOnceWhereTheTokenWaited() {
+    void shouldSendImmediatelyWhenTokenWasHeld() {
         assertEquals(1, frames(64, true, LONG));
         assertEquals(MAX_MESSAGES, frames(65, true, 1500));
     }

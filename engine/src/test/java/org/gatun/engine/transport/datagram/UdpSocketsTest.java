@@ -20,12 +20,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class UdpSocketsTest {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
-    private static final int NOBODY = 1;
+    private static final int CLOSED_PORT = 1;
 
     /** Would take minutes if each call retried up to the flood limit. */
     @Test
     @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldNotInsistWhereNothingCanBeRead() {
+    void shouldReturnQuicklyWhenSocketIsUnreadable() {
         final SocketErrors errors = new SocketErrors(Arena.ofAuto());
         for (int i = 0; i < 10_000; i++) {
             assertEquals(0, UdpSockets.discard(-1));
@@ -34,24 +34,24 @@ class UdpSocketsTest {
     }
 
     @Test
-    void shouldTellWhichAddressesTheHostLacks() {
-        assertFalse(UdpSockets.isElsewhere(InetAddress.ofLiteral("127.0.0.9")));
-        assertFalse(UdpSockets.isElsewhere(InetAddress.ofLiteral("::1")));
-        assertTrue(UdpSockets.isElsewhere(InetAddress.ofLiteral("192.0.2.1")));
-        assertTrue(UdpSockets.isElsewhere(InetAddress.ofLiteral("2001:db8::1")));
+    void shouldDetectNonLocalAddresses() {
+        assertFalse(UdpSockets.isNonLocal(InetAddress.ofLiteral("127.0.0.9")));
+        assertFalse(UdpSockets.isNonLocal(InetAddress.ofLiteral("::1")));
+        assertTrue(UdpSockets.isNonLocal(InetAddress.ofLiteral("192.0.2.1")));
+        assertTrue(UdpSockets.isNonLocal(InetAddress.ofLiteral("2001:db8::1")));
     }
 
     @Test
-    void shouldDiscardWhatWaitsBehindAnError() {
+    void shouldDiscardPendingDatagramsAfterSocketError() {
         final int fd = Errno.check("socket", UdpSockets.open(false));
         try (Arena arena = Arena.ofConfined()) {
-            UdpSockets.tellDrops(fd, false);
+            UdpSockets.enableErrorQueue(fd, false);
             final MemorySegment own = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             assertEquals(fd, UdpSockets.bind(fd, LOOPBACK, 0, 0));
             Errno.check("getsockname", Sockets.getsockname(fd, own,
                 arena.allocateFrom(ValueLayout.JAVA_INT, SocketAddresses.SOCKADDR_MAX)));
             final MemorySegment closed = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
-            SocketAddresses.setInet(closed, 0, LOOPBACK, NOBODY, 0);
+            SocketAddresses.setInet(closed, 0, LOOPBACK, CLOSED_PORT, 0);
 
             send(fd, own);
             send(fd, own);
@@ -70,9 +70,9 @@ class UdpSocketsTest {
         final boolean ipv6 = loopback instanceof Inet6Address;
         final int fd = Errno.check("socket", UdpSockets.open(ipv6));
         try (Arena arena = Arena.ofConfined()) {
-            UdpSockets.tellDrops(fd, ipv6);
+            UdpSockets.enableErrorQueue(fd, ipv6);
             final MemorySegment closed = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
-            final int length = SocketAddresses.setInet(closed, 0, loopback, NOBODY, 0);
+            final int length = SocketAddresses.setInet(closed, 0, loopback, CLOSED_PORT, 0);
             final SocketErrors errors = new SocketErrors(arena);
             final MemorySegment text = arena.allocateFrom("anybody there?");
             Errno.check("sendto", Sockets.sendto(fd, text, 0, text.byteSize(), Sockets.MSG_DONTWAIT, closed, length));

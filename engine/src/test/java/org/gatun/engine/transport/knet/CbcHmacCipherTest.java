@@ -44,7 +44,7 @@ class CbcHmacCipherTest {
             + "01810001000000c30d00000000000014df4420000000000000015f162094843d4b39183b85561d0b1f4b6b365a3031206d06c71f67d43b"
             + "15a29f",
     })
-    void shouldOpenWhatLibknetSealed(final String cipher, final String hash, final String frame, final String wire)
+    void shouldDecryptLibknetFrames(final String cipher, final String hash, final String frame, final String wire)
         throws GeneralSecurityException {
         final byte[] bytes = HEX.parseHex(wire);
         for (final GatunSettings.Crypto library : GatunSettings.Crypto.values()) {
@@ -58,7 +58,7 @@ class CbcHmacCipherTest {
     @ParameterizedTest
     @CsvSource({"aes128, md5, 16, 16", "aes192, sha1, 16, 20", "aes256, sha256, 16, 32",
         "aes256, sha384, 16, 48", "none, sha512, 0, 64"})
-    void shouldOpenItsOwnOfEachLengthAndNothingElse(final String cipher, final String hash,
+    void shouldRoundTripEveryLengthAndRejectCorruptFrames(final String cipher, final String hash,
     final int block, final int tag)
         throws GeneralSecurityException {
         final FrameCrypto sender = create(GatunSettings.Crypto.JAVA, cipher, hash);

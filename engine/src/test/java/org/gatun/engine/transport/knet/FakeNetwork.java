@@ -35,7 +35,7 @@ final class FakeNetwork implements DatagramNetwork {
         return ports(seed, new JavaCrypto(null));
     }
 
-    KnetPorts ports(final long seed, final CryptoLibrary crypto) {
+    KnetPorts ports(final long seed, final CryptoProvider crypto) {
         return new KnetPorts(this, Arena.ofAuto(), crypto, new Random(seed)::nextBytes, () -> 0);
     }
 

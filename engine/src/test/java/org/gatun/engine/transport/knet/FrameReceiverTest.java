@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.List;
-import org.gatun.engine.LoggedLines;
+import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
@@ -19,14 +19,14 @@ class FrameReceiverTest {
      * for.
      */
     @Test
-    void shouldLogWhoseFramesComeFromAnotherAddress(@TempDir final Path directory) {
+    void shouldLogFramesFromUnexpectedSourceAddress(@TempDir final Path directory) {
         final TotemSettings settings = KnetNode.settings(directory, 1, 2, 5405, "");
         final KnetProtocol knet = new KnetProtocol(settings, new FakeNetwork().ports(1));
         knet.reconfigure(settings);
         final byte[] ping = new byte[KnetFrame.PING_LENGTH];
-        KnetFrame.begin(ping, KnetFrame.PING, 2);
+        KnetFrame.putHeader(ping, KnetFrame.PING, 2);
 
-        try (LoggedLines log = new LoggedLines("KNET")) {
+        try (LogCapture log = new LogCapture("KNET")) {
             for (final String address : List.of("127.0.0.2", "127.0.0.3", "127.0.0.3")) {
                 knet.onDatagram(MemorySegment.ofArray(ping), 0, ping.length, FakeNetwork.Address.of(address), 0);
             }

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
-import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -127,7 +127,7 @@ final class KeyChangeTest {
         }
 
         void load(final String key) {
-            assertEquals(Sealing.Load.LOADED, knet.sealing().load(settings(key).knet().crypto()));
+            assertEquals(KeyRotation.LoadResult.LOADED, knet.sealing().load(settings(key).knet().crypto()));
         }
 
         void switchTo(final String key) {

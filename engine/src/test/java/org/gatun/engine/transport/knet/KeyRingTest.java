@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import org.gatun.engine.config.CryptoSettings;
-import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,19 +14,19 @@ class KeyRingTest {
     @TempDir
     Path directory;
 
-    private int made;
-    private final CryptoLibrary library = new CryptoLibrary() {
-        private final CryptoLibrary java = new JavaCrypto(null);
+    private int created;
+    private final CryptoProvider provider = new CryptoProvider() {
+        private final CryptoProvider java = new JavaCrypto(null);
 
         @Override
         public BlockCipher cipher(final boolean encrypts, final byte[] key) throws GeneralSecurityException {
-            made++;
+            created++;
             return java.cipher(encrypts, key);
         }
 
         @Override
         public Mac hash(final String name, final byte[] key) throws GeneralSecurityException {
-            made++;
+            created++;
             return java.hash(name, key);
         }
     };
@@ -37,18 +37,18 @@ class KeyRingTest {
 
     /** The first use of a crypto provider may block on disk I/O, which the ring thread must never do. */
     @Test
-    void shouldAskTheLibraryForNothingWhenSettingsWerePrepared() throws GeneralSecurityException {
-        final KeyRing sealing = new KeyRing(new FakeNetwork().ports(1, library), settings(""));
-        sealing.prepare(settings(KnetNode.SEALED));
-        assertEquals(3, made);
-        assertEquals(Sealing.Load.LOADED, sealing.load(settings(KnetNode.SEALED)));
-        sealing.activate();
-        sealing.prepare(settings(KnetNode.SEALED));
-        assertEquals(Sealing.Load.SAME, sealing.load(settings(KnetNode.SEALED)));
-        assertEquals(3, made);
+    void shouldNotCallProviderOnLoadWhenSettingsWerePrepared() throws GeneralSecurityException {
+        final KeyRing keys = new KeyRing(new FakeNetwork().ports(1, provider), settings(""));
+        keys.prepare(settings(KnetNode.ENCRYPTED));
+        assertEquals(3, created);
+        assertEquals(KeyRotation.LoadResult.LOADED, keys.load(settings(KnetNode.ENCRYPTED)));
+        keys.activate();
+        keys.prepare(settings(KnetNode.ENCRYPTED));
+        assertEquals(KeyRotation.LoadResult.SAME, keys.load(settings(KnetNode.ENCRYPTED)));
+        assertEquals(3, created);
 
-        sealing.prepare(settings(""));
-        assertEquals(Sealing.Load.LOADED, sealing.load(settings(KnetNode.SEALED.replace("aes256", "aes128"))));
-        assertEquals(6, made);
+        keys.prepare(settings(""));
+        assertEquals(KeyRotation.LoadResult.LOADED, keys.load(settings(KnetNode.ENCRYPTED.replace("aes256", "aes128"))));
+        assertEquals(6, created);
     }
 }

@@ -10,38 +10,38 @@ class KnetPeerTest {
     private final KnetPeer peer = new KnetPeer(2, null);
 
     @Test
-    void shouldTakeTheMessagesOfANodeThatBeganAnewBeforeItsSecondPing() {
-        for (int life = 0; life < 3; life++) {
+    void shouldAcceptMessagesWhenPeerRestartsBeforeSecondPing() {
+        for (int incarnation = 0; incarnation < 3; incarnation++) {
             peer.onPing(0, 1);
-            assertEquals(100, taken(100));
+            assertEquals(100, accepted(100));
         }
     }
 
     @Test
-    void shouldTakeNoMessageTwiceWhenPingsComeByAllLinks() {
+    void shouldDropDuplicatesWhenPingsArriveOnAllLinks() {
         peer.onPing(0, 1);
         peer.onPing(0, 1);
-        assertEquals(100, taken(100));
+        assertEquals(100, accepted(100));
         peer.onPing(100, 1);
         peer.onPing(100, 1);
-        assertEquals(0, taken(100));
+        assertEquals(0, accepted(100));
     }
 
     @Test
     void shouldPreferALinkThatIsNotOverdue() {
         final PeerLink primary = linkUp(0, 2, 0);
         final PeerLink backup = linkUp(1, 1, 900_000_000L);
-        peer.choose(LinkPolicy.PASSIVE);
-        assertEquals(primary, peer.used[0]);
+        peer.selectLinks(LinkPolicy.PASSIVE);
+        assertEquals(primary, peer.selectedLinks[0]);
 
         primary.health.checkTimeout(1_100_000_000L);
-        peer.choose(LinkPolicy.PASSIVE);
+        peer.selectLinks(LinkPolicy.PASSIVE);
         assertEquals(2, peer.linksUp());
-        assertEquals(backup, peer.used[0]);
+        assertEquals(backup, peer.selectedLinks[0]);
 
         backup.health.checkTimeout(2_000_000_000L);
-        peer.choose(LinkPolicy.PASSIVE);
-        assertEquals(primary, peer.used[0]);
+        peer.selectLinks(LinkPolicy.PASSIVE);
+        assertEquals(primary, peer.selectedLinks[0]);
     }
 
     /** Adds a link with a ping timeout of one second, whose last pong arrived at {@code nowNs}. */
@@ -59,13 +59,13 @@ class KnetPeerTest {
     }
 
     /** Feeds sequence numbers 1 to {@code count} to the peer and returns how many were accepted as new. */
-    private int taken(final int count) {
-        int taken = 0;
+    private int accepted(final int count) {
+        int accepted = 0;
         for (int sequence = 1; sequence <= count; sequence++) {
             final long number = peer.onData(sequence);
-            taken += peer.window.isNew(number) ? 1 : 0;
+            accepted += peer.window.isNew(number) ? 1 : 0;
             peer.window.mark(number);
         }
-        return taken;
+        return accepted;
     }
 }

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiPredicate;
-import org.gatun.engine.LoggedLines;
+import org.gatun.engine.LogCapture;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.FrameTarget;
@@ -119,14 +119,14 @@ class KnetProtocolTest {
         }
     }
 
-    private static List<String> duplicates(final LoggedLines log) {
+    private static List<String> duplicates(final LogCapture log) {
         return log.take().stream().filter(line -> line.contains("duplicate")).toList();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldSendTheSameBytesForTheSameSeed(final boolean encrypted) {
-        final String totem = encrypted ? KnetNode.SEALED : "";
+        final String totem = encrypted ? KnetNode.ENCRYPTED : "";
         final int first = exchange(totem, 0);
         assertEquals(first, exchange(totem, 0));
         assertNotEquals(first, exchange(totem, 10));
@@ -149,7 +149,7 @@ class KnetProtocolTest {
 
     @Test
     void shouldPassAnExitNoticeFromAnyAddressToAnEncryptedRing() {
-        final Node one = new Node(1, KnetNode.SEALED);
+        final Node one = new Node(1, KnetNode.ENCRYPTED);
         final byte[] notice =
             new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII);
         for (final int length : new int[] {notice.length, notice.length - 1}) {
@@ -167,13 +167,13 @@ class KnetProtocolTest {
         run(10);
         one.network.backPressured = true;
         one.multicast(100, 1);
-        one.knet.giveUpWaiting();
+        one.knet.discardPendingSends();
         final byte[] frame = one.multicast(100, 2);
         run(10);
-        assertTrue(one.knet.isWaiting());
+        assertTrue(one.knet.isBackPressured());
         one.network.backPressured = false;
         run(2);
-        assertFalse(one.knet.isWaiting());
+        assertFalse(one.knet.isBackPressured());
         assertEquals(1, two.frames.size());
         assertArrayEquals(frame, two.frames.getFirst());
     }
@@ -231,12 +231,12 @@ class KnetProtocolTest {
         one.multicast(1400, 1);
         run(10);
         assertEquals(1, one.knet.datagramsUnsent());
-        assertEquals(1000 - KnetFrame.PING_LENGTH, one.knet.knetLinks().figure(new KnetLink(2, 0), "mtu"));
+        assertEquals(1000 - KnetFrame.PING_LENGTH, one.knet.knetLinks().statistic(new KnetLink(2, 0), "mtu"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"passive", "rr"})
-    void shouldSendOverEveryLinkOnlyWhileAskedTo(final String mode) {
+    void shouldSendOnAllLinksOnlyWhileEnabled(final String mode) {
         final String totem = "link_mode: " + mode + "\ninterface {\nlinknumber: 1\nmcastport: 5405\n}";
         final Node one = new Node(1, totem);
         final Node two = new Node(2, totem);
@@ -264,7 +264,7 @@ class KnetProtocolTest {
 
     /** The network switches from the original to the clone, whose sequence numbers the original has already used. */
     @Test
-    void shouldNotDropTheMessagesOfACloneAsRepeats() {
+    void shouldNotDropMessagesOfClonedNodeAsDuplicates() {
         final Node one = new Node(1, "");
         final Node original = new Node(2, "");
         final Node clone = new Node(2, "");
@@ -289,7 +289,7 @@ class KnetProtocolTest {
         new Node(2, "");
         final Node clone = new Node(2, "");
         receives = (node, datagram) -> node != clone;
-        try (LoggedLines log = new LoggedLines("KNET")) {
+        try (LogCapture log = new LogCapture("KNET")) {
             run(59_000);
             assertEquals(List.of(
                 "WARN Possible duplicate of node 2: pings from 127.0.0.2 on link 0 alternate between two senders",
@@ -319,7 +319,7 @@ class KnetProtocolTest {
     @Test
     void shouldLogADuplicateLibknetNodeByItsClock() {
         final Node one = new Node(1, "");
-        try (LoggedLines log = new LoggedLines("KNET")) {
+        try (LogCapture log = new LogCapture("KNET")) {
             for (int second = 0; second < 20; second++) {
                 libknetPing(one, 1000 + second);
                 if (second >= 10) {
@@ -333,16 +333,16 @@ class KnetProtocolTest {
 
     private void libknetPing(final Node to, final long clockSeconds) {
         final byte[] ping = new byte[KnetFrame.PING_LENGTH];
-        KnetFrame.begin(ping, KnetFrame.PING, 2);
+        KnetFrame.putHeader(ping, KnetFrame.PING, 2);
         ByteBuffer.wrap(ping).order(ByteOrder.LITTLE_ENDIAN).position(KnetFrame.TIME).putLong(clockSeconds)
             .putLong(999_999_999 - clockSeconds);
         to.knet.onDatagram(MemorySegment.ofArray(ping), 0, ping.length, FakeNetwork.Address.of("127.0.0.2"), nowNs);
     }
 
     @Test
-    void shouldNotTakeRepeatedRestartsForADuplicate() {
+    void shouldNotReportRepeatedRestartsAsDuplicateNode() {
         new Node(1, "");
-        try (LoggedLines log = new LoggedLines("KNET")) {
+        try (LogCapture log = new LogCapture("KNET")) {
             for (int start = 0; start < 10; start++) {
                 final Node two = new Node(2, "");
                 run(1500);

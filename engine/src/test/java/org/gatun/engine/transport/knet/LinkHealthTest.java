@@ -18,7 +18,7 @@ class LinkHealthTest {
         false, 500, 1000, 2048, 2), 0);
 
     /** Sends a ping that is answered after 2 ms, and returns the resulting state. */
-    private State answer(final long atMs) {
+    private State pingPong(final long atMs) {
         final long sentNs = health.ping(atMs * MS);
         health.onReceive((atMs + 2) * MS);
         health.onPong(sentNs, (atMs + 2) * MS);
@@ -31,9 +31,9 @@ class LinkHealthTest {
     }
 
     private void bringUp() {
-        answer(0);
-        answer(2);
-        assertEquals(State.UP, answer(4));
+        pingPong(0);
+        pingPong(2);
+        assertEquals(State.UP, pingPong(4));
     }
 
     private void loseAt20Seconds() {
@@ -45,12 +45,12 @@ class LinkHealthTest {
     @Test
     void shouldPingBackToBackUntilANewLinkIsUp() {
         assertTrue(health.isPingDue(0));
-        assertEquals(State.STARTING, answer(0));
+        assertEquals(State.STARTING, pingPong(0));
         assertTrue(health.isPingDue(2 * MS));
-        assertEquals(State.STARTING, answer(2));
+        assertEquals(State.STARTING, pingPong(2));
         assertTrue(health.isPingDue(4 * MS));
-        assertEquals(State.UP, answer(4));
-        assertEquals(2000, health.figure("latency_ave"));
+        assertEquals(State.UP, pingPong(4));
+        assertEquals(2000, health.statistic("latency_ave"));
         assertFalse(health.isPingDue(499 * MS));
         assertTrue(health.isPingDue(500 * MS));
     }
@@ -58,21 +58,21 @@ class LinkHealthTest {
     @Test
     void shouldGoDownNoSoonerThanTheLastTickOfLibknet() {
         bringUp();
-        answer(20_000);
+        pingPong(20_000);
         assertEquals(State.UP, stateAt(21_005));
         assertEquals(State.OVERDUE, stateAt(21_006));
         assertEquals(State.OVERDUE, stateAt(21_205));
         assertEquals(State.DOWN, stateAt(21_206));
-        assertEquals(1, health.figure("down_count"));
+        assertEquals(1, health.statistic("down_count"));
     }
 
     /** Five seconds after the loss the factor is 5; a second later it is 4. */
     @Test
     void shouldExtendTheTimeoutAfterALoss() {
         loseAt20Seconds();
-        answer(20_000);
-        answer(20_500);
-        answer(21_000);
+        pingPong(20_000);
+        pingPong(20_500);
+        pingPong(21_000);
         assertEquals(State.OVERDUE, stateAt(25_999));
         health.ping(25_999 * MS);
         assertEquals(26_000 * MS, health.nextDeadlineNs(25_999 * MS));
@@ -82,28 +82,28 @@ class LinkHealthTest {
     @Test
     void shouldKeepCountedPongsDuringTheBackoff() {
         loseAt20Seconds();
-        answer(20_500);
+        pingPong(20_500);
         stateAt(22_500);
-        answer(22_500);
+        pingPong(22_500);
         stateAt(24_500);
-        assertEquals(State.UP, answer(24_500));
+        assertEquals(State.UP, pingPong(24_500));
     }
 
     @Test
     void shouldNotSampleAPongThatArrivesAfterAPause() {
         bringUp();
         health.onPong(health.ping(500 * MS), 10_500 * MS);
-        assertEquals(2000, health.figure("latency_ave"));
+        assertEquals(2000, health.statistic("latency_ave"));
         assertEquals(State.UP, stateAt(11_500));
     }
 
     @Test
     void shouldWaitForTheIntervalsAfterALoss() {
         loseAt20Seconds();
-        assertEquals(State.DOWN, answer(20_500));
+        assertEquals(State.DOWN, pingPong(20_500));
         assertFalse(health.isPingDue(20_502 * MS));
-        assertEquals(State.DOWN, answer(21_000));
-        assertEquals(State.UP, answer(21_500));
+        assertEquals(State.DOWN, pingPong(21_000));
+        assertEquals(State.UP, pingPong(21_500));
     }
 
     @Test
@@ -112,7 +112,7 @@ class LinkHealthTest {
         health.onReceive(20_100 * MS);
         health.onPeerStart();
         assertTrue(health.isPingDue(20_100 * MS));
-        assertEquals(State.STARTING, answer(20_100));
+        assertEquals(State.STARTING, pingPong(20_100));
         assertTrue(health.isPingDue(20_102 * MS));
     }
 
@@ -127,7 +127,7 @@ class LinkHealthTest {
     }
 
     @Test
-    void shouldSendOneExtraPingWhenANewPeerIsHeard() {
+    void shouldSendOneExtraPingOnFirstDatagramFromNewPeer() {
         health.ping(0);
         assertFalse(health.isPingDue(10 * MS));
         health.onReceive(10 * MS);
@@ -143,6 +143,6 @@ class LinkHealthTest {
         health.onPong(sentNs, MS);
         health.onPong(sentNs, MS);
         health.onPong(sentNs + 1, MS);
-        assertEquals(1, health.figure("latency_samples"));
+        assertEquals(1, health.statistic("latency_samples"));
     }
 }

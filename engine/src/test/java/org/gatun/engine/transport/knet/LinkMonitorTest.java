@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import org.gatun.engine.LoggedLines;
+import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +29,7 @@ class LinkMonitorTest {
     private PeerLink link;
     private long nowNs;
 
-    private void answer() {
+    private void reply() {
         nowNs += MS;
         final byte[] pong = new byte[KnetFrame.PING_LENGTH];
         KnetFrame.putLong(pong, KnetFrame.TIME, link.health.ping(nowNs));
@@ -49,7 +49,7 @@ class LinkMonitorTest {
         monitor.configure(settings.knet(), nowNs);
         link = table.links().getFirst();
         while (!link.health.isUp()) {
-            answer();
+            reply();
         }
     }
 
@@ -62,24 +62,24 @@ class LinkMonitorTest {
     }
 
     @Test
-    void shouldSendShortDatagramsWhenALinkComesBackUntilItKnowsMore() {
+    void shouldUseMinimumMtuAfterLinkRecoversUntilRediscovery() {
         link.mtu.begin(1, nowNs + 30_000 * MS);
         for (int length = link.mtu.probe(nowNs); length != 0; length = link.mtu.probe(nowNs)) {
-            link.mtu.sent(nowNs);
+            link.mtu.onProbeSent(nowNs);
             if (length > JUMBO) {
-                link.mtu.refused();
+                link.mtu.onTooLarge();
             } else {
-                link.mtu.answered(length);
+                link.mtu.onProbeReply(length);
             }
         }
-        table.choose();
-        assertEquals(JUMBO, table.datagram());
+        table.selectLinks();
+        assertEquals(JUMBO, table.maxDatagramLength());
 
         runWithoutPongs();
         while (!link.health.isUp()) {
-            answer();
+            reply();
         }
-        assertEquals(PathMtuDiscovery.DATAGRAM_MIN, table.datagram());
+        assertEquals(PathMtuDiscovery.DATAGRAM_MIN, table.maxDatagramLength());
         assertTrue(link.mtu.isDue(nowNs));
     }
 
@@ -87,12 +87,12 @@ class LinkMonitorTest {
     void shouldNotUseALostLinkBeforeItIsUpAgain() {
         runWithoutPongs();
         for (int pongs = 1; pongs <= 3; pongs++) {
-            assertEquals(0, link.peer.inUse);
+            assertEquals(0, link.peer.selectedCount);
             assertFalse(link.peer.isReachable());
-            answer();
-            table.choose();
+            reply();
+            table.selectLinks();
         }
-        assertEquals(1, link.peer.inUse);
+        assertEquals(1, link.peer.selectedCount);
     }
 
     /**
@@ -128,13 +128,13 @@ class LinkMonitorTest {
 
     /** While it was unreachable, the peer's sequence number may have wrapped around. */
     @Test
-    void shouldTakeTheMessagesOfANodeThatWasAwayWhateverTheirNumbers() {
+    void shouldAcceptAnySequenceNumberAfterPeerWasUnreachable() {
         final long number = link.peer.onData(100);
         link.peer.window.mark(number);
         assertFalse(link.peer.window.isNew(link.peer.onData(100)));
         runWithoutPongs();
         while (!link.health.isUp()) {
-            answer();
+            reply();
         }
         assertTrue(link.peer.window.isNew(link.peer.onData(100)));
     }
@@ -143,12 +143,12 @@ class LinkMonitorTest {
     @Test
     void shouldLogWhichLinksAreInUse() {
         monitor.doWork(nowNs);
-        try (LoggedLines log = new LoggedLines("KNET")) {
+        try (LogCapture log = new LogCapture("KNET")) {
             runWithoutPongs();
             assertEquals(List.of("INFO link: host: 2 link: 0 is down", "WARN host: host: 2 has no active links"),
                 log.take());
             while (!link.health.isUp()) {
-                answer();
+                reply();
             }
             monitor.doWork(nowNs);
             monitor.doWork(nowNs);
@@ -159,11 +159,11 @@ class LinkMonitorTest {
 
     /** The interface MTU is larger than the path MTU. */
     @Test
-    void shouldLogOnceInASearchThatPacketsAreLost() {
+    void shouldLogMtuBlackHoleOncePerSearch() {
         monitor.doWork(nowNs);
-        try (LoggedLines log = new LoggedLines("KNET")) {
+        try (LogCapture log = new LogCapture("KNET")) {
             while (link.mtu.nextDeadlineNs() == Long.MAX_VALUE) {
-                answer();
+                reply();
             }
             final List<String> lines = log.take();
             assertEquals(2, lines.size(), lines::toString);
@@ -173,12 +173,12 @@ class LinkMonitorTest {
     }
 
     @Test
-    void shouldLogWhatLinksTake() {
+    void shouldLogMtuChanges() {
         monitor.doWork(nowNs);
-        try (LoggedLines log = new LoggedLines("KNET")) {
-            final byte[] answer = new byte[KnetFrame.PROBE_LENGTH];
-            KnetFrame.putShort(answer, KnetFrame.PROBE_SIZE, PathMtuDiscovery.DATAGRAM_MAX);
-            monitor.onProbeReply(link, answer);
+        try (LogCapture log = new LogCapture("KNET")) {
+            final byte[] reply = new byte[KnetFrame.PROBE_LENGTH];
+            KnetFrame.putShort(reply, KnetFrame.PROBE_SIZE, PathMtuDiscovery.DATAGRAM_MAX);
+            monitor.onProbeReply(link, reply);
             assertEquals(List.of("INFO pmtud: PMTUD link change for host: 2 link: 0 from 482 to 65481",
                 "INFO pmtud: Global data MTU changed to: 65481"), log.take());
         }

@@ -12,9 +12,9 @@ class LinkTableTest {
     @TempDir
     Path directory;
 
-    private long taken;
+    private long allocatedBytes;
     private final LinkTable table = new LinkTable(new FakeNetwork(), (bytes, alignment) -> {
-        taken += bytes;
+        allocatedBytes += bytes;
         return Arena.ofAuto().allocate(bytes, alignment);
     }, 1);
 
@@ -27,21 +27,21 @@ class LinkTableTest {
         frame[KnetFrame.FRAGMENTS] = 2;
         frame[KnetFrame.FRAGMENT] = 1;
         for (final KnetPeer peer : table.peers()) {
-            for (int number = 1; number <= Reassembly.MESSAGES; number++) {
+            for (int number = 1; number <= Reassembly.MAX_INCOMPLETE_MESSAGES; number++) {
                 assertEquals(0, peer.reassembly.add(number, frame, frame.length));
             }
         }
     }
 
     @Test
-    void shouldTakeNoMoreMemoryHoweverOftenNodesAndLinksChange() {
+    void shouldNotGrowMemoryWhenNodesAndLinksChangeRepeatedly() {
         reload(3, 5405);
-        final long before = taken;
-        assertEquals(2L * Reassembly.MESSAGES * KnetFrame.MESSAGE_MAX, before);
+        final long before = allocatedBytes;
+        assertEquals(2L * Reassembly.MAX_INCOMPLETE_MESSAGES * KnetFrame.MESSAGE_MAX, before);
         for (int port = 5406; port < 5416; port++) {
             reload(2, port);
             reload(3, port);
         }
-        assertEquals(before, taken);
+        assertEquals(before, allocatedBytes);
     }
 }

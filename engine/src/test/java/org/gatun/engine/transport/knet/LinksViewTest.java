@@ -17,7 +17,7 @@ class LinksViewTest {
 
     /** The first node of a cluster runs alone until others are added, and its link status must still be visible. */
     @Test
-    void shouldShowTheLinkOfANodeToItselfWhenItIsTheOnlyOne() {
+    void shouldShowLoopbackLinkInSingleNodeCluster() {
         final LinkTable table = new LinkTable(new FakeNetwork(), Arena.ofAuto(), 1);
         final LinksView view = new LinksView(1, table, null, null, new LinkCounters());
         table.apply(KnetNode.settings(directory, 1, 1, 5405, ""), 0);

@@ -25,15 +25,15 @@ class PathMtuDiscoveryTest {
         search.begin(step, 1000);
         for (int length = search.probe(0); length != 0; length = search.probe(0)) {
             if (length > host) {
-                search.refused();
+                search.onTooLarge();
                 continue;
             }
             sent++;
-            search.sent(++pingNs);
+            search.onProbeSent(++pingNs);
             if (length <= path) {
-                search.answered(length);
+                search.onProbeReply(length);
             } else {
-                search.pingAnswered(pingNs);
+                search.onPong(pingNs);
             }
         }
         return sent;
@@ -42,7 +42,7 @@ class PathMtuDiscoveryTest {
     @ParameterizedTest
     @CsvSource({"1472, 1472, 1", "8972, 8972, 16", "1400, 1472, 1", "65507, 65507, 1",
         "508, 65507, 1", "600, 1472, 16"})
-    void shouldFindWhatPasses(final int path, final int host, final int step) {
+    void shouldFindPathMtu(final int path, final int host, final int step) {
         final int sent = search(path, host, step);
 
         assertTrue(search.length() <= path && search.length() > path - step, () -> "found " + search.length());
@@ -53,7 +53,7 @@ class PathMtuDiscoveryTest {
 
     @ParameterizedTest
     @CsvSource({"1472, 1472", "8972, 1472", "1472, 8972", "8972, 65507", "65507, 65507"})
-    void shouldFindWhatPassesNow(final int before, final int now) {
+    void shouldFindNewPathMtuAfterChange(final int before, final int now) {
         search(before, before, 16);
         final int sent = search(now, now, 16);
 
@@ -64,34 +64,34 @@ class PathMtuDiscoveryTest {
     /** {@code knet_mtu} can have any value, and a client can also set it at runtime. */
     @ParameterizedTest
     @CsvSource({"-27, 508", "0, 508", "60, 508", "1472, 1472", "4294967267, 65507"})
-    void shouldUseTheNearestLengthThatADatagramCanHaveWhenItIsSet(final long wanted, final int used) {
-        search.fix(wanted);
+    void shouldClampConfiguredMtuToValidRange(final long wanted, final int used) {
+        search.setFixed(wanted);
         assertEquals(used, search.length());
         assertFalse(search.isDue(Long.MAX_VALUE - 1));
 
-        search.release(5000);
+        search.clearFixed(5000);
         assertTrue(search.isDue(5000));
         assertEquals(0, search.probe(0));
     }
 
     @Test
-    void shouldKeepTheLengthWhileItSearchesAgainAndAfterOneLoss() {
+    void shouldKeepMtuDuringSearchAndAfterSingleProbeLoss() {
         search(1472, 1472, 1);
         search.begin(1, 2000);
         while (search.probe(0) > 1472) {
-            search.refused();
+            search.onTooLarge();
         }
         final int tried = search.probe(0);
-        search.sent(100);
-        assertFalse(search.pingAnswered(99));
-        assertFalse(search.pingAnswered(100));
+        search.onProbeSent(100);
+        assertFalse(search.onPong(99));
+        assertFalse(search.onPong(100));
         assertEquals(tried, search.probe(0));
         assertEquals(1472, search.length());
     }
 
     /** A packet filter drops the probe, or the interface's traffic shaper accepts only smaller packets. */
     @Test
-    void shouldTakeWhatNeverHasRoomForTooLong() {
+    void shouldTreatPermanentlyBackPressuredProbeAsTooLarge() {
         final int shaper = 1000;
         final long interval = 500;
         final List<Long> triedAtMs = new ArrayList<>();
@@ -102,10 +102,10 @@ class PathMtuDiscoveryTest {
                     triedAtMs.add(nowMs);
                 }
                 if (length > shaper) {
-                    assertFalse(search.hadNoRoom(nowMs * MS, interval * MS));
+                    assertFalse(search.onBackPressure(nowMs * MS, interval * MS));
                 } else {
-                    search.sent(++pingNs);
-                    search.answered(length);
+                    search.onProbeSent(++pingNs);
+                    search.onProbeReply(length);
                 }
             }
         }
@@ -114,8 +114,8 @@ class PathMtuDiscoveryTest {
     }
 
     @Test
-    void shouldTakeTheLengthThatIsConfigured() {
-        search.fix(1372);
+    void shouldUseConfiguredMtu() {
+        search.setFixed(1372);
         assertEquals(1372, search.length());
         assertFalse(search.isDue(Long.MAX_VALUE - 1));
     }
@@ -124,7 +124,7 @@ class PathMtuDiscoveryTest {
     @ParameterizedTest
     @CsvSource({"none, none, 1446, 482", "none, sha256, 1414, 450", "aes256, sha1, 1397, 437",
         "aes256, sha256, 1397, 421", "aes128, sha512, 1365, 389"})
-    void shouldLeaveAsMuchRoomAsLibknet(final String cipher, final String hash, final int ethernet, final int shortest)
+    void shouldComputeSamePayloadSizeAsLibknet(final String cipher, final String hash, final int ethernet, final int shortest)
     throws Exception {
         final FrameCrypto crypto = hash.equals("none") ? FrameCrypto.CLEAR
             : new CbcHmacCipher(new JavaCrypto(null), cipher, hash, new byte[128], new Random(1)::nextBytes);
@@ -135,14 +135,14 @@ class PathMtuDiscoveryTest {
 
     /** The route to the peer may have changed. */
     @Test
-    void shouldForgetTheLengthUnlessItWasSet() {
+    void shouldResetMtuOnLinkDownUnlessConfigured() {
         search(8972, 8972, 1);
-        search.forget(500);
+        search.onLinkDown(500);
         assertEquals(PathMtuDiscovery.DATAGRAM_MIN, search.length());
         assertTrue(search.isDue(500));
 
-        search.fix(1372);
-        search.forget(600);
+        search.setFixed(1372);
+        search.onLinkDown(600);
         assertEquals(1372, search.length());
         assertFalse(search.isDue(Long.MAX_VALUE - 1));
     }

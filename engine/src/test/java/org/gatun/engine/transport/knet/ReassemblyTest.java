@@ -21,7 +21,7 @@ class ReassemblyTest {
 
     @ParameterizedTest
     @CsvSource({"2, 100, 100", "2, 100, 1", "3, 1446, 1108", "254, 258, 258", "47, 1397, 1"})
-    void shouldPutFragmentsTogetherInAnyOrder(final int count, final int size, final int last) {
+    void shouldReassembleFragmentsInAnyOrder(final int count, final int size, final int last) {
         final byte[] message = new byte[(count - 1) * size + last];
         random.nextBytes(message);
         final List<Integer> order = new ArrayList<>();
@@ -35,20 +35,20 @@ class ReassemblyTest {
                 length = add(number, count, fragment, message, (fragment - 1) * size, fragment == count ? last : size);
             }
             assertEquals(message.length, length);
-            assertArrayEquals(message, reassembly.whole().asSlice(0, length).toArray(ValueLayout.JAVA_BYTE));
+            assertArrayEquals(message, reassembly.completed().asSlice(0, length).toArray(ValueLayout.JAVA_BYTE));
             Collections.shuffle(order, random);
         }
     }
 
     @ParameterizedTest
     @CsvSource({"2, 0, 10", "2, 3, 10", "255, 255, 10", "255, 1, 10", "254, 1, 60000", "254, 2, 259"})
-    void shouldRefuseFragmentsThatMakeNoMessage(final int count, final int fragment, final int length) {
+    void shouldRejectInvalidFragments(final int count, final int fragment, final int length) {
         assertEquals(0, add(1, count, fragment, new byte[length], 0, length));
         assertEquals(0, add(1, count, fragment == 1 ? 2 : 1, new byte[length], 0, length));
     }
 
     @Test
-    void shouldTakeEachFragmentOnceAndOfOneLengthOnly() {
+    void shouldRejectDuplicateAndInconsistentFragments() {
         final byte[] bytes = new byte[100];
         assertEquals(0, add(1, 3, 1, bytes, 0, 10));
         assertEquals(0, add(1, 3, 1, bytes, 0, 10));
@@ -60,27 +60,27 @@ class ReassemblyTest {
     }
 
     @Test
-    void shouldGiveUpTheOldestMessageWhereThereAreTooMany() {
+    void shouldEvictOldestMessageWhenFull() {
         final byte[] bytes = new byte[10];
-        for (int number = 1; number <= Reassembly.MESSAGES + 1; number++) {
+        for (int number = 1; number <= Reassembly.MAX_INCOMPLETE_MESSAGES + 1; number++) {
             assertEquals(0, add(number, 2, 1, bytes, 0, 10));
         }
         assertEquals(0, add(1, 2, 2, bytes, 0, 10));
         assertEquals(20, add(3, 2, 2, bytes, 0, 10));
-        assertEquals(20, add(Reassembly.MESSAGES + 1, 2, 2, bytes, 0, 10));
+        assertEquals(20, add(Reassembly.MAX_INCOMPLETE_MESSAGES + 1, 2, 2, bytes, 0, 10));
     }
 
     /** Allocating a buffer for every slot would take 2 MiB per peer. */
     @Test
-    void shouldMakeRoomOnceForMessagesThatComeOneAfterTheOther() {
+    void shouldReuseOneBufferForConsecutiveMessages() {
         final byte[] bytes = new byte[10];
-        final Set<Long> rooms = new HashSet<>();
-        for (int number = 1; number <= 2 * Reassembly.MESSAGES; number++) {
+        final Set<Long> buffers = new HashSet<>();
+        for (int number = 1; number <= 2 * Reassembly.MAX_INCOMPLETE_MESSAGES; number++) {
             assertEquals(0, add(number, 2, 1, bytes, 0, 10));
             assertEquals(20, add(number, 2, 2, bytes, 0, 10));
-            rooms.add(reassembly.whole().address());
+            buffers.add(reassembly.completed().address());
         }
-        assertEquals(1, rooms.size());
+        assertEquals(1, buffers.size());
     }
 
     private int add(final long number, final int count, final int fragment, final byte[] message, final int offset,

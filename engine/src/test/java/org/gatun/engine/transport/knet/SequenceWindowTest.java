@@ -11,36 +11,36 @@ class SequenceWindowTest {
 
     /** The test vectors are sequence numbers sent to libknet 1.25, and whether it delivered them. */
     @Test
-    void shouldTakeWhatLibknetTakes() {
+    void shouldAcceptSameMessagesAsLibknet() {
         final int[] sent = {10, 10, 8, 8, 5010, 5009, 10, 5010, 5010};
         final boolean[] delivered = {true, false, true, false, true, true, true, true, false};
         for (int i = 0; i < sent.length; i++) {
-            assertEquals(delivered[i], take(sent[i]), "message " + i);
+            assertEquals(delivered[i], accept(sent[i]), "message " + i);
         }
         window.restart();
-        assertTrue(take(5010));
-        assertFalse(take(5010));
+        assertTrue(accept(5010));
+        assertFalse(accept(5010));
     }
 
     @Test
-    void shouldGoOnWhereNumbersWrap() {
+    void shouldHandleSequenceWraparound() {
         long before = 0;
         for (int i = 1; i < 200_000; i++) {
             final int sequence = i & 0xffff;
             if (sequence != 0) {
-                final long number = window.reach(sequence);
+                final long number = window.advanceTo(sequence);
                 assertTrue(window.isNew(number));
                 assertTrue(number > before);
                 window.mark(number);
                 before = number;
             }
         }
-        assertFalse(take(199_999 & 0xffff));
-        assertFalse(take(199_999 - 4095 & 0xffff));
+        assertFalse(accept(199_999 & 0xffff));
+        assertFalse(accept(199_999 - 4095 & 0xffff));
     }
 
-    private boolean take(final int sequence) {
-        final long number = window.reach(sequence);
+    private boolean accept(final int sequence) {
+        final long number = window.advanceTo(sequence);
         final boolean isNew = window.isNew(number);
         window.mark(number);
         return isNew;

@@ -30,13 +30,13 @@ final class ForgedRing implements AutoCloseable {
      * Sends forged packets generated from {@code bytes}, then asserts that node 2 still receives from node 3. The low
      * bits of each packet's first input byte select its kind.
      */
-    void survive(final byte[] bytes, final Consumer<byte[]> sender) {
+    void assertSurvives(final byte[] bytes, final Consumer<byte[]> sender) {
         final FuzzInput input = new FuzzInput(bytes);
         awaitReachable();
         for (int i = 0; i < PACKETS_MAX && input.hasRemaining(); i++) {
             switch (input.u8() & 3) {
                 case 0 -> sender.accept(input.block());
-                case 1 -> sender.accept(KnetForger.ofRing(input.block()));
+                case 1 -> sender.accept(KnetForger.withValidHeader(input.block()));
                 case 2 -> {
                     forger.next();
                     sender.accept(forger.fragment(input.u8() & 7, input.u8(), input.u8(), input.u8() & 1, input.u8()));
@@ -45,7 +45,7 @@ final class ForgedRing implements AutoCloseable {
                     input.u8(), input.u16() % 65_000));
             }
         }
-        two.assertHears(three);
+        two.assertReceivesFrom(three);
     }
 
     /**
@@ -54,7 +54,7 @@ final class ForgedRing implements AutoCloseable {
      */
     private void awaitReachable() {
         KnetNode.await(() -> {
-            forger.answer();
+            forger.replyToProbes();
             return two.reaches(1) && two.reaches(3) && three.reaches(2);
         }, two, three);
     }

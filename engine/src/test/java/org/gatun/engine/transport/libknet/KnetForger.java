@@ -43,7 +43,7 @@ final class KnetForger implements AutoCloseable {
     }
 
     /** Replies to all pending pings and MTU probes. */
-    void answer() {
+    void replyToProbes() {
         try {
             for (SocketAddress from = receive(); from != null; from = receive()) {
                 final int type = buffer.limit() >= PMTUD_SIZE ? buffer.get(1) & 0xff : DATA;
@@ -103,7 +103,7 @@ final class KnetForger implements AutoCloseable {
     }
 
     /** Overwrites the version and sender so that the packet appears to come from node 1, and returns it. */
-    static byte[] ofRing(final byte[] packet) {
+    static byte[] withValidHeader(final byte[] packet) {
         if (packet.length >= KnetForger.DATA_HEADER) {
             ByteBuffer.wrap(packet).put(0, (byte)1).putShort(NODE_AT, (short)1);
         }

@@ -30,11 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class KnetLeakTest {
     private static final int PORT = 25_405;
-    private static final int AT_ONCE = 20;
-    private static final int FIRST = 200;
-    private static final int ALL = 1000;
+    private static final int CONCURRENCY = 20;
+    private static final int WARMUP_RUNS = 200;
+    private static final int TOTAL_RUNS = 1000;
     /** Tolerance for threads that the JVM starts by itself. A leaked handle would add seven. */
-    private static final int THREADS_OF_VM = 7;
+    private static final int JVM_THREAD_TOLERANCE = 7;
     /** Tolerance for the JVM's own memory growth, in KiB. A leaked handle would add 33 MiB. */
     private static final long GROWTH_KIB_MAX = 16 * 1024;
     /** The number of fields in {@code struct mallinfo2}. The next two constants are field indexes. */
@@ -46,31 +46,31 @@ class KnetLeakTest {
     Path directory;
 
     @Test
-    void shouldLeaveNothingBehind() throws Exception {
+    void shouldNotLeakThreadsDescriptorsOrMemory() throws Exception {
         final List<TotemSettings> settings = new ArrayList<>();
-        for (int id = 1; id <= AT_ONCE; id++) {
-            settings.add(KnetNode.settings(directory, id, AT_ONCE, PORT,
+        for (int id = 1; id <= CONCURRENCY; id++) {
+            settings.add(KnetNode.settings(directory, id, CONCURRENCY, PORT,
                 "crypto_cipher: aes256\ncrypto_hash: sha256\nkey: "
                 + "0123456789abcdef".repeat(10)));
         }
-        startAndStop(settings, FIRST);
+        startAndStop(settings, WARMUP_RUNS);
         final long threads = count("task");
         final long descriptors = count("fd");
         final long memory = allocatedKib();
-        startAndStop(settings, ALL - FIRST);
+        startAndStop(settings, TOTAL_RUNS - WARMUP_RUNS);
         assertTrue(count("fd") <= descriptors, () -> "descriptors before, and now: " + descriptors + ", " + count("fd"));
         // A native thread briefly outlives its terminated Java thread.
-        KnetNode.await(() -> count("task") < threads + THREADS_OF_VM);
+        KnetNode.await(() -> count("task") < threads + JVM_THREAD_TOLERANCE);
         final long growth = allocatedKib() - memory;
         assertTrue(growth < GROWTH_KIB_MAX, () -> "allocated KiB before, and growth: " + memory + ", " + growth);
     }
 
     private static void startAndStop(final List<TotemSettings> settings, final int times) throws Exception {
-        try (ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENCY)) {
             final List<Future<?>> runs = new ArrayList<>();
             for (final TotemSettings node : settings) {
                 runs.add(threads.submit(() -> {
-                    for (int i = 0; i < times / AT_ONCE; i++) {
+                    for (int i = 0; i < times / CONCURRENCY; i++) {
                         try (KnetNode started = new KnetNode(node)) {
                             KnetNode.await(() -> !started.reports.isEmpty(), started);
                         }

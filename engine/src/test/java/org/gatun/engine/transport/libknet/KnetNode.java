@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.gatun.engine.config.ConfigFile;
 import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.HostNames;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
@@ -27,10 +27,10 @@ import org.gatun.engine.transport.RingTransport;
 /** A test node: a knet transport on 127.0.0.ID that records what it receives. Not thread-safe. */
 public final class KnetNode implements AutoCloseable, TotemInput {
     static final String KEY = "key: " + "0123456789abcdef".repeat(10);
-    public static final String SEALED = "crypto_cipher: aes256\ncrypto_hash: sha256\n" + KEY;
+    public static final String ENCRYPTED = "crypto_cipher: aes256\ncrypto_hash: sha256\n" + KEY;
     private static final int MARK_LENGTH = 100;
     private static final int MARK_AT = 20;
-    private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long RESEND_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
@@ -83,9 +83,9 @@ public final class KnetNode implements AutoCloseable, TotemInput {
     }
 
     /** Polls the nodes until the condition holds, and fails after 30 seconds. */
-    static void await(final BooleanSupplier wanted, final KnetNode... nodes) {
+    static void await(final BooleanSupplier condition, final KnetNode... nodes) {
         final long end = System.nanoTime() + TIMEOUT_NS;
-        while (!wanted.getAsBoolean()) {
+        while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() - end < 0, "not within 30 s");
             for (final KnetNode node : nodes) {
                 node.work();
@@ -96,14 +96,14 @@ public final class KnetNode implements AutoCloseable, TotemInput {
     }
 
     /** Asserts that a unique frame sent by the other node arrives at this node. */
-    void assertHears(final KnetNode other) {
+    void assertReceivesFrom(final KnetNode other) {
         final byte[] frame = new byte[MARK_LENGTH];
         ByteBuffer.wrap(frame).putInt(MARK_AT, ++marks);
         final MemorySegment mark = MemorySegment.ofArray(frame);
         MemorySegment.copy(mark, 0, other.mark, 0, MARK_LENGTH);
-        final long[] sentNs = {System.nanoTime() - AGAIN_NS};
+        final long[] sentNs = {System.nanoTime() - RESEND_INTERVAL_NS};
         await(() -> {
-            if (System.nanoTime() - sentNs[0] >= AGAIN_NS) {
+            if (System.nanoTime() - sentNs[0] >= RESEND_INTERVAL_NS) {
                 sentNs[0] = System.nanoTime();
                 other.wire.multicast(other.mark, 0, MARK_LENGTH);
                 other.wire.flush();
@@ -147,7 +147,7 @@ public final class KnetNode implements AutoCloseable, TotemInput {
     }
 
     /** A fake host with one address and no reverse DNS name. */
-    private record OneAddress(String address) implements HostNames {
+    private record OneAddress(String address) implements HostResolver {
         @Override
         public String nodeName() {
             return "host";

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.transport.KnetLink;
-import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.KeyRotation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,12 +50,12 @@ class KnetPacketFilterTest {
         final TotemSettings settings = KnetNode.settings(directory, 2, 2, PORT, totem);
         two = new KnetNode(settings);
         KnetNode.await(() -> {
-            one.answer();
+            one.replyToProbes();
             return two.transport.knetLinks().isReachable(1);
         }, two);
     }
 
-    private static byte[] cut(final byte[] packet, final int length) {
+    private static byte[] truncate(final byte[] packet, final int length) {
         return Arrays.copyOf(packet, length);
     }
 
@@ -65,8 +65,8 @@ class KnetPacketFilterTest {
     }
 
     /** Returns a statistic of the link to node 1. */
-    private long received(final String figure) {
-        return two.transport.knetLinks().figure(new KnetLink(1, 0), figure);
+    private long received(final String statistic) {
+        return two.transport.knetLinks().statistic(new KnetLink(1, 0), statistic);
     }
 
     private long data() {
@@ -74,12 +74,12 @@ class KnetPacketFilterTest {
     }
 
     /** Sends a valid message and waits for it, which proves that all earlier packets have been processed. */
-    private void assertCarries() {
+    private void assertDeliversMessage() {
         final int before = two.frames.size();
         one.next();
         one.send(2, one.fragment(0, 1, 0, 0, WHOLE));
         KnetNode.await(() -> {
-            one.answer();
+            one.replyToProbes();
             return two.frames.size() > before;
         }, two);
         assertEquals(before + 1, two.frames.size());
@@ -88,9 +88,9 @@ class KnetPacketFilterTest {
 
     /** Includes CVE-2026-15813: fragment numbers outside the message, which libknet 1.25 uses as copy offsets. */
     @Test
-    void shouldThrowAwayDataThatLibknetWouldCopyAnywhere() {
+    void shouldDropMalformedDataPackets() {
         open("");
-        assertCarries();
+        assertDeliversMessage();
         final Map<String, byte[]> hostile = new LinkedHashMap<>();
         hostile.put("fragment 255 of 255", one.fragment(0, 255, 255, 0, WHOLE));
         hostile.put("fragment 1 of 255", one.fragment(0, 255, 1, 0, WHOLE));
@@ -100,7 +100,7 @@ class KnetPacketFilterTest {
         hostile.put("fragment 2 of 3, a byte behind the longest message", one.fragment(0, 3, 2, 0, 32_769));
         hostile.put("no message", one.fragment(0, 1, 0, 0, 0));
         hostile.put("no message in a fragment", one.fragment(0, 2, 1, 0, 0));
-        hostile.put("header cut", cut(one.fragment(0, 1, 0, 0, 0), DATA_HEADER - 1));
+        hostile.put("header cut", truncate(one.fragment(0, 1, 0, 0, 0), DATA_HEADER - 1));
         hostile.put("header cut behind the type", one.packet(DATA));
         hostile.put("channel 32", one.fragment(0, 1, 0, CHANNELS, WHOLE));
         hostile.put("channel -1", one.fragment(0, 1, 0, -1, WHOLE));
@@ -111,22 +111,22 @@ class KnetPacketFilterTest {
         hostile.put("version 2", with(one.fragment(0, 1, 0, 0, WHOLE), 0, 2));
         hostile.put("type 1", with(one.fragment(0, 1, 0, 0, WHOLE), 1, 1));
         hostile.put("nothing", new byte[0]);
-        final List<String> taken = new ArrayList<>();
+        final List<String> accepted = new ArrayList<>();
         hostile.forEach((name, packet) -> {
             final long before = data();
             one.send(2, packet);
-            assertCarries();
+            assertDeliversMessage();
             if (data() != before + 1) {
-                taken.add(name);
+                accepted.add(name);
             }
         });
-        assertEquals(List.of(), taken);
+        assertEquals(List.of(), accepted);
     }
 
     @Test
-    void shouldTakeWhatNodesSend() {
+    void shouldAcceptValidFragments() {
         open("");
-        assertCarries();
+        assertDeliversMessage();
         one.next();
         one.send(2, one.fragment(0, 3, 3, 0, 1));
         one.send(2, one.fragment(0, 3, 2, 0, 32_767));
@@ -143,12 +143,12 @@ class KnetPacketFilterTest {
 
     /** libknet 1.25 replies to short pings with stale memory contents, and takes link numbers modulo 8. */
     @Test
-    void shouldAnswerWholePingsOfItsLinksOnly() {
+    void shouldAcceptOnlyWellFormedPingsAndProbes() {
         open("");
         final byte[] ping = one.packet(PING, new byte[20]);
         final byte[] mtu = one.packet(PMTUD, new byte[3]);
-        for (final byte[] hostile : List.of(cut(ping, 7), cut(ping, 25), cut(ping, 27),
-            with(ping.clone(), 6, 8), cut(mtu, 8), with(mtu.clone(), 6, 255), cut(one.packet(PONG, new byte[20]), 25),
+        for (final byte[] hostile : List.of(truncate(ping, 7), truncate(ping, 25), truncate(ping, 27),
+            with(ping.clone(), 6, 8), truncate(mtu, 8), with(mtu.clone(), 6, 255), truncate(one.packet(PONG, new byte[20]), 25),
             one.packet(PMTUD_REPLY, new byte[2]))) {
             final long pings = received("rx_ping_packets");
             final long mtus = received("rx_pmtu_packets");
@@ -165,27 +165,27 @@ class KnetPacketFilterTest {
     }
 
     @Test
-    void shouldLookAgainWhenPacketsAreInClearAgain() {
+    void shouldReattachFilterWhenEncryptionIsDisabled() {
         open("");
-        assertCarries();
-        for (final String totem : List.of(KnetNode.SEALED, "")) {
-            assertEquals(Sealing.Load.LOADED,
-                two.transport.sealing().load(KnetNode.settings(directory, 2, 2, PORT, totem).knet().crypto()));
-            two.transport.sealing().activate();
-            two.transport.sealing().cleanUp();
+        assertDeliversMessage();
+        for (final String totem : List.of(KnetNode.ENCRYPTED, "")) {
+            assertEquals(KeyRotation.LoadResult.LOADED,
+                two.transport.keyRotation().load(KnetNode.settings(directory, 2, 2, PORT, totem).knet().crypto()));
+            two.transport.keyRotation().activate();
+            two.transport.keyRotation().cleanUp();
         }
         final long before = data();
         one.send(2, one.fragment(0, 1, 0, CHANNELS, WHOLE));
-        assertCarries();
+        assertDeliversMessage();
         assertEquals(before + 1, data());
     }
 
     @Test
-    void shouldTakeZstdWhereItIsTheModel() {
+    void shouldAcceptZstdWhenConfigured() {
         open("knet_compression_model: zstd");
         final long before = data();
         one.send(2, one.fragment(ZSTD, 1, 0, 0, WHOLE));
         KnetNode.await(() -> data() == before + 1, two);
-        assertCarries();
+        assertDeliversMessage();
     }
 }

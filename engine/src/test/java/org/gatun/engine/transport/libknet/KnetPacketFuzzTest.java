@@ -33,6 +33,6 @@ final class KnetPacketFuzzTest {
 
     @FuzzTest
     void shouldSurvivePackets(final byte[] bytes) {
-        ring.survive(bytes, packet -> ring.forger.send(2, packet));
+        ring.assertSurvives(bytes, packet -> ring.forger.send(2, packet));
     }
 }

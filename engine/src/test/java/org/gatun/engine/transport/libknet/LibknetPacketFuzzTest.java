@@ -45,7 +45,7 @@ final class LibknetPacketFuzzTest {
 
     @FuzzTest
     void shouldSurvivePackets(final byte[] bytes) {
-        ring.survive(bytes, LibknetPacketFuzzTest::send);
+        ring.assertSurvives(bytes, LibknetPacketFuzzTest::send);
     }
 
     /** Sends the packet after altering it to avoid the excluded inputs. */
@@ -58,7 +58,7 @@ final class LibknetPacketFuzzTest {
         if (isFragment || packet[COMPRESSION_AT] == LZO) {
             packet[COMPRESSION_AT] = 0;
         }
-        final int room = isFragment ? FRAGMENT_MAX : packet[COMPRESSION_AT] != 0 ? COMPRESSED_MAX : packet.length;
-        ring.forger.send(2, Arrays.copyOf(packet, Math.min(packet.length, KnetForger.DATA_HEADER + room)));
+        final int maxPayload = isFragment ? FRAGMENT_MAX : packet[COMPRESSION_AT] != 0 ? COMPRESSED_MAX : packet.length;
+        ring.forger.send(2, Arrays.copyOf(packet, Math.min(packet.length, KnetForger.DATA_HEADER + maxPayload)));
     }
 }

@@ -22,7 +22,7 @@ import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinks;
-import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.KeyRotation;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Files;
@@ -48,8 +48,8 @@ class LibknetTransportTest {
         public void onInterfaceChange(final boolean up, final long nowNs) {
         }
     };
-    private static final String SEALED = KnetNode.SEALED;
-    private static final String SEALED_ANEW =
+    private static final String ENCRYPTED = KnetNode.ENCRYPTED;
+    private static final String ENCRYPTED_NEW =
         "crypto_model: openssl\ncrypto_cipher: aes128\ncrypto_hash: sha1\n" + KnetNode.KEY;
 
     @TempDir
@@ -58,7 +58,7 @@ class LibknetTransportTest {
     private final List<KnetNode> nodes = new ArrayList<>();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         nodes.forEach(KnetNode::close);
     }
 
@@ -90,7 +90,7 @@ class LibknetTransportTest {
     }
 
     @Test
-    void shouldCarryMulticastsToAllAndTokensToOneInOrder() {
+    void shouldDeliverMulticastsToAllAndTokensToOneInOrder() {
         final KnetNode one = node(1, 3, "");
         final KnetNode two = node(2, 3, "");
         final KnetNode three = node(3, 3, "");
@@ -108,7 +108,7 @@ class LibknetTransportTest {
         assertArrayEquals(frame(1, 2, 13), two.frames.get(3));
         one.work();
         assertEquals(List.of(), one.frames);
-        assertEquals(2, one.transport.knetLinks().figure(new KnetLink(1, 0), "tx_data_packets"));
+        assertEquals(2, one.transport.knetLinks().statistic(new KnetLink(1, 0), "tx_data_packets"));
         one.transport.sendToken(2, one.segment(frame(1, 0, 75)), 0, 75);
         KnetNode.await(() -> two.frames.size() == 5, all());
         assertArrayEquals(frame(1, 2, 75), two.frames.get(4));
@@ -127,7 +127,7 @@ class LibknetTransportTest {
     }
 
     @Test
-    void shouldAskAgainForALinkThatWasRefused() throws IOException {
+    void shouldRetryLinkThatFailedToConfigure() throws IOException {
         final KnetNode one;
         try (DatagramSocket taken = new DatagramSocket(new InetSocketAddress("127.0.0.1", PORT))) {
             one = node(1, 2, "");
@@ -140,7 +140,7 @@ class LibknetTransportTest {
     }
 
     @Test
-    void shouldCarryMoreFramesThanABatchHolds() {
+    void shouldSendMoreFramesThanOneBatchHolds() {
         final KnetNode one = node(1, 2, "knet_compression_model: zlib");
         final KnetNode two = node(2, 2, "knet_compression_model: zlib");
         awaitReachable();
@@ -151,14 +151,14 @@ class LibknetTransportTest {
         one.transport.flush();
         KnetNode.await(() -> two.frames.size() == 600, one, two);
         final KnetLinks links = one.transport.knetLinks();
-        final long compressed = links.figure("tx_compressed_packets");
+        final long compressed = links.statistic("tx_compressed_packets");
         assertTrue(compressed >= 600, () -> "n=" + compressed);
         links.clear();
-        assertEquals(0, links.figure("tx_compressed_packets"));
+        assertEquals(0, links.statistic("tx_compressed_packets"));
     }
 
     @Test
-    void shouldCompressAsAReloadSays() {
+    void shouldApplyCompressionModelOnReload() {
         final KnetNode one = node(1, 2, "");
         final KnetNode two = node(2, 2, "");
         awaitReachable();
@@ -170,31 +170,31 @@ class LibknetTransportTest {
             }
             one.transport.multicast(one.segment(frame(1, 0, 600)), 0, 600);
             flushAndAwait(one, two, ++sent);
-            assertEquals(1, one.transport.knetLinks().figure("tx_compressed_packets"), model);
+            assertEquals(1, one.transport.knetLinks().statistic("tx_compressed_packets"), model);
         }
     }
 
     @Test
-    void shouldChangeCryptoSettingsWhenAllNodesHaveThem() {
-        final KnetNode one = node(1, 2, SEALED);
-        final KnetNode two = node(2, 2, SEALED);
+    void shouldRotateKeysAfterAllNodesLoadedThem() {
+        final KnetNode one = node(1, 2, ENCRYPTED);
+        final KnetNode two = node(2, 2, ENCRYPTED);
         awaitReachable();
-        int wanted = 0;
-        for (final String next : List.of(SEALED, SEALED_ANEW, "", SEALED)) {
+        int expected = 0;
+        for (final String next : List.of(ENCRYPTED, ENCRYPTED_NEW, "", ENCRYPTED)) {
             boolean changed = false;
             for (int i = 0; i < 2; i++) {
-                changed = nodes.get(i).transport.sealing().load(settings(i + 1, 2, next).knet().crypto())
-                    == Sealing.Load.LOADED;
+                changed = nodes.get(i).transport.keyRotation().load(settings(i + 1, 2, next).knet().crypto())
+                    == KeyRotation.LoadResult.LOADED;
             }
-            assertEquals(wanted > 0, changed);
+            assertEquals(expected > 0, changed);
             if (changed) {
-                one.transport.sealing().activate();
-                sendAndAwait(one, two, ++wanted);
-                two.transport.sealing().activate();
-                one.transport.sealing().cleanUp();
-                two.transport.sealing().cleanUp();
+                one.transport.keyRotation().activate();
+                sendAndAwait(one, two, ++expected);
+                two.transport.keyRotation().activate();
+                one.transport.keyRotation().cleanUp();
+                two.transport.keyRotation().cleanUp();
             }
-            sendAndAwait(one, two, ++wanted);
+            sendAndAwait(one, two, ++expected);
         }
     }
 
@@ -203,45 +203,45 @@ class LibknetTransportTest {
      * yet.
      */
     @Test
-    void shouldTryBothSettingsWhenATokenIsNotAnswered() {
-        final KnetNode one = node(1, 2, SEALED);
-        final KnetNode two = node(2, 2, SEALED);
+    void shouldAlternateKeysWhenTokenIsUnacknowledged() {
+        final KnetNode one = node(1, 2, ENCRYPTED);
+        final KnetNode two = node(2, 2, ENCRYPTED);
         awaitReachable();
-        assertEquals(Sealing.Load.LOADED, one.transport.sealing().load(settings(1, 2, SEALED_ANEW).knet().crypto()));
+        assertEquals(KeyRotation.LoadResult.LOADED, one.transport.keyRotation().load(settings(1, 2, ENCRYPTED_NEW).knet().crypto()));
         sendTokenAndAwait(one, two, 1);
-        one.transport.tokenUnanswered();
-        one.transport.tokenUnanswered();
+        one.transport.onTokenOverdue();
+        one.transport.onTokenOverdue();
         sendTokenAndAwait(one, two, 2);
-        one.transport.tokenUnanswered();
-        one.transport.sealing().hold();
+        one.transport.onTokenOverdue();
+        one.transport.keyRotation().hold();
         sendTokenAndAwait(one, two, 3);
-        assertEquals(Sealing.Load.LOADED, two.transport.sealing().load(settings(2, 2, SEALED_ANEW).knet().crypto()));
-        two.transport.sealing().activate();
-        two.transport.sealing().cleanUp();
-        one.transport.tokenUnanswered();
+        assertEquals(KeyRotation.LoadResult.LOADED, two.transport.keyRotation().load(settings(2, 2, ENCRYPTED_NEW).knet().crypto()));
+        two.transport.keyRotation().activate();
+        two.transport.keyRotation().cleanUp();
+        one.transport.onTokenOverdue();
         sendTokenAndAwait(one, two, 4);
-        one.transport.sealing().activate();
-        one.transport.tokenUnanswered();
+        one.transport.keyRotation().activate();
+        one.transport.onTokenOverdue();
         sendTokenAndAwait(one, two, 5);
     }
 
-    private static void sendTokenAndAwait(final KnetNode one, final KnetNode two, final int wanted) {
+    private static void sendTokenAndAwait(final KnetNode one, final KnetNode two, final int expected) {
         one.transport.sendToken(2, one.segment(frame(1, 0, 73)), 0, 73);
-        flushAndAwait(one, two, wanted);
+        flushAndAwait(one, two, expected);
     }
 
-    private static void sendAndAwait(final KnetNode one, final KnetNode two, final int wanted) {
+    private static void sendAndAwait(final KnetNode one, final KnetNode two, final int expected) {
         one.transport.multicast(one.segment(frame(1, 0, 100)), 0, 100);
-        flushAndAwait(one, two, wanted);
+        flushAndAwait(one, two, expected);
     }
 
-    private static void flushAndAwait(final KnetNode one, final KnetNode two, final int wanted) {
+    private static void flushAndAwait(final KnetNode one, final KnetNode two, final int expected) {
         one.transport.flush();
-        KnetNode.await(() -> two.frames.size() == wanted, one, two);
+        KnetNode.await(() -> two.frames.size() == expected, one, two);
     }
 
     @Test
-    void shouldTellOfLinksAsTheyComeAndGo() {
+    void shouldReportAddedAndRemovedLinks() {
         final LibknetTransport transport = new LibknetTransport(settings(1, 3, ""), true);
         transport.start(IGNORING, 0);
         assertEquals(100_000_000, transport.nextDeadlineNs());
@@ -258,7 +258,7 @@ class LibknetTransportTest {
     }
 
     @Test
-    void shouldTellWhoAnswersAndWakeTheRingForIt() {
+    void shouldWakeRingThreadWhenReachabilityChanges() {
         final KnetNode one = node(1, 2, "");
         final int epoll = Errno.check("epoll_create1", Epoll.epollCreate1(0));
         final AtomicInteger woken = new AtomicInteger();
@@ -322,9 +322,9 @@ class LibknetTransportTest {
 
     private static void exchange(final KnetNode one, final KnetNode two, final MemorySegment frame, final int rounds) {
         for (int i = 0; i < rounds; i++) {
-            final long wanted = two.transport.counters().received() + 2;
+            final long expected = two.transport.counters().received() + 2;
             send(one, frame);
-            while (two.transport.counters().received() < wanted) {
+            while (two.transport.counters().received() < expected) {
                 if (two.transport.receive(0, i) + one.transport.receive(0, i) == 0) {
                     // Yield the CPU to libknet's threads and the JIT compiler.
                     Thread.yield();

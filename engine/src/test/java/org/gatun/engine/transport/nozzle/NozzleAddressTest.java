@@ -44,7 +44,7 @@ class NozzleAddressTest {
         "1.2.3.4.5, 24, ,                  Failed to parse IPv4 nozzle IP address",
         "1.2.3.0, 24,   54:54,             macaddr for nozzle device is not in the correct format '54:54'",
         "1.2.3.0, 24,   54:54:zz:00:00:00, macaddr for nozzle device is not in the correct format '54:54:zz:00:00:00'"})
-    void shouldSayWhatIsWrong(final String ip, final String prefix, final String mac, final String problem) {
+    void shouldRejectInvalidSettingsWithCorosyncMessage(final String ip, final String prefix, final String mac, final String problem) {
         assertEquals(problem,
             assertThrows(IllegalArgumentException.class, () -> {
                 NozzleAddress.mac(settings(ip, prefix, mac), 1);

@@ -30,7 +30,7 @@ class InterfaceChecksTest {
     private Node node;
 
     @BeforeEach
-    void make() throws IOException {
+    void setUp() throws IOException {
         port = Node.freePort();
         node = Node.unicast(1, port, ONE, TWO);
     }
@@ -120,7 +120,7 @@ class InterfaceChecksTest {
     }
 
     @Test
-    void shouldOpenTheSocketsAnewWhenTheTokenWasLost() throws IOException {
+    void shouldReopenSocketsAfterTokenLoss() throws IOException {
         try (Node two = Node.unicast(2, port, ONE, TWO); Arena arena = Arena.ofConfined()) {
             two.start();
             final int epoll = Epoll.epollCreate1(0);
@@ -142,7 +142,7 @@ class InterfaceChecksTest {
     }
 
     @Test
-    void shouldHandOnTheRestOfABatchWhenACheckComesBetween() {
+    void shouldDeliverRestOfBatchWhenInterfaceCheckIntervenes() {
         try (Node two = Node.unicast(2, port, ONE, TWO)) {
             two.start();
             node.start();
@@ -151,14 +151,14 @@ class InterfaceChecksTest {
                 two.multicast(i, 20);
             }
             two.transport.flush();
-            node.input.inFrame = () -> node.transport.ringLost(node.nowNs);
+            node.input.duringFrame = () -> node.transport.ringLost(node.nowNs);
             node.await(5);
             assertEquals(List.of(0, 1, 2, 3, 4), node.input.kinds());
         }
     }
 
     @Test
-    void shouldTryATakenPortAgainWithoutBlocking() throws IOException {
+    void shouldRetryBindWithoutBlockingWhenPortIsInUse() throws IOException {
         try (DatagramSocket squatter = new DatagramSocket(null)) {
             squatter.bind(new InetSocketAddress(ONE.address(), port));
             node.start();
@@ -174,7 +174,7 @@ class InterfaceChecksTest {
     }
 
     @Test
-    void shouldFailWhenThePortStaysTaken() throws IOException {
+    void shouldFailWhenPortStaysInUse() throws IOException {
         try (DatagramSocket squatter = new DatagramSocket(null)) {
             squatter.bind(new InetSocketAddress(ONE.address(), port));
             node.start();
@@ -188,7 +188,7 @@ class InterfaceChecksTest {
     }
 
     @Test
-    void shouldTryAPortForEverThatTheRingHasHad() throws IOException {
+    void shouldRetryBindIndefinitelyAfterFirstSuccess() throws IOException {
         node.start();
         node.transport.membershipSize(2);
         node.interfaceUp = false;
@@ -206,21 +206,21 @@ class InterfaceChecksTest {
     }
 
     @Test
-    void shouldGoOnWhenTheKernelCannotTellOfInterfaces() {
-        node.interfacesUnknown = true;
+    void shouldKeepStateWhenInterfaceLookupFails() {
+        node.lookupFails = true;
         node.start();
         assertEquals(List.of(), node.input.reports);
-        node.interfacesUnknown = false;
+        node.lookupFails = false;
         node.advance(Node.DOWNCHECK);
         node.transport.membershipSize(1);
-        node.interfacesUnknown = true;
+        node.lookupFails = true;
         node.advance(Node.DOWNCHECK);
         assertTrue(node.transport.isUp());
         assertEquals(List.of("up"), node.input.reports);
     }
 
     @Test
-    void shouldTryAgainWhenASocketCannotBeWatched() {
+    void shouldRetryWhenEpollRegistrationFails() {
         // Descriptor 0 is not an epoll instance.
         node.transport.register(0, 42, () -> { });
         node.start();
@@ -254,7 +254,7 @@ class InterfaceChecksTest {
     }
 
     @Test
-    void shouldBindToTheVeryAddressWhenItIsOfTheLoopbackNetwork() {
+    void shouldBindToExactAddressInLoopbackSubnet() {
         final List<InterfaceAddress> interfaces =
             List.of(address("lo", 1, 1, "127.0.0.1", 8), address("lo", 1, 1, "::1", 128));
         assertEquals("127.0.0.3", find(interfaces, "127.0.0.3").address().getHostAddress());

@@ -21,7 +21,7 @@ class MulticastTransportTest {
     private Node two;
 
     @BeforeEach
-    void make() throws IOException {
+    void setUp() throws IOException {
         final int port = Node.freePort();
         final InetAddress group = InetAddress.ofLiteral("239.192.7.7");
         one = new Node(UdpTransportParameters.multicast(1, ONE.address(), port, BOTH, true, Node.DOWNCHECK, group, 1))
@@ -53,7 +53,7 @@ class MulticastTransportTest {
     }
 
     @Test
-    void shouldHandInMulticastsBeforeATokenThatOvertookThem() {
+    void shouldDeliverMulticastsBeforeTokenThatOvertookThem() {
         one.token(2, 100, 73);
         for (int i = 0; i < 40; i++) {
             one.multicast(i, 30);
@@ -64,7 +64,7 @@ class MulticastTransportTest {
     }
 
     @Test
-    void shouldThrowAwayMulticastsButNoTokens() {
+    void shouldDiscardMulticastsButNotTokens() {
         one.multicast(1, 30);
         one.multicast(2, 30);
         one.token(2, 3, 73);
@@ -76,7 +76,7 @@ class MulticastTransportTest {
     }
 
     @Test
-    void shouldCountFailedSendsToTheGroupUntilOneWorks() {
+    void shouldCountConsecutiveMulticastSendFailures() {
         one.multicast(1, 65_536);
         one.multicast(1, 65_536);
         one.transport.flush();
@@ -109,7 +109,7 @@ class MulticastTransportTest {
     }
 
     @Test
-    void shouldRefuseParametersThatDoNotFit() {
+    void shouldRejectInvalidParameters() {
         assertThrows(IllegalArgumentException.class,
             () -> UdpTransportParameters.multicast(1, ONE.address(), 5405, BOTH, true, 1000,
             InetAddress.ofLiteral("10.0.0.1"), 1));

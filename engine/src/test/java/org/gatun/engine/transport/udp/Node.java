@@ -33,14 +33,14 @@ final class Node implements AutoCloseable {
     final SocketTransport transport;
     final Arena arena = Arena.ofConfined();
     boolean interfaceUp = true;
-    boolean interfacesUnknown;
+    boolean lookupFails;
     int lookups;
     long nowNs;
 
     Node(final UdpTransportParameters parameters) {
         transport = SocketTransport.create(parameters, bind -> {
             lookups++;
-            if (interfacesUnknown) {
+            if (lookupFails) {
                 throw new LinuxException("getifaddrs", Errno.ENOBUFS);
             }
             return new LocalInterface(bind, LOOPBACK_INDEX, interfaceUp);

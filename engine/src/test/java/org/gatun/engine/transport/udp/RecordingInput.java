@@ -14,12 +14,12 @@ class RecordingInput implements TotemInput {
     final List<String> reports = new ArrayList<>();
     /** The nodes for which {@link #isHealthyMember} is true. */
     final List<Integer> healthy = new ArrayList<>();
-    Runnable inFrame = () -> { };
+    Runnable duringFrame = () -> { };
 
     @Override
     public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
         final byte[] frame = new byte[length];
-        inFrame.run();
+        duringFrame.run();
         MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset, frame, 0, length);
         frames.add(frame);
     }

@@ -53,11 +53,11 @@ class UdpAllocationTest {
     private static void run(final SocketTransport one, final SocketTransport two, final MemorySegment frame,
         final CountingInput input, final int rounds) {
         for (int i = 0; i < rounds; i++) {
-            final long wanted = input.frames() + 2;
+            final long expected = input.frames() + 2;
             one.multicast(frame, 0, 1410);
             one.sendToken(2, frame, 10, 73);
             one.flush();
-            while (input.frames() < wanted) {
+            while (input.frames() < expected) {
                 two.receive(i);
             }
             two.doWork(i);

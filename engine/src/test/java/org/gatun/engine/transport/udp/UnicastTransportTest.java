@@ -65,7 +65,7 @@ class UnicastTransportTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 12, 13, 1410, 1500, 9000, 65_507})
-    void shouldCarryFramesOfAnySize(final int length) {
+    void shouldDeliverFramesOfAnySize(final int length) {
         final Node one = node(1);
         final Node two = node(2);
         one.multicast(5, length);
@@ -75,7 +75,7 @@ class UnicastTransportTest {
     }
 
     @Test
-    void shouldSendWhatIsTooLongForADatagramToNobodyAndGoOn() {
+    void shouldDropOversizedFrameAndContinue() {
         final Node one = node(1);
         final Node two = node(2);
         one.multicast(5, 65_536);
@@ -88,7 +88,7 @@ class UnicastTransportTest {
     }
 
     @Test
-    void shouldSendFromAnOffsetAndFlushByItselfWhenTheBatchIsFull() {
+    void shouldSendFromOffsetAndFlushWhenBatchIsFull() {
         final Node one = node(1);
         final Node two = node(2);
         final MemorySegment area = one.arena.allocate(64);
@@ -107,7 +107,7 @@ class UnicastTransportTest {
     }
 
     @Test
-    void shouldDropDatagramsOfUnlistedSourcesWhenToldTo() throws IOException {
+    void shouldDropDatagramsFromUnlistedSourcesWhenConfigured() throws IOException {
         final Node two = node(2);
         send("127.0.0.9", "127.0.0.2", 1, 50);
         send("127.0.0.1", "127.0.0.2", 2, 50);
@@ -135,7 +135,7 @@ class UnicastTransportTest {
     }
 
     @Test
-    void shouldKnowMembersThatAReloadAddsAndRemoves() throws IOException {
+    void shouldApplyMembersAddedAndRemovedByReload() throws IOException {
         final Node one = node(1);
         final Node three = node(3);
         assertTrue(one.transport.isConfigured(3));
@@ -163,7 +163,7 @@ class UnicastTransportTest {
     }
 
     @Test
-    void shouldHandInAFloodInBoundedSteps() throws IOException {
+    void shouldDeliverFloodInBoundedBatches() throws IOException {
         final Node one = node(1);
         final Node two = node(2);
         // Increasing lengths prevent the kernel from coalescing the frames.
@@ -171,21 +171,21 @@ class UnicastTransportTest {
             one.multicast(i, 20 + i);
         }
         one.transport.flush();
-        final List<Integer> taken = new ArrayList<>();
+        final List<Integer> batchSizes = new ArrayList<>();
         two.await("100 frames", () -> {
             final int before = two.input.frames.size();
             two.transport.receive(0);
-            taken.add(two.input.frames.size() - before);
+            batchSizes.add(two.input.frames.size() - before);
             return two.input.frames.size() >= 100;
         });
-        assertTrue(taken.stream().allMatch(n -> n <= ReceiveBatch.DATAGRAMS), () -> taken.toString());
+        assertTrue(batchSizes.stream().allMatch(n -> n <= ReceiveBatch.DATAGRAMS), () -> batchSizes.toString());
         for (int i = 0; i < 100; i++) {
             assertEquals(i, two.input.frames.get(i)[0]);
         }
     }
 
     @Test
-    void shouldThrowAwayWhatWaitsButKeepTheFrameInHand() {
+    void shouldDiscardPendingFramesButKeepCurrentFrame() {
         final Node one = node(1);
         final Node two = node(2);
         assertFalse(two.transport.discardPending());
@@ -193,10 +193,10 @@ class UnicastTransportTest {
             one.multicast(i, 30 + i);
         }
         one.transport.flush();
-        final boolean[] thrown = new boolean[1];
-        two.input.inFrame = () -> thrown[0] |= two.transport.discardPending();
+        final boolean[] discarded = new boolean[1];
+        two.input.duringFrame = () -> discarded[0] |= two.transport.discardPending();
         two.await(1);
-        assertTrue(thrown[0]);
+        assertTrue(discarded[0]);
         assertEquals(0, two.transport.receive(0));
         assertEquals(99, two.transport.counters().discarded());
         assertArrayEquals(one.frame(0, 30).toArray(ValueLayout.JAVA_BYTE), two.input.frames.getFirst());
@@ -219,9 +219,9 @@ class UnicastTransportTest {
         node.token(2, 3, 73);
         node.transport.flush();
         node.await(3);
-        final Node stranger = Node.unicast(7, port - 1, Node.member(7, "::1"));
-        nodes.add(stranger.start());
-        assertTrue(stranger.transport.isUp());
+        final Node unrelated = Node.unicast(7, port - 1, Node.member(7, "::1"));
+        nodes.add(unrelated.start());
+        assertTrue(unrelated.transport.isUp());
     }
 
     private Node node(final int nodeId) {

@@ -2,7 +2,7 @@ package org.gatun.engine.transport.knet.host;
 
 import java.security.GeneralSecurityException;
 import org.gatun.engine.config.GatunSettings;
-import org.gatun.engine.transport.knet.CryptoLibrary;
+import org.gatun.engine.transport.knet.CryptoProvider;
 import org.gatun.engine.transport.knet.JavaCrypto;
 
 /** Selects the implementation of ciphers and MACs. Thread-safe. */
@@ -15,16 +15,16 @@ public final class CryptoProviders {
      *
      * @throws GeneralSecurityException if it is not installed
      */
-    public static CryptoLibrary of(final GatunSettings.Crypto wanted) throws GeneralSecurityException {
-        return switch (wanted) {
+    public static CryptoProvider of(final GatunSettings.Crypto configured) throws GeneralSecurityException {
+        return switch (configured) {
             case JAVA -> new JavaCrypto(null);
             case BOUNCYCASTLE -> BouncyCastle.load();
             case OPENSSL -> openssl();
-            case AUTO -> new AvailableCrypto();
+            case AUTO -> new FallbackCryptoProvider();
         };
     }
 
-    static CryptoLibrary openssl() throws GeneralSecurityException {
+    static CryptoProvider openssl() throws GeneralSecurityException {
         try {
             return new OpensslCrypto();
         } catch (final LinkageError e) {

@@ -11,10 +11,10 @@ import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.engine.transport.Sealing;
+import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.transport.datagram.UdpSockets;
-import org.gatun.engine.transport.knet.CryptoLibrary;
+import org.gatun.engine.transport.knet.CryptoProvider;
 import org.gatun.engine.transport.knet.KnetPorts;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.nozzle.Nozzle;
@@ -29,7 +29,7 @@ public final class KnetTransport implements RingTransport {
     private final UdpNetwork network = new UdpNetwork(arena);
     private final TotemSettings initialSettings;
     private final KnetProtocol protocol;
-    private final DeviceFrames device;
+    private final NozzleForwarder device;
     private final Nozzle nozzle;
 
     /**
@@ -38,23 +38,23 @@ public final class KnetTransport implements RingTransport {
      * @throws TransportFailedException if the crypto provider is missing, or lacks the configured cipher or hash
      */
     public KnetTransport(final TotemSettings settings, final GatunSettings.Crypto crypto) {
-        final CryptoLibrary library;
+        final CryptoProvider provider;
         try {
-            library = CryptoProviders.of(crypto);
+            provider = CryptoProviders.of(crypto);
         } catch (final GeneralSecurityException e) {
             throw KnetProtocol.cryptoUnavailable(e);
         }
         initialSettings = settings;
         protocol = new KnetProtocol(settings,
-            new KnetPorts(network, arena, library, bytes -> new SecureRandom().nextBytes(bytes), System::nanoTime));
+            new KnetPorts(network, arena, provider, bytes -> new SecureRandom().nextBytes(bytes), System::nanoTime));
         final int nodeId = settings.localNode().nodeId();
-        device = new DeviceFrames(arena, nodeId, protocol);
+        device = new NozzleForwarder(arena, nodeId, protocol);
         protocol.setChannelListener(device);
         nozzle = new Nozzle(device, nodeId);
     }
 
     /** Returns whether the settings use SCTP links, which only libknet supports. */
-    public static boolean lacks(final TotemSettings settings) {
+    public static boolean requiresLibknet(final TotemSettings settings) {
         return settings.links().stream().anyMatch(LinkSettings::knetSctp);
     }
 
@@ -72,7 +72,7 @@ public final class KnetTransport implements RingTransport {
 
     @Override
     public void reconfigure(final TotemSettings settings) {
-        if (lacks(settings)) {
+        if (requiresLibknet(settings)) {
             LOG.warn("SCTP links require libknet, which this engine will use after a restart");
         }
         protocol.reconfigure(settings);
@@ -81,7 +81,7 @@ public final class KnetTransport implements RingTransport {
 
     private void configureHost(final TotemSettings settings) {
         for (final LinkSettings link : settings.links()) {
-            if (link.bindAddress() != null && UdpSockets.isElsewhere(link.bindAddress())) {
+            if (link.bindAddress() != null && UdpSockets.isNonLocal(link.bindAddress())) {
                 LOG.warn("link {} is unreachable because its address is not assigned to any local interface: address={}",
                     link.link(), AddressText.of(link.bindAddress()));
             }
@@ -91,8 +91,8 @@ public final class KnetTransport implements RingTransport {
 
     @Override
     public int receive(final long data, final long nowNs) {
-        if (((int)data & DeviceFrames.EVENT) != 0) {
-            device.take();
+        if (((int)data & NozzleForwarder.EVENT) != 0) {
+            device.onReadable();
             return 1;
         }
         return network.receive((int)data & KnetProtocol.LINKS - 1, protocol, nowNs);
@@ -115,7 +115,7 @@ public final class KnetTransport implements RingTransport {
     }
 
     @Override
-    public Sealing sealing() {
+    public KeyRotation keyRotation() {
         return protocol.sealing();
     }
 
@@ -125,18 +125,18 @@ public final class KnetTransport implements RingTransport {
     }
 
     @Override
-    public long datagramsRefused() {
+    public long rxDropped() {
         return protocol.datagramsRefused();
     }
 
     @Override
-    public long datagramsUnsent() {
+    public long txDropped() {
         return protocol.datagramsUnsent();
     }
 
     @Override
-    public int room() {
-        return protocol.room();
+    public int receiveBufferBytes() {
+        return protocol.receiveBufferBytes();
     }
 
     @Override
@@ -165,8 +165,8 @@ public final class KnetTransport implements RingTransport {
     }
 
     @Override
-    public void sendsAgain() {
-        protocol.sendsAgain();
+    public void onRetransmit() {
+        protocol.onRetransmit();
     }
 
     @Override
@@ -175,13 +175,13 @@ public final class KnetTransport implements RingTransport {
     }
 
     @Override
-    public boolean isWaiting() {
-        return protocol.isWaiting();
+    public boolean isBackPressured() {
+        return protocol.isBackPressured();
     }
 
     @Override
-    public void giveUpWaiting() {
-        protocol.giveUpWaiting();
+    public void discardPendingSends() {
+        protocol.discardPendingSends();
     }
 
     @Override

@@ -3,12 +3,12 @@ package org.gatun.engine.transport.knet.host;
 import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import java.util.Locale;
-import org.gatun.engine.transport.knet.CryptoLibrary;
+import org.gatun.engine.transport.knet.CryptoProvider;
 import org.gatun.natives.crypto.CbcCipher;
 import org.gatun.natives.crypto.HmacHash;
 
 /** Ciphers and MACs from OpenSSL's libcrypto, which need no JIT warm-up. */
-final class OpensslCrypto implements CryptoLibrary {
+final class OpensslCrypto implements CryptoProvider {
     /** @throws LinkageError if the library is not installed */
     OpensslCrypto() {
         HmacHash.load();
@@ -17,16 +17,16 @@ final class OpensslCrypto implements CryptoLibrary {
     @Override
     public BlockCipher cipher(final boolean encrypts, final byte[] key) throws GeneralSecurityException {
         final CbcCipher cipher = new CbcCipher(encrypts, key);
-        final View from = new View();
-        final View to = new View();
+        final SegmentCache from = new SegmentCache();
+        final SegmentCache to = new SegmentCache();
         return (bytes, length, output) -> cipher.update(from.of(bytes), length, to.of(output));
     }
 
     @Override
     public Mac hash(final String name, final byte[] key) throws GeneralSecurityException {
         final HmacHash hmac = new HmacHash(name.toUpperCase(Locale.ROOT), key);
-        final View from = new View();
-        final View to = new View();
+        final SegmentCache from = new SegmentCache();
+        final SegmentCache to = new SegmentCache();
         return new Mac() {
             @Override
             public int length() {
@@ -41,7 +41,7 @@ final class OpensslCrypto implements CryptoLibrary {
     }
 
     /** Caches the {@link MemorySegment} of the most recently used array. Callers use only a few arrays. */
-    private static final class View {
+    private static final class SegmentCache {
         private byte[] array;
         private MemorySegment segment;
 

@@ -90,8 +90,8 @@ final class UdpNetwork implements DatagramNetwork {
         if (port == null || !port.isBound()) {
             return 0;
         }
-        final int taken = receiving.receive(port.descriptor());
-        if (taken <= 0) {
+        final int received = receiving.receive(port.descriptor());
+        if (received <= 0) {
             // The socket stays ready until its error queue is empty.
             errors.read(port.descriptor());
         }
@@ -101,12 +101,12 @@ final class UdpNetwork implements DatagramNetwork {
                 final int segment = receiving.segmentLength(i);
                 source.offset = receiving.nameOffset(i);
                 for (int at = 0; at < length && !receiving.isDiscarded(); at += segment) {
-                    protocol.onDatagram(receiving.area(), receiving.offset(i) + at, Math.min(segment, length - at),
+                    protocol.onDatagram(receiving.buffer(), receiving.offset(i) + at, Math.min(segment, length - at),
                         source, nowNs);
                 }
             }
         }
-        return Math.max(0, taken);
+        return Math.max(0, received);
     }
 
     @Override
@@ -116,7 +116,7 @@ final class UdpNetwork implements DatagramNetwork {
 
     @Override
     public boolean discardReceived() {
-        boolean any = receiving.left() > 0;
+        boolean any = receiving.remaining() > 0;
         receiving.discard();
         for (final UdpPort port : ports) {
             any |= port != null && port.isBound() && UdpSockets.discard(port.descriptor()) > 0;

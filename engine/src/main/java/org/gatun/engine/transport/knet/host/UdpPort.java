@@ -44,7 +44,7 @@ final class UdpPort implements DatagramPort {
 
     UdpPort(final Arena arena, final SocketErrors errors) {
         this.errors = errors;
-        this.sending = new SendBatch(arena, new SendCounters(), this::onRefused, errors);
+        this.sending = new SendBatch(arena, new SendCounters(), this::onSendFailure, errors);
     }
 
     /** Assigns the address for {@link #bind}. */
@@ -83,12 +83,12 @@ final class UdpPort implements DatagramPort {
         if (opened < 0) {
             return opened;
         }
-        UdpSockets.buffers(opened, BUFFER);
-        UdpSockets.priority(opened);
-        UdpSockets.lowDelay(opened);
-        UdpSockets.coalesce(opened);
-        UdpSockets.wholePackets(opened, ipv6);
-        UdpSockets.tellDrops(opened, ipv6);
+        UdpSockets.setBufferSizes(opened, BUFFER);
+        UdpSockets.setPriority(opened);
+        UdpSockets.setLowDelay(opened);
+        UdpSockets.enableGro(opened);
+        UdpSockets.setDontFragmentAndFreeBind(opened, ipv6);
+        UdpSockets.enableErrorQueue(opened, ipv6);
         return UdpSockets.bind(opened, link.bindAddress(), link.port(), UdpSockets.scopeId(link.bindAddress()));
     }
 
@@ -138,7 +138,7 @@ final class UdpPort implements DatagramPort {
         if (rc >= 0) {
             return SendResult.SENT;
         }
-        if (UdpSockets.isNoRoom(rc)) {
+        if (UdpSockets.isBackPressure(rc)) {
             return SendResult.BACK_PRESSURED;
         }
         return rc == -Errno.EMSGSIZE ? SendResult.TOO_LONG : SendResult.FAILED;
@@ -159,7 +159,7 @@ final class UdpPort implements DatagramPort {
         if (!isBound()) {
             return true;
         }
-        if (sending.isStalled()) {
+        if (sending.isBackPressured()) {
             return sending.resume(fd);
         }
         batch = datagrams;
@@ -176,7 +176,7 @@ final class UdpPort implements DatagramPort {
         return sending.flush(fd);
     }
 
-    private void onRefused(final long pointer, final int errno) {
+    private void onSendFailure(final long pointer, final int errno) {
         batch.onFailure(endpointAt(pointer), resultOf(-errno));
     }
 
@@ -195,12 +195,12 @@ final class UdpPort implements DatagramPort {
 
     @Override
     public void discardBatch() {
-        sending.giveUp();
+        sending.discardPending();
     }
 
     @Override
     public void disableSegmentation() {
-        sending.sendSingly();
+        sending.suspendSegmentation();
     }
 
     @Override

@@ -64,17 +64,17 @@ class KnetTransportTest {
 
     private KnetTransport start(final int id) {
         final KnetTransport transport = new KnetTransport(
-            KnetNode.settings(directory, id, 2, PORT, "knet_mtu: 1500\n" + KnetNode.SEALED), GatunSettings.Crypto.AUTO);
+            KnetNode.settings(directory, id, 2, PORT, "knet_mtu: 1500\n" + KnetNode.ENCRYPTED), GatunSettings.Crypto.AUTO);
         transport.start(input, 0);
         return transport;
     }
 
     private void send(final KnetTransport from, final KnetTransport to, final int toId, final MemorySegment frame) {
-        final long wanted = input.frames() + 2;
+        final long expected = input.frames() + 2;
         from.multicast(frame, 0, (int)frame.byteSize());
         from.sendToken(toId, frame, 0, 73);
         from.flush();
-        while (input.frames() < wanted) {
+        while (input.frames() < expected) {
             to.receive(0, 0);
         }
         to.doWork(0);

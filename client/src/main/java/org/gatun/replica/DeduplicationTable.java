@@ -1,0 +1,82 @@
+package org.gatun.replica;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Records which commands of each replica have been applied, and the results that may still be needed. It is part of the
+ * replicated state, so a command that is sent twice takes effect once. Not thread-safe.
+ */
+final class DeduplicationTable {
+    private static final class ReplicaResults {
+        private long lastApplied;
+        private final TreeMap<Long, byte[]> retained = new TreeMap<>();
+    }
+
+    /** Maximum number of replicas tracked. Every process that has exited leaves an entry with its last result. */
+    private static final int REPLICAS_MAX = 1000;
+
+    /** Entries by replica id, least recently active first, which is the eviction order. */
+    private final Map<Long, ReplicaResults> replicas = new LinkedHashMap<>();
+
+    /**
+     * Returns whether this is the next command to apply for its replica. A command that arrives too early will be
+     * resent. Commands before the replica's lowest pending number will not: they have completed, possibly in a
+     * partition whose state was discarded.
+     */
+    boolean isNext(final LogEntry entry) {
+        final ReplicaResults results = replicas.get(entry.replica());
+        return entry.number() == Math.max(entry.firstPending(), results == null ? 0 : results.lastApplied + 1);
+    }
+
+    void put(final LogEntry entry, final byte[] result) {
+        final ReplicaResults known = replicas.remove(entry.replica());
+        final ReplicaResults results = known == null ? new ReplicaResults() : known;
+        replicas.put(entry.replica(), results);
+        if (replicas.size() > REPLICAS_MAX) {
+            replicas.remove(replicas.keySet().iterator().next());
+        }
+        results.lastApplied = entry.number();
+        results.retained.put(entry.number(), result);
+        results.retained.headMap(entry.firstPending()).clear();
+    }
+
+    /** Returns the result of an applied command, or {@code null} if there is none. */
+    byte[] get(final long replica, final long number) {
+        final ReplicaResults results = replicas.get(replica);
+        return results == null ? null : results.retained.get(number);
+    }
+
+    void write(final DataOutputStream out) throws IOException {
+        out.writeInt(replicas.size());
+        for (final Map.Entry<Long, ReplicaResults> replica : replicas.entrySet()) {
+            out.writeLong(replica.getKey());
+            out.writeLong(replica.getValue().lastApplied);
+            out.writeInt(replica.getValue().retained.size());
+            for (final Map.Entry<Long, byte[]> result : replica.getValue().retained.entrySet()) {
+                out.writeLong(result.getKey());
+                out.writeInt(result.getValue().length);
+                out.write(result.getValue());
+            }
+        }
+    }
+
+    static DeduplicationTable read(final DataInputStream in) throws IOException {
+        final DeduplicationTable table = new DeduplicationTable();
+        final int count = in.readInt();
+        for (int i = 0; i < count; i++) {
+            final ReplicaResults results = new ReplicaResults();
+            table.replicas.put(in.readLong(), results);
+            results.lastApplied = in.readLong();
+            final int retained = in.readInt();
+            for (int j = 0; j < retained; j++) {
+                results.retained.put(in.readLong(), in.readNBytes(in.readInt()));
+            }
+        }
+        return table;
+    }
+}

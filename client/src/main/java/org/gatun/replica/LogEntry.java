@@ -1,0 +1,42 @@
+package org.gatun.replica;
+
+import java.nio.ByteBuffer;
+
+/**
+ * A command in the replicated log.
+ *
+ * @param replica the id of the replica that submitted it
+ * @param number its sequence number at that replica, starting at 1
+ * @param firstPending the lowest sequence number whose result that replica still needs
+ * @param command the command, or {@code null} for a no-op, which serves as a read barrier
+ */
+record LogEntry(long replica, long number, long firstPending, byte[] command) {
+    private static final int HEADER_LENGTH = 3 * Long.BYTES + 1;
+
+    int length() {
+        return HEADER_LENGTH + (command == null ? 0 : command.length);
+    }
+
+    void put(final ByteBuffer buffer) {
+        buffer.putLong(replica).putLong(number).putLong(firstPending).put((byte)(command == null ? 0 : 1));
+        if (command != null) {
+            buffer.put(command);
+        }
+    }
+
+    /** Decodes an entry that extends to the end of the buffer. */
+    static LogEntry get(final ByteBuffer buffer) {
+        final long replica = buffer.getLong();
+        final long number = buffer.getLong();
+        final long firstPending = buffer.getLong();
+        final boolean isCommand = buffer.get() != 0;
+        final byte[] command = new byte[buffer.remaining()];
+        buffer.get(command);
+        return new LogEntry(replica, number, firstPending, isCommand ? command : null);
+    }
+
+    /** Returns the running checksum of a log after this entry has been appended. */
+    long updateChecksum(final long checksum) {
+        return Long.rotateLeft((checksum ^ replica) * 0x9E3779B97F4A7C15L + number, 29);
+    }
+}

@@ -1,0 +1,105 @@
+package org.gatun.replica;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.gatun.GatunException;
+
+/** Tracks the commands that this process has submitted until they complete. Not thread-safe. */
+final class SubmissionTracker {
+    /** Id of this replica, valid for the lifetime of its process. */
+    private final long replica;
+    private final Consumer<LogEntry> sender;
+    /** Submissions that were sent and have no result yet, by sequence number. */
+    private final TreeMap<Long, Submission> sent = new TreeMap<>();
+    /** Submissions waiting for an active epoch, in order. */
+    private final Set<Submission> unsent = new LinkedHashSet<>();
+    /** Submissions that have completed or failed since they were last drained. */
+    private List<Submission> completed = new ArrayList<>();
+    private long lastNumber;
+
+    SubmissionTracker(final long replica, final Consumer<LogEntry> sender) {
+        this.replica = replica;
+        this.sender = sender;
+    }
+
+    void add(final Submission submission) {
+        unsent.add(submission);
+    }
+
+    /** Numbers and sends the submissions that have not been sent yet. */
+    void sendNew() {
+        for (final Submission submission : unsent) {
+            submission.number = ++lastNumber;
+            sent.put(submission.number, submission);
+            send(submission);
+        }
+        unsent.clear();
+    }
+
+    /** Resends all submissions in flight, which may have been lost in an epoch change. */
+    void resend() {
+        sent.values().forEach(this::send);
+    }
+
+    private void send(final Submission submission) {
+        sender.accept(new LogEntry(replica, submission.number, sent.firstKey(), submission.command));
+    }
+
+    /** Completes the submission with this number if it has been applied. */
+    void completeIfApplied(final long number, final DeduplicationTable results) {
+        final Submission submission = sent.get(number);
+        if (submission != null) {
+            submission.response = results.get(replica, number);
+            if (submission.response != null) {
+                sent.remove(number);
+                completed.add(submission);
+            }
+        }
+    }
+
+    /** Completes every submission that has been applied. */
+    void completeAllApplied(final DeduplicationTable results) {
+        List.copyOf(sent.keySet()).forEach(number -> completeIfApplied(number, results));
+    }
+
+    /**
+     * Fails a submission that can never be sent. A no-op takes over its number, or the replicas would wait for it, and
+     * later submissions are resent to preserve their order.
+     */
+    void reject(final long number, final GatunException reason) {
+        final Submission submission = sent.get(number);
+        if (submission != null) {
+            submission.failure = reason;
+            completed.add(submission);
+            final Submission noOp = new Submission(null);
+            noOp.number = number;
+            sent.put(number, noOp);
+            resend();
+        }
+    }
+
+    /** Fails all pending submissions. */
+    void rejectAll(final GatunException reason) {
+        unsent.addAll(sent.values());
+        unsent.forEach(submission -> submission.failure = reason);
+        completed.addAll(unsent);
+        sent.clear();
+        unsent.clear();
+    }
+
+    /** Returns the submissions that have completed or failed since the last call. */
+    List<Submission> drainCompleted() {
+        final List<Submission> drained = completed;
+        completed = new ArrayList<>();
+        return drained;
+    }
+
+    /** Drops a submission if it has not been sent yet. One that has been sent must still be applied in order. */
+    void abandon(final Submission submission) {
+        unsent.remove(submission);
+    }
+}

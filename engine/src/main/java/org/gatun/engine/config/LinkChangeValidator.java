@@ -1,0 +1,59 @@
+package org.gatun.engine.config;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Rejects link changes that a reload cannot apply. Such a link must be removed by one reload and added back by another.
+ */
+final class LinkChangeValidator {
+    private LinkChangeValidator() {
+    }
+
+    /**
+     * Compares the current settings with the new ones.
+     *
+     * @throws ConfigurationException with corosync's message, if a change cannot be applied
+     */
+    static void check(final TotemSettings before, final TotemSettings after) throws ConfigurationException {
+        final List<String> problems = new ArrayList<>();
+        for (final LinkSettings old : before.links()) {
+            for (final LinkSettings link : after.links()) {
+                if (link.link() == old.link() && link.knetSctp() != old.knetSctp()) {
+                    problems.add("New config has different knet transport for link " + old.link()
+                        + ". Internal value was NOT changed.");
+                }
+            }
+        }
+        for (final NodeEntry old : before.nodes()) {
+            for (final NodeEntry node : after.nodes()) {
+                if (node.nodeId() == old.nodeId()) {
+                    compareAddresses(old, node, problems);
+                }
+            }
+        }
+        if (after.links().stream().noneMatch(link -> link.bindAddress() != null)) {
+            problems.add("New config has no address for this node.");
+        }
+        if (!problems.isEmpty()) {
+            final String others = problems.size() == 1
+                ? "" : " (and " + (problems.size() - 1) + " more)";
+            throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION, problems.getFirst() + others
+                + " To reconfigure an interface it must be deleted and recreated. A working interface needs to be available to corosync"
+                + " at all times");
+        }
+    }
+
+    private static void compareAddresses(final NodeEntry before, final NodeEntry after, final List<String> problems) {
+        for (int link = 0; link < before.addresses().size(); link++) {
+            final InetAddress old = before.addresses().get(link);
+            final InetAddress now = after.addresses().get(link);
+            if (old != null && now != null && !old.equals(now)) {
+                problems.add("New config has different address for link " + link + " (addr changed from "
+                    + AddressText.of(old) + " to "
+                    + AddressText.of(now) + "). Internal value was NOT changed.");
+            }
+        }
+    }
+}

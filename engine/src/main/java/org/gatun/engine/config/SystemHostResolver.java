@@ -1,0 +1,46 @@
+package org.gatun.engine.config;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.gatun.natives.linux.Interfaces;
+import org.gatun.natives.linux.LinuxException;
+import org.gatun.natives.linux.Resolver;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Looks up host names and addresses through the C library, without caching. Thread-safe. */
+final class SystemHostResolver implements HostResolver {
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+
+    @Override
+    public String nodeName() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (final IOException e) {
+            return "";
+        }
+    }
+
+    @Override
+    public List<InetAddress> interfaceAddresses() {
+        try {
+            return Interfaces.getifaddrs().stream().map(Interfaces.InterfaceAddress::address).toList();
+        } catch (final LinuxException e) {
+            LOG.error("Cannot list the addresses of this host: {}", e.getMessage());
+            return List.of();
+        }
+    }
+
+    @Override
+    public List<InetAddress> resolve(final String name) {
+        return Resolver.getaddrinfo(name);
+    }
+
+    @Override
+    public String nameOf(final InetAddress address) {
+        return Resolver.getnameinfo(address);
+    }
+}

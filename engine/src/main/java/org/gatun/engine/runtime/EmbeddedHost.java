@@ -1,0 +1,104 @@
+package org.gatun.engine.runtime;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.gatun.engine.config.ConfigMap;
+import org.gatun.engine.config.LoggingSettings;
+import org.gatun.engine.service.BlockingTaskExecutor;
+import org.gatun.engine.service.Service;
+import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.totem.RingIdStore;
+import org.gatun.ipc.Transport;
+import org.gatun.ipc.message.CsError;
+
+/**
+ * The host of an embedded engine. It changes nothing in the application's process: logging belongs to the application,
+ * and there is no black box or watchdog. Immutable.
+ *
+ * @param stateDirectory the state directory, or {@code null} to persist nothing across restarts
+ * @param clientTransport the IPC transport offered to local clients
+ */
+record EmbeddedHost(Path stateDirectory, Transport clientTransport) implements EngineHost {
+    @Override
+    public void initialize(final BackgroundThread logWork, final Function<String, BlockingTaskExecutor> threads) {
+        // Nothing to initialize.
+    }
+
+    @Override
+    public void initializeInBackground() {
+        // Memory locking is up to the application.
+    }
+
+    @Override
+    public void configureThread() {
+        // Thread priorities are up to the application.
+    }
+
+    @Override
+    public RingIdStore ringIds(final int nodeId, final Closer closer) {
+        return stateDirectory == null ? new ClockRingIdStore()
+            : closer.add(new FileRingIdStore(stateDirectory, nodeId), FileRingIdStore::close);
+    }
+
+    @Override
+    public List<Service> services() {
+        return List.of();
+    }
+
+    @Override
+    public List<Agent> agents() {
+        return List.of();
+    }
+
+    @Override
+    public void validateLogging(final LoggingSettings settings) {
+        // The application configures logging.
+    }
+
+    @Override
+    public void applyLogging(final LoggingSettings settings) {
+        // The application configures logging.
+    }
+
+    @Override
+    public void synchronised() {
+        // Clients find out by connecting.
+    }
+
+    @Override
+    public boolean exitsWithEngine() {
+        return false;
+    }
+
+    @Override
+    public void exitNow(final int exitStatus) {
+        // Only the engine stops; the process keeps running.
+    }
+
+    @Override
+    public void flushLogs(final Runnable next) {
+        next.run();
+    }
+
+    @Override
+    public void reopenLogs(final Consumer<CsError> result) {
+        result.accept(CsError.NOT_SUPPORTED);
+    }
+
+    @Override
+    public void dumpFlightData() {
+        // There is no black box.
+    }
+
+    @Override
+    public void dumpState(final ConfigMap keys, final StatisticsMap statistics) {
+        // There is no black box.
+    }
+
+    @Override
+    public void afterDump(final Runnable next) {
+        next.run();
+    }
+}

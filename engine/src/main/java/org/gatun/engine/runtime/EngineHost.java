@@ -1,0 +1,87 @@
+package org.gatun.engine.runtime;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.gatun.engine.config.ConfigMap;
+import org.gatun.engine.config.ConfigurationException;
+import org.gatun.engine.config.LoggingSettings;
+import org.gatun.engine.config.SystemSettings;
+import org.gatun.engine.service.BlockingTaskExecutor;
+import org.gatun.engine.service.Service;
+import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.totem.RingIdStore;
+import org.gatun.ipc.Transport;
+import org.gatun.ipc.message.CsError;
+
+/**
+ * The process that hosts an engine, and the process-wide operations available to it. It is either the daemon
+ * ({@link DaemonHost}) or an application ({@link EmbeddedHost}). Methods are called on the service thread unless
+ * noted otherwise.
+ */
+interface EngineHost {
+    /**
+     * Initializes the host while the engine is being created. Called before any other method.
+     *
+     * @param logWork a thread for tasks that block on logging
+     * @param threads creates further named threads for blocking tasks
+     */
+    void initialize(BackgroundThread logWork, Function<String, BlockingTaskExecutor> threads);
+
+    /** Performs slow initialization, such as locking code in memory. Called once, on a background thread. */
+    void initializeInBackground();
+
+    /** Sets the scheduling policy of the calling thread. Called first on each latency-critical thread. */
+    void configureThread();
+
+    /** See {@link org.gatun.engine.service.EngineControl#stateDirectory}. */
+    Path stateDirectory();
+
+    /** Creates the store for ring sequence numbers and registers it to be closed with the engine. */
+    RingIdStore ringIds(int nodeId, Closer closer);
+
+    /** Returns the IPC transport offered to local clients. */
+    Transport clientTransport();
+
+    /** Returns the configured IPC transport, for hosts that accept external clients. */
+    static Transport transport(final SystemSettings settings) {
+        return settings.ipcType() == SystemSettings.IpcType.SOCKET ? Transport.SOCKET : Transport.SHM;
+    }
+
+    /** Returns the services to load in addition to the standard ones. */
+    List<Service> services();
+
+    /** Returns additional agents to run on the service thread. */
+    List<Agent> agents();
+
+    /** Validates logging settings. May be called from any thread and may block on disk access. */
+    void validateLogging(LoggingSettings settings) throws ConfigurationException;
+
+    /** Applies logging settings immediately. */
+    void applyLogging(LoggingSettings settings);
+
+    /** Called after each synchronisation, when the engine is ready to serve clients. */
+    void synchronised();
+
+    /** Returns true if the process exits when its engine stops, so that an exit notice can report the engine. */
+    boolean exitsWithEngine();
+
+    /** Terminates the process immediately if it is the daemon's. Returns only in an embedded engine. */
+    void exitNow(int exitStatus);
+
+    /** See {@link org.gatun.engine.service.EngineControl#flushLogs}. */
+    void flushLogs(Runnable next);
+
+    /** See {@link org.gatun.engine.service.EngineControl#reopenLogs}. */
+    void reopenLogs(Consumer<CsError> result);
+
+    /** See {@link org.gatun.engine.service.EngineControl#dumpFlightData}. */
+    void dumpFlightData();
+
+    /** See {@link org.gatun.engine.service.EngineControl#dumpState}. */
+    void dumpState(ConfigMap keys, StatisticsMap statistics);
+
+    /** See {@link org.gatun.engine.service.EngineControl#afterDump}. */
+    void afterDump(Runnable next);
+}

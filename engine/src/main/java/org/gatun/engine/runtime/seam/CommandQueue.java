@@ -1,0 +1,235 @@
+package org.gatun.engine.runtime.seam;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.function.BooleanSupplier;
+import org.gatun.engine.runtime.seam.QueueSlot.Kind;
+import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.Groups;
+import org.gatun.engine.totem.MessageKind;
+import org.gatun.engine.totem.QueueLevel;
+import org.gatun.engine.totem.pg.GroupLayer;
+
+/**
+ * Carries messages and commands from the service agent to the ring agent, and acts as the services' proxy for the ring.
+ *
+ * <p>There are two FIFO lanes. Messages multicast during a synchronisation use the synchronisation lane. All others use
+ * the ordinary lane, which the ring agent does not drain while it waits for a synchronisation to end. A message
+ * accepted before the services saw a new configuration therefore cannot be interleaved with synchronisation messages,
+ * and a full send queue cannot block the synchronisation.
+ *
+ * <p>The send queue's free capacity reaches the services through {@link #publishCapacity} and may lag by one duty cycle;
+ * messages still waiting in a lane are subtracted from it. If the send queue is full, a message stays at the head of
+ * its lane, so nothing is lost.
+ */
+public final class CommandQueue implements Groups {
+    /** The bytes that the services' group header adds to each message body. */
+    private static final int NAME_BYTES = 1;
+    /**
+     * The lane usage in percent from which clients are backpressured. The rest is reserved for services and commands.
+     */
+    private static final int CRITICAL_PERCENT = 75;
+    /** The slots reserved for commands, which cannot be rejected. */
+    private static final int COMMAND_SLOTS = 256;
+
+    private final SpscQueue ordinary;
+    private final SpscQueue synchronisation;
+    private final int localNodeId;
+    private final int bytesPerUnit;
+    private final long maximumBytes;
+    private final int capacityUnits;
+    private final Runnable onSynchronised;
+    private QueueLevel level = QueueLevel.GOOD;
+    private int reserved;
+    private int unitsEnqueued;
+    private long configurations;
+    private boolean synchronising;
+    private int unitsForwarded;
+    private volatile int publishedUnitsForwarded;
+    private volatile int publishedFreeUnits;
+
+    /**
+     * Creates the queue.
+     *
+     * @param doorbell wakes the ring agent
+     * @param bytesPerUnit the payload bytes per frame, as counted by the group layer
+     * @param maximumBytes the size from which a message can never fit
+     * @param capacityUnits the capacity of the ring's send queue
+     * @param onSynchronised run when the services report that their synchronisation is complete
+     */
+    public CommandQueue(final Arena arena, final Doorbell doorbell, final int localNodeId, final int bytesPerUnit,
+        final long maximumBytes, final int capacityUnits, final Runnable onSynchronised) {
+        this.ordinary = new SpscQueue(arena, doorbell);
+        this.synchronisation = new SpscQueue(arena, doorbell);
+        this.localNodeId = localNodeId;
+        this.bytesPerUnit = bytesPerUnit;
+        this.maximumBytes = maximumBytes;
+        this.capacityUnits = capacityUnits;
+        this.onSynchronised = onSynchronised;
+    }
+
+    @Override
+    public int localNodeId() {
+        return localNodeId;
+    }
+
+    @Override
+    public boolean multicast(final MessageKind kind, final GroupName group,
+        final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
+        final long bodyOffset, final int bodyLength) {
+        // Check here: if the group layer rejected it on the ring thread, more than the caller would fail.
+        GroupLayer.checkLength(group, headLength + bodyLength);
+        final SpscQueue lane = lane();
+        final QueueSlot event = lane.tryClaim(Kind.MESSAGE, headLength + bodyLength, COMMAND_SLOTS);
+        if (event == null) {
+            return false;
+        }
+        event.group = group;
+        event.messageKind = kind;
+        final long offset = lane.payloadOffset(event);
+        MemorySegment.copy(head, headOffset, lane.payloads(), offset, headLength);
+        MemorySegment.copy(body, bodyOffset, lane.payloads(), offset + headLength, bodyLength);
+        unitsEnqueued += units(headLength + bodyLength);
+        lane.publish();
+        return true;
+    }
+
+    @Override
+    public int reserve(final int bodyBytes) {
+        if (bodyBytes + NAME_BYTES >= maximumBytes) {
+            return -1;
+        }
+        final int units = units(bodyBytes);
+        if (ordinary.percentUsed() >= CRITICAL_PERCENT || units > freeUnits()) {
+            return 0;
+        }
+        reserved += units;
+        return units;
+    }
+
+    @Override
+    public void release(final int units) {
+        reserved -= units;
+    }
+
+    @Override
+    public QueueLevel queueLevel() {
+        level = level.at(Math.max(ordinary.percentUsed(), 100 - freeUnits() * 100 / capacityUnits));
+        return level;
+    }
+
+    @Override
+    public void synchronisationComplete() {
+        command(synchronisation, Kind.SYNCHRONISATION_COMPLETE);
+        synchronising = false;
+        onSynchronised.run();
+    }
+
+    @Override
+    public void requestTokenCallback() {
+        commandOnce(lane(), Kind.TOKEN_CALLBACK);
+    }
+
+    @Override
+    public void forceGather() {
+        commandOnce(synchronisation, Kind.FORCE_GATHER);
+    }
+
+    /** Records that the numbered configuration change is about to be delivered to the services. Service thread only. */
+    public void configurationReported(final long number) {
+        configurations = number;
+        synchronising = true;
+    }
+
+    /** Publishes the send queue's free capacity, in units, to the services. Ring thread only. */
+    public void publishCapacity(final int freeUnits) {
+        if (publishedFreeUnits != freeUnits || publishedUnitsForwarded != unitsForwarded) {
+            publishedFreeUnits = freeUnits;
+            publishedUnitsForwarded = unitsForwarded;
+        }
+    }
+
+    /** Returns a counter that increases whenever either lane publishes an entry. Ring thread only. */
+    public long published() {
+        return ordinary.published() + synchronisation.published();
+    }
+
+    /**
+     * Passes messages and commands to the ring, stopping early if its send queue is full. Ring thread only.
+     *
+     * @param configurationCount the number of the ring's latest configuration change; the end of an earlier
+     *     synchronisation is ignored
+     * @param limit the maximum number to take from each lane
+     * @param ringWaits whether the ring is waiting for a synchronisation to end
+     * @return the number passed on
+     */
+    public int poll(final Groups target, final long configurationCount, final int limit,
+        final BooleanSupplier ringWaits) {
+        int count = poll(synchronisation, target, configurationCount, limit);
+        if (!ringWaits.getAsBoolean()) {
+            count += poll(ordinary, target, configurationCount, limit);
+        }
+        return count;
+    }
+
+    private int poll(final SpscQueue lane, final Groups target, final long configurationCount, final int limit) {
+        int count = 0;
+        QueueSlot event;
+        while (count < limit && (event = lane.peek()) != null) {
+            switch (event.kind) {
+                case MESSAGE -> {
+                    final MemorySegment payloads = lane.payloads();
+                    if (!target.multicast(event.messageKind, event.group, payloads, lane.payloadOffset(event),
+                        event.length, payloads, 0, 0)) {
+                        return count;
+                    }
+                    unitsForwarded += units(event.length);
+                }
+                case SYNCHRONISATION_COMPLETE -> {
+                    if (event.configuration == configurationCount) {
+                        target.synchronisationComplete();
+                    }
+                }
+                case TOKEN_CALLBACK -> target.requestTokenCallback();
+                case FORCE_GATHER -> target.forceGather();
+                default -> throw new IllegalStateException("unexpected command: kind=" + event.kind);
+            }
+            lane.take(event);
+            count++;
+        }
+        return count;
+    }
+
+    private int freeUnits() {
+        // Read in the reverse order of the writes, so that the free capacity is never overestimated.
+        final int waiting = unitsEnqueued - publishedUnitsForwarded;
+        return Math.max(0, publishedFreeUnits - waiting - reserved);
+    }
+
+    private SpscQueue lane() {
+        return synchronising ? synchronisation : ordinary;
+    }
+
+    private int units(final int bodyBytes) {
+        return (bodyBytes + NAME_BYTES) / bytesPerUnit + 1;
+    }
+
+    /**
+     * Queues a command unless an identical one is last in the lane. Clients can trigger commands faster than the ring
+     * agent consumes them.
+     */
+    private void commandOnce(final SpscQueue lane, final Kind kind) {
+        if (!lane.endsWith(kind)) {
+            command(lane, kind);
+        }
+    }
+
+    private void command(final SpscQueue lane, final Kind kind) {
+        final QueueSlot event = lane.tryClaim(kind, 0);
+        if (event == null) {
+            throw new IllegalStateException("the command queue is full: kind=" + kind);
+        }
+        event.configuration = configurations;
+        lane.publish();
+    }
+}

@@ -1,0 +1,182 @@
+package org.gatun.engine.runtime.seam;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.function.LongConsumer;
+import org.gatun.engine.runtime.seam.QueueSlot.Kind;
+import org.gatun.engine.totem.pg.PacketListener;
+import org.gatun.ipc.message.RingId;
+
+/**
+ * Carries packets and configuration changes, in order, from the ring agent to the service agent.
+ *
+ * <p>When the queue is full, events go to an overflow backlog. {@link #isBacklogged} then signals the ring agent to
+ * stop reading the network until {@link #drainBacklog} has emptied it. Slow services thus apply backpressure to the
+ * token, as they do in shared threading mode.
+ */
+public final class DeliveryQueue implements PacketListener {
+    private final SpscQueue queue;
+    private final ArrayDeque<Runnable> backlog = new ArrayDeque<>();
+    private long configurations;
+
+    /**
+     * Creates the queue.
+     *
+     * @param doorbell wakes the service agent
+     */
+    public DeliveryQueue(final Arena arena, final Doorbell doorbell) {
+        this.queue = new SpscQueue(arena, doorbell);
+    }
+
+    @Override
+    public void onPacket(final int nodeId, final MemorySegment packet, final long offset, final int length,
+        final boolean foreignOrder) {
+        if (!backlog.isEmpty() || !offerPacket(nodeId, packet, offset, length, foreignOrder)) {
+            final byte[] copy = new byte[length];
+            MemorySegment.copy(packet, offset, MemorySegment.ofArray(copy), 0, length);
+            backlog.add(new Runnable() {
+                @Override
+                public void run() {
+                    if (offerPacket(nodeId, MemorySegment.ofArray(copy), 0, length, foreignOrder)) {
+                        backlog.remove();
+                    }
+                }
+            });
+        }
+    }
+
+    @Override
+    public void onConfigurationChange(final boolean transitional, final RingId ringId,
+        final int[] members, final int[] left, final int[] joined) {
+        final long number = ++configurations;
+        if (!backlog.isEmpty() || !offerConfiguration(number, transitional, ringId, members, left, joined)) {
+            backlog.add(() -> {
+                if (offerConfiguration(number, transitional, ringId, members, left, joined)) {
+                    backlog.remove();
+                }
+            });
+        }
+    }
+
+    /** Forwards only the start of a synchronisation, since the services learn of its end before the ring does. */
+    @Override
+    public void onSynchronisation(final boolean begins) {
+        if (begins) {
+            report(Kind.SYNCHRONISATION);
+        }
+    }
+
+    @Override
+    public void onTokenSent() {
+        report(Kind.TOKEN_SENT);
+    }
+
+    private void report(final Kind kind) {
+        if (!backlog.isEmpty() || !offer(kind)) {
+            backlog.add(() -> {
+                if (offer(kind)) {
+                    backlog.remove();
+                }
+            });
+        }
+    }
+
+    /** Returns whether events are waiting in the overflow backlog. Ring thread only. */
+    public boolean isBacklogged() {
+        return !backlog.isEmpty();
+    }
+
+    /**
+     * Moves as much of the backlog into the queue as fits. Ring thread only.
+     *
+     * @return the number of events moved
+     */
+    public int drainBacklog() {
+        final int before = backlog.size();
+        int size = before;
+        while (size > 0) {
+            backlog.element().run();
+            if (backlog.size() == size) {
+                break;
+            }
+            size = backlog.size();
+        }
+        return before - size;
+    }
+
+    /** Returns the number of configuration changes reported so far. Ring thread only. */
+    public long configurations() {
+        return configurations;
+    }
+
+    /**
+     * Delivers up to {@code limit} events to the listener. Service thread only.
+     *
+     * @param onConfiguration receives the number of each configuration change before the listener sees the change
+     * @return the number of events delivered
+     */
+    public int poll(final PacketListener listener, final int limit, final LongConsumer onConfiguration) {
+        int count = 0;
+        QueueSlot event;
+        while (count < limit && (event = queue.peek()) != null) {
+            switch (event.kind) {
+                case MESSAGE -> listener.onPacket(event.nodeId, queue.payloads(), queue.payloadOffset(event),
+                    event.length, event.foreignOrder);
+                case CONFIGURATION -> {
+                    onConfiguration.accept(event.configuration);
+                    listener.onConfigurationChange(event.transitional, event.ringId,
+                        event.members, event.left, event.joined);
+                }
+                case SYNCHRONISATION -> listener.onSynchronisation(true);
+                case TOKEN_SENT -> listener.onTokenSent();
+                default -> throw new IllegalStateException("unexpected event: kind=" + event.kind);
+            }
+            queue.take(event);
+            count++;
+        }
+        return count;
+    }
+
+    /** Returns whether the queue is empty. Thread-safe. */
+    public boolean isEmpty() {
+        return queue.isEmpty();
+    }
+
+    private boolean offerPacket(final int nodeId, final MemorySegment packet, final long offset, final int length,
+        final boolean foreignOrder) {
+        final QueueSlot event = queue.tryClaim(Kind.MESSAGE, length);
+        if (event == null) {
+            return false;
+        }
+        event.nodeId = nodeId;
+        event.foreignOrder = foreignOrder;
+        MemorySegment.copy(packet, offset, queue.payloads(), queue.payloadOffset(event), length);
+        queue.publish();
+        return true;
+    }
+
+    private boolean offerConfiguration(final long number, final boolean transitional,
+        final RingId ringId, final int[] members, final int[] left, final int[] joined) {
+        final QueueSlot event = queue.tryClaim(Kind.CONFIGURATION, 0);
+        if (event == null) {
+            return false;
+        }
+        event.configuration = number;
+        event.transitional = transitional;
+        event.ringId = ringId;
+        event.members = members;
+        event.left = left;
+        event.joined = joined;
+        queue.publish();
+        return true;
+    }
+
+    private boolean offer(final Kind kind) {
+        if (queue.tryClaim(kind, 0) == null) {
+            return false;
+        }
+        queue.publish();
+        return true;
+    }
+}

@@ -1,0 +1,111 @@
+package org.gatun.engine.runtime.seam;
+
+import com.lmax.disruptor.RingBuffer;
+import com.lmax.disruptor.Sequence;
+import com.lmax.disruptor.YieldingWaitStrategy;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+
+/**
+ * A single-producer, single-consumer queue made of a Disruptor ring buffer and a payload buffer. The producer never
+ * blocks; {@link #tryClaim} fails instead. The consumer peeks at the oldest event and removes it only after handling
+ * it.
+ */
+final class SpscQueue {
+    /** The number of slots. */
+    static final int SLOTS = 4096;
+    /** The size of the payload buffer in bytes, enough for a dozen maximum-size messages. */
+    static final long PAYLOAD_BYTES = 16L << 20;
+
+    private final RingBuffer<QueueSlot> ring =
+        RingBuffer.createSingleProducer(QueueSlot::new, SLOTS, new YieldingWaitStrategy());
+    private final Sequence consumed = new Sequence();
+    private final PayloadArea payloads;
+    private final Doorbell doorbell;
+    private long claimed = -1;
+
+    SpscQueue(final Arena arena, final Doorbell doorbell) {
+        this.payloads = new PayloadArea(arena, PAYLOAD_BYTES);
+        this.doorbell = doorbell;
+        ring.addGatingSequences(consumed);
+        consumed.set(ring.getCursor());
+    }
+
+    MemorySegment payloads() {
+        return payloads.segment();
+    }
+
+    long payloadOffset(final QueueSlot event) {
+        return payloads.offset(event.payload);
+    }
+
+    /**
+     * Claims a slot and {@code length} payload bytes, for the caller to fill and publish. Producer only.
+     *
+     * @return the slot, or {@code null} if the queue is full
+     */
+    QueueSlot tryClaim(final QueueSlot.Kind kind, final int length) {
+        return tryClaim(kind, length, 0);
+    }
+
+    /**
+     * Claims a slot, but returns {@code null} if the queue is full or fewer than {@code spare} slots would remain.
+     * Producer only.
+     */
+    QueueSlot tryClaim(final QueueSlot.Kind kind, final int length, final int spare) {
+        if (!ring.hasAvailableCapacity(1 + spare)) {
+            return null;
+        }
+        final long position = payloads.claim(length);
+        if (position < 0) {
+            return null;
+        }
+        claimed = ring.next();
+        final QueueSlot event = ring.get(claimed);
+        event.kind = kind;
+        event.payload = position;
+        event.length = length;
+        event.payloadEnd = payloads.end();
+        return event;
+    }
+
+    /** Publishes the last claimed slot and wakes the consumer if it is sleeping. Producer only. */
+    void publish() {
+        ring.publish(claimed);
+        doorbell.ring();
+    }
+
+    /** Returns whether the last published event is of this kind and has not been consumed. Producer only. */
+    boolean endsWith(final QueueSlot.Kind kind) {
+        return consumed.get() < claimed && ring.get(claimed).kind == kind;
+    }
+
+    /** Returns the oldest unconsumed event, or {@code null} if there is none. Consumer only. */
+    QueueSlot peek() {
+        final long next = consumed.get() + 1;
+        return next <= ring.getCursor() ? ring.get(next) : null;
+    }
+
+    /** Removes the event returned by {@link #peek}. Consumer only. */
+    void take(final QueueSlot event) {
+        payloads.release(event.payloadEnd);
+        event.clear();
+        consumed.set(consumed.get() + 1);
+    }
+
+    /** Returns the sequence of the last published slot, or -1 if there is none. Thread-safe. */
+    long published() {
+        return ring.getCursor();
+    }
+
+    /** Returns whether the queue is empty. Thread-safe. */
+    boolean isEmpty() {
+        return consumed.get() >= ring.getCursor();
+    }
+
+    /** Returns the percentage of slots or payload bytes in use, whichever is higher. Producer only. */
+    int percentUsed() {
+        final long slots = ring.getCursor() - consumed.get();
+        return (int)Math.max(slots * 100 / SLOTS, payloads.used() * 100 / PAYLOAD_BYTES);
+    }
+}

@@ -1,0 +1,194 @@
+package org.gatun.engine.service.cmap;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import org.gatun.engine.config.ConfigMap;
+import org.gatun.engine.config.Value;
+import org.gatun.engine.service.ClientSession;
+import org.gatun.engine.service.Timers;
+import org.gatun.ipc.message.CmapMessages;
+import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.message.Marshal;
+import org.gatun.ipc.message.ResponseHeader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends cmap change events to tracking clients, in order. One change can match thousands of tracks, so events that
+ * exceed the budget of one duty cycle are queued for the next. Not thread-safe.
+ */
+final class TrackEventDispatcher {
+    private static final Logger LOG = LoggerFactory.getLogger("CMAP");
+    private static final int EVENT_MAX = CmapMessages.EVENT_VALUES + 2 * ConfigMap.TEXT_LENGTH_MAX;
+    /** Time budget per duty cycle, the same as for client requests. */
+    private static final long CYCLE_BUDGET_NS = 1_000_000L;
+    /**
+     * Events per cycle that are sent regardless of the time budget, so that clients receive them before the response to
+     * the change.
+     */
+    private static final int MIN_EVENTS_PER_CYCLE = 64;
+    private static final int PENDING_MAX = 8192;
+    private static final int BYTES_MAX = 4 << 20;
+    /**
+     * Hard limit on queued events. It leaves headroom for changes made by the engine itself, which cannot be rejected.
+     */
+    private static final int EVICTION_THRESHOLD = 8 * PENDING_MAX;
+
+    private final Timers timers;
+    private final Timers.Timer next;
+    private final Queue<PendingEvent> pending = new ArrayDeque<>();
+    /** Sessions evicted for an excessive backlog whose disconnect has not been processed yet. */
+    private final Set<ClientSession> evicted = new HashSet<>();
+    private final MemorySegment event = Arena.ofAuto().allocate(EVENT_MAX, 8);
+    private long cycle;
+    private long cycleStartNs;
+    private int sent;
+    /** Total size of the queued values, counted once per change rather than per event. */
+    private long pendingBytes;
+    private Value lastCountedValue;
+
+    TrackEventDispatcher(final Timers timers) {
+        this.timers = timers;
+        this.next = timers.create(this::drain);
+    }
+
+    /** The recipient of a track's events: a session and the client's own id for the track. */
+    static final class Recipient {
+        private final ClientSession session;
+        private final long instance;
+        private boolean cancelled;
+
+        Recipient(final ClientSession session, final long instance) {
+            this.session = session;
+            this.instance = instance;
+        }
+
+        long instance() {
+            return instance;
+        }
+
+        /** Stops all further events to this recipient, including those already queued. */
+        void cancel() {
+            cancelled = true;
+        }
+    }
+
+    private record PendingEvent(Recipient recipient, String key, int kind, Value newValue, Value oldValue, int bytes) {
+    }
+
+    /** Returns whether the backlog is so large that clients' changes must be rejected for now. */
+    boolean isFull() {
+        return pending.size() >= PENDING_MAX || pendingBytes >= BYTES_MAX;
+    }
+
+    /**
+     * Sends or queues a key change event. See {@link org.gatun.engine.config.Tracker} for {@code kind} and the values.
+     */
+    void report(final Recipient recipient, final String key, final int kind, final Value newValue,
+        final Value oldValue) {
+        if (recipient.cancelled || evicted.contains(recipient.session)) {
+            return;
+        }
+        if (pending.isEmpty() && hasTime()) {
+            send(recipient, key, kind, newValue, oldValue);
+            return;
+        }
+        final Value value = newValue == null ? oldValue : newValue;
+        final int bytes = value == lastCountedValue ? 0 : length(newValue) + length(oldValue);
+        lastCountedValue = value;
+        pendingBytes += bytes;
+        pending.add(new PendingEvent(recipient, key, kind, newValue, oldValue, bytes));
+        next.start(0);
+        if (pending.size() >= EVICTION_THRESHOLD) {
+            evictLargestBacklogs();
+        }
+    }
+
+    /** Clears the eviction record of a session after all its recipients have been cancelled. */
+    void onDisconnected(final ClientSession session) {
+        evicted.remove(session);
+    }
+
+    /**
+     * Evicts the sessions with the most queued events until the backlog is at most half the limit. Freeing that much
+     * amortises the full scan of the queue.
+     */
+    private void evictLargestBacklogs() {
+        final Map<ClientSession, Integer> backlogs = new HashMap<>();
+        pending.forEach(event -> backlogs.merge(event.recipient.session, 1, Integer::sum));
+        final List<ClientSession> byBacklog = new ArrayList<>(backlogs.keySet());
+        byBacklog.sort(Comparator.comparing(backlogs::get, Comparator.reverseOrder()));
+        int left = pending.size();
+        for (int i = 0; left > EVICTION_THRESHOLD / 2; i++) {
+            final ClientSession session = byBacklog.get(i);
+            LOG.warn("Disconnecting client with pid {} and uid {}: too many cmap change notifications are queued for it",
+                session.pid(), session.uid());
+            left -= backlogs.get(session);
+            evicted.add(session);
+            session.close();
+        }
+        pending.removeIf(event -> evicted.contains(event.recipient.session));
+        pendingBytes = pending.stream().mapToLong(PendingEvent::bytes).sum();
+    }
+
+    private boolean hasTime() {
+        final long nowNs = System.nanoTime();
+        if (timers.nowNs() != cycle) {
+            cycle = timers.nowNs();
+            cycleStartNs = nowNs;
+            sent = 0;
+        }
+        return sent++ < MIN_EVENTS_PER_CYCLE || nowNs - cycleStartNs < CYCLE_BUDGET_NS;
+    }
+
+    private void drain() {
+        while (!pending.isEmpty() && hasTime()) {
+            final PendingEvent first = pending.remove();
+            pendingBytes -= first.bytes;
+            send(first.recipient, first.key, first.kind, first.newValue, first.oldValue);
+        }
+        if (pending.isEmpty()) {
+            lastCountedValue = null;
+        } else {
+            next.start(0);
+        }
+    }
+
+    private void send(final Recipient recipient, final String key, final int kind, final Value newValue,
+        final Value oldValue) {
+        if (recipient.cancelled) {
+            return;
+        }
+        final int newLength = length(newValue);
+        final int length = CmapMessages.EVENT_VALUES + newLength + length(oldValue);
+        Marshal.clear(event, 0, CmapMessages.EVENT_VALUES);
+        ResponseHeader.put(event, 0, CmapMessages.TRACK_EVENT, length, CsError.OK);
+        Marshal.putLong(event, CmapMessages.EVENT_INSTANCE, recipient.instance);
+        Marshal.putName(event, CmapMessages.EVENT_KEY, key);
+        Marshal.putInt(event, CmapMessages.EVENT_KIND, kind);
+        Marshal.putLong(event, CmapMessages.EVENT_NEW_LENGTH, newLength);
+        Marshal.putLong(event, CmapMessages.EVENT_OLD_LENGTH, length(oldValue));
+        if (newValue != null) {
+            Marshal.putU8(event, CmapMessages.EVENT_NEW_TYPE, newValue.type().code());
+            newValue.copyTo(event, CmapMessages.EVENT_VALUES);
+        }
+        if (oldValue != null) {
+            Marshal.putU8(event, CmapMessages.EVENT_OLD_TYPE, oldValue.type().code());
+            oldValue.copyTo(event, CmapMessages.EVENT_VALUES + (long)newLength);
+        }
+        recipient.session.event(event, 0, length, event, 0, 0);
+    }
+
+    private static int length(final Value value) {
+        return value == null ? 0 : value.length();
+    }
+}

@@ -1,0 +1,235 @@
+package org.gatun.engine.service.cpg;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.gatun.engine.service.ExecHeader;
+import org.gatun.engine.service.Service;
+import org.gatun.engine.service.ServiceContext;
+import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.Marshal;
+import org.gatun.ipc.message.ResponseHeader;
+import org.gatun.ipc.message.RingId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Synchronises the cpg process list after a membership change. Each member multicasts a down list (the nodes it lost)
+ * and a join list (its local processes), then applies its own down list and all members' join lists. Not thread-safe.
+ */
+final class ProcessListSync {
+    private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
+    private static final List<GroupMember> NO_MEMBERS = List.of();
+    private static final int NODES_MAX = 384;
+
+    private final Service service;
+    private final ServiceContext context;
+    private final GroupTable groups;
+    private final ProcessList processes;
+    private final CpgNotifier notifier;
+    private final MemorySegment downListMessage = Arena.ofAuto().allocate(CpgExec.DOWN_LIST_LENGTH, 8);
+    /** Processes that the members announced in this synchronisation, in order of arrival. */
+    private final List<GroupMember> announced = new ArrayList<>();
+    private int[] members = {};
+    /**
+     * Nodes that left since clients were last notified, including those that left during an aborted synchronisation and
+     * have rejoined.
+     */
+    private int[] down = {};
+    private boolean downListSent;
+
+    ProcessListSync(final Service service, final ServiceContext context, final GroupTable groups,
+        final ProcessList processes, final CpgNotifier notifier) {
+        this.service = service;
+        this.context = context;
+        this.groups = groups;
+        this.processes = processes;
+        this.notifier = notifier;
+    }
+
+    void init(final int[] transitional, final int[] newMembers, final RingId ringId) {
+        members = newMembers;
+        notifier.ringId(ringId);
+        down = missing(notifier.members(), transitional, down);
+        downListSent = false;
+        dropAnnounced();
+    }
+
+    /**
+     * Sends the down list, then the join list.
+     *
+     * @return true once both have been sent
+     */
+    boolean process() {
+        downListSent = downListSent || sendDownList();
+        return downListSent && sendJoinList();
+    }
+
+    void activate() {
+        notifier.members(members);
+        removeDownNodes();
+        addAnnounced();
+        removeUnannounced();
+        dropAnnounced();
+        down = new int[0];
+        notifier.totemConfigurationChanged();
+    }
+
+    void dropAnnounced() {
+        dropAnnounced(process -> true);
+    }
+
+    /** Drops the announcement, if any, of a process that has since left. */
+    void dropAnnounced(final int nodeId, final int pid, final Group group) {
+        dropAnnounced(process -> process.group() == group && process.is(nodeId, pid));
+    }
+
+    private void dropAnnounced(final Predicate<GroupMember> filter) {
+        for (int i = announced.size() - 1; i >= 0; i--) {
+            if (filter.test(announced.get(i))) {
+                final Group group = announced.remove(i).group();
+                group.releaseAnnouncement();
+                groups.releaseIfUnused(group);
+            }
+        }
+    }
+
+    /** Handles a member's down list, which precedes its join list, if it has one. */
+    void onDownList(final int nodeId, final MemorySegment message, final long offset, final int length) {
+        if (length < CpgExec.LEFT_NODES) {
+            return;
+        }
+        LOGGER.debug("Received downlist: node={}, oldMembers={}, left={}", Integer.toUnsignedString(nodeId),
+            Marshal.getInt(message, offset + CpgExec.OLD_MEMBERS),
+            Marshal.getInt(message, offset + CpgExec.LEFT_COUNT));
+        // Announcements from an aborted synchronisation may arrive after the next one has started.
+        dropAnnounced(process -> process.nodeId() == nodeId);
+    }
+
+    /** Handles a member's join list by recording its processes as announced. */
+    void onJoinList(final int nodeId, final MemorySegment message, final long offset, final int length) {
+        if (length < CpgExec.ENTRIES) {
+            return;
+        }
+        final int size = Math.clamp(ResponseHeader.size(message, offset), CpgExec.ENTRIES, length);
+        final int count = (size - CpgExec.ENTRIES) / CpgExec.ENTRY_LENGTH;
+        for (int i = 0; i < count; i++) {
+            final long entry = offset + CpgExec.ENTRIES + (long)i * CpgExec.ENTRY_LENGTH;
+            final Group group = groups.intern(message, entry + CpgExec.ENTRY_GROUP);
+            group.retainForAnnouncement();
+            announced.add(new GroupMember(nodeId, Marshal.getInt(message, entry), group));
+        }
+    }
+
+    private boolean sendDownList() {
+        final int count = Math.min(down.length, NODES_MAX);
+        Marshal.clear(downListMessage, 0, CpgExec.DOWN_LIST_LENGTH);
+        ExecHeader.put(downListMessage, 0, CpgService.ID, CpgExec.DOWN_LIST, CpgExec.DOWN_LIST_LENGTH);
+        Marshal.putInt(downListMessage, CpgExec.OLD_MEMBERS, notifier.members().length);
+        Marshal.putInt(downListMessage, CpgExec.LEFT_COUNT, count);
+        for (int i = 0; i < count; i++) {
+            Marshal.putInt(downListMessage, CpgExec.LEFT_NODES + 4L * i, down[i]);
+        }
+        return context.multicast(service, CpgExec.DOWN_LIST, downListMessage, CpgExec.DOWN_LIST_LENGTH);
+    }
+
+    private boolean sendJoinList() {
+        int count = 0;
+        for (final GroupMember process : processes.all()) {
+            if (process.nodeId() == context.localNodeId()) {
+                count++;
+            }
+        }
+        if (count == 0) {
+            return true;
+        }
+        final int length = CpgExec.ENTRIES + count * CpgExec.ENTRY_LENGTH;
+        final MemorySegment message = Arena.ofAuto().allocate(length, 8);
+        ResponseHeader.putRaw(message, 0, ExecHeader.id(CpgService.ID, CpgExec.JOIN_LIST), length, 0);
+        int entry = CpgExec.ENTRIES;
+        for (final GroupMember process : processes.all()) {
+            if (process.nodeId() == context.localNodeId()) {
+                Marshal.putInt(message, entry, process.pid());
+                MemorySegment.copy(process.group().nameField(), 0, message,
+                    entry + CpgExec.ENTRY_GROUP, Marshal.CPG_NAME_LENGTH);
+                entry += CpgExec.ENTRY_LENGTH;
+            }
+        }
+        return context.multicast(service, CpgExec.JOIN_LIST, message, length);
+    }
+
+    private void removeDownNodes() {
+        for (final Group group : groups.sorted()) {
+            final List<GroupMember> left = new ArrayList<>();
+            for (final GroupMember process : group.processes()) {
+                if (contains(down, process.nodeId())) {
+                    left.add(process);
+                }
+            }
+            if (!left.isEmpty()) {
+                notifier.groupChanged(group, context.localNodeId(), NO_MEMBERS, 0, left, CpgMessages.REASON_NODE_DOWN);
+                left.forEach(processes::remove);
+            }
+        }
+    }
+
+    private void addAnnounced() {
+        final List<GroupMember> added = new ArrayList<>();
+        for (int i = announced.size() - 1; i >= 0; i--) {
+            final GroupMember process = announced.get(i);
+            if (process.nodeId() != context.localNodeId() && process.group().find(process.nodeId(), process.pid())
+                == null) {
+                processes.add(process);
+                added.add(process);
+            }
+        }
+        for (final Group group : groups.sorted()) {
+            final List<GroupMember> joined = new ArrayList<>();
+            for (final GroupMember process : added) {
+                if (process.group() == group) {
+                    joined.add(process);
+                }
+            }
+            if (!joined.isEmpty()) {
+                notifier.groupChanged(group, context.localNodeId(), joined, CpgMessages.REASON_NODE_UP, NO_MEMBERS, 0);
+            }
+        }
+    }
+
+    private void removeUnannounced() {
+        final Set<GroupMember> alive = new HashSet<>(announced);
+        for (final GroupMember process : List.copyOf(processes.all())) {
+            if (process.nodeId() != context.localNodeId() && !alive.contains(process)) {
+                notifier.groupChanged(process.group(), context.localNodeId(), NO_MEMBERS, 0, List.of(process),
+                    CpgMessages.REASON_PROCESS_DOWN);
+                processes.remove(process);
+            }
+        }
+    }
+
+    /** Returns the elements of {@code some} that are not in {@code others} or are in {@code also}. */
+    private static int[] missing(final int[] some, final int[] others, final int[] also) {
+        final int[] result = new int[some.length];
+        int n = 0;
+        for (final int nodeId : some) {
+            if (!contains(others, nodeId) || contains(also, nodeId)) {
+                result[n++] = nodeId;
+            }
+        }
+        return Arrays.copyOf(result, n);
+    }
+
+    private static boolean contains(final int[] nodes, final int nodeId) {
+        for (final int node : nodes) {
+            if (node == nodeId) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,208 @@
+package org.gatun.engine.totem.srp;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.RingIdStore;
+import org.gatun.engine.totem.TotemNetwork;
+import org.gatun.engine.totem.TotemTransport;
+import org.gatun.ipc.message.RingId;
+
+/**
+ * The state shared by the components of the Totem single ring protocol: parameters, I/O interfaces, timers and the
+ * node's protocol variables, named as in the Totem papers. Confined to the ring thread.
+ */
+final class RingContext {
+    final TotemTransport transport;
+    final TotemNetwork network;
+    final RingIdStore store;
+    final RingListener listener;
+    final RingCounters counters;
+    final RingTrace trace;
+    final RingOptions options;
+    final RingTimers timers = new RingTimers();
+    final TokenTimers tokenTimers = new TokenTimers(this);
+    final PauseDetector pauseDetector = new PauseDetector(this);
+    final FailureDetector detector = new FailureDetector(this);
+    final FrameStore frames;
+    final LoopBack loopBack;
+    final LastToken lastToken;
+    final OldRingState oldRing = new OldRingState();
+    final int myId;
+    final int firstSeq;
+    /** The wire mask of the capabilities that this node offers. */
+    final int ownCapabilities;
+
+    private final NodeSet members = new NodeSet();
+    private final NodeSet newMembers = new NodeSet();
+    private TotemParameters parameters;
+    private RingState state = RingState.OPERATIONAL;
+    private int ringRep;
+    private long ringSeq;
+    private long tokenRingSeq;
+    private int capabilities;
+    private long peerHeardNs;
+
+    RingContext(final TotemParameters parameters, final TotemTransport transport, final RingIdStore store,
+        final RingListener listener, final RingCounters counters, final RingTrace trace, final RingOptions options) {
+        this.parameters = parameters;
+        this.transport = transport;
+        this.network = options.network();
+        this.store = store;
+        this.listener = listener;
+        this.counters = counters;
+        this.trace = trace;
+        this.options = options;
+        this.myId = parameters.nodeId();
+        this.firstSeq = options.firstSeq();
+        this.ownCapabilities = Capability.mask(options.capabilities());
+        this.capabilities = ownCapabilities;
+        this.frames = new FrameStore(options.arena());
+        this.loopBack = new LoopBack(frames);
+        this.lastToken = new LastToken(this);
+    }
+
+    TotemParameters parameters() {
+        return parameters;
+    }
+
+    void updateParameters(final TotemParameters changed) {
+        parameters = changed;
+    }
+
+    RingState state() {
+        return state;
+    }
+
+    /** Returns the id of the current ring, or of the ring being formed. */
+    RingId id() {
+        return new RingId(ringRep, ringSeq);
+    }
+
+    /** Returns the representative in {@link #id}. */
+    int rep() {
+        return ringRep;
+    }
+
+    /** Returns the sequence number in {@link #id}. */
+    long seq() {
+        return ringSeq;
+    }
+
+    /** Returns the members of the last installed ring. The caller must not modify the set. */
+    NodeSet members() {
+        return members;
+    }
+
+    /** Returns the agreed members of the ring {@link #id}. The caller must not modify the set. */
+    NodeSet newMembers() {
+        return newMembers;
+    }
+
+    /** Returns the ring sequence number that any new ring must exceed. */
+    long tokenRingSeq() {
+        return tokenRingSeq;
+    }
+
+    /** Returns the wire mask of the capabilities that all of {@link #members} support. */
+    int capabilities() {
+        return capabilities;
+    }
+
+    /** Returns true if all of {@link #members} support the capability. */
+    boolean supports(final Capability capability) {
+        return capability.isIn(capabilities);
+    }
+
+    /** Records that a frame of another node has arrived. */
+    void onPeerHeard(final long nowNs) {
+        peerHeardNs = nowNs;
+    }
+
+    /**
+     * Returns true if this node is alone and has received nothing for a consensus timeout. Its frames may still reach
+     * others, whose ring would gather for each of them and then time out. It therefore sends only beacons and probes.
+     */
+    boolean isIsolated(final long nowNs) {
+        return newMembers.size() == 1 && Capability.LINK_STATE.isIn(ownCapabilities)
+            && nowNs - peerHeardNs >= parameters.consensus() * 1_000_000L;
+    }
+
+    boolean isRep() {
+        return ringRep == myId;
+    }
+
+    boolean isMyRing(final int rep, final long seq) {
+        return rep == ringRep && seq == ringSeq;
+    }
+
+    /** Returns the member of the new ring to which this node forwards the token. */
+    int successor() {
+        return newMembers.get((newMembers.indexOf(myId) + 1) % newMembers.size());
+    }
+
+    /** Initialises a singleton ring id that no earlier incarnation of this node has used. */
+    void begin() {
+        ringRep = myId;
+        ringSeq = store.load() + 1;
+        recordRingSeq(ringSeq);
+    }
+
+    /** Records the id and members of the ring to which this node has committed. */
+    void form(final int rep, final long seq, final NodeSet agreed) {
+        ringRep = rep;
+        ringSeq = seq;
+        newMembers.set(agreed);
+        recordRingSeq(seq);
+    }
+
+    /** Installs the ring that was being formed. */
+    void install(final int agreedCapabilities) {
+        members.set(newMembers);
+        capabilities = agreedCapabilities;
+    }
+
+    /** Records and persists a ring sequence number, so that later rings exceed it, even after a restart. */
+    void recordRingSeq(final long seq) {
+        tokenRingSeq = seq;
+        store.reserve(seq);
+    }
+
+    /** Multicasts a control message to all nodes, including this one. */
+    void multicastControl(final MemorySegment bytes, final int length) {
+        transport.multicast(bytes, 0, length);
+        transport.flush();
+        loopBack.add(bytes, 0, length);
+    }
+
+    /**
+     * Returns half the token timeout: the threshold for detecting a process pause and for considering a token overdue.
+     */
+    long halfTokenNs() {
+        return parameters.token() * 500_000L;
+    }
+
+    /**
+     * Performs a state transition, which is validated, counted and traced. All state changes go through this method.
+     *
+     * @param reason the reason for entering gather, or null for any other state
+     */
+    void enter(final RingState next, final GatherReason reason) {
+        if (!state.leadsTo(next)) {
+            throw new IllegalStateException("illegal state transition: from=" + state + ", to=" + next);
+        }
+        state = next;
+        switch (next) {
+            case OPERATIONAL -> counters.operationalEntered++;
+            case GATHER -> counters.gatherEntered++;
+            case COMMIT -> counters.commitEntered++;
+            case RECOVERY -> counters.recoveryEntered++;
+        }
+        if (next != RingState.GATHER) {
+            counters.continuousGather = 0;
+        } else if (reason == GatherReason.CONSENSUS_EXPIRED) {
+            counters.continuousGather++;
+        }
+        trace.stateEntered(next, reason, id());
+    }
+}

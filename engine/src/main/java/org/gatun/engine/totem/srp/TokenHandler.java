@@ -1,0 +1,563 @@
+package org.gatun.engine.totem.srp;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.totem.Capability;
+
+/**
+ * Handles the ORF token: visits, linger, hold, hand-off and retransmission. See {@link TokenState} for the state
+ * machine. Confined to the ring thread; does not allocate.
+ */
+final class TokenHandler {
+    private final RingContext ring;
+    private final ReceiveWindow receiveWindow;
+    private final McastSender sender;
+    private final Membership membership;
+    private final Recovery recovery;
+    private final LastToken lastToken;
+    private final TokenRelay relay;
+    /** Members of this ring that get no more hand-offs, because one had to be relayed. */
+    private final NodeSet noHandOff = new NodeSet();
+    private final OrfToken token;
+    private final MemorySegment control;
+    /** The sequence number of the last token that this node accepted. */
+    private int myTokenSeq = -1;
+    private int lastSeq;
+    /**
+     * Number of visits in which a lost message is requested, retransmitted and confirmed. Token holds are limited so
+     * that these visits together take no longer than the message has already been missing.
+     */
+    private static final int RETRANSMIT_VISITS = 16;
+
+    /** Consecutive visits on which the token's seq was unchanged. */
+    private int seqUnchanged;
+    /** The token's aru when it last arrived. The next field is its aru when it last left. */
+    private int lastAru;
+    private int passedAru;
+    /** Consecutive visits on which the aru was unchanged and below the token's seq. */
+    private int aruCount;
+    /** Time since which the aru has been stalled. */
+    private long aruSinceNs;
+    private boolean callbackRequested;
+    /** Time at which the token was last forwarded. */
+    private long passedNs;
+    /** Whether some member probably holds the token or soon will, so that a sender must cancel the hold. */
+    private boolean holdExpected;
+    /** Whether this node was the last to wake the idle ring. */
+    private boolean wokeLast;
+    /** Whether this node held the token of this ring and missed the multicast of a hold cancel. */
+    private boolean missedHoldCancel;
+    /** The caller's permission to linger, consumed by the next visit. */
+    private boolean lingerAllowed;
+
+    TokenHandler(final RingContext ring, final ReceiveWindow receiveWindow, final McastSender sender, final Membership membership,
+        final Recovery recovery) {
+        this.ring = ring;
+        this.receiveWindow = receiveWindow;
+        this.sender = sender;
+        this.membership = membership;
+        this.recovery = recovery;
+        this.lastToken = ring.lastToken;
+        this.relay = new TokenRelay(ring);
+        this.token = new OrfToken(ring.options.arena().allocate(OrfToken.LENGTH_MAX, 8));
+        this.control = ring.options.arena().allocate(MergeDetect.LENGTH + Envelope.CAPABILITIES_LENGTH, 8);
+    }
+
+    void requestCallback() {
+        cancelHold();
+        callbackRequested = true;
+    }
+
+    /** Resets the token state for a new ring. */
+    void beginRing() {
+        myTokenSeq = -1;
+        seqUnchanged = 0;
+        aruCount = 0;
+        wokeLast = false;
+        missedHoldCancel = false;
+        noHandOff.clear();
+    }
+
+    /** Returns false if a member has lacked the same message for more than {@code seqno_unchanged_const} rotations. */
+    boolean isAruAdvancing() {
+        return aruCount <= ring.parameters().seqnoUnchangedConst();
+    }
+
+    /** Creates and sends the first token of a new ring. Called on the representative. */
+    void originate(final long nowNs) {
+        token.seq = ring.firstSeq;
+        token.tokenSeq = 0;
+        token.aru = ring.firstSeq - 1;
+        token.aruAddr = ring.myId;
+        token.ringRep = ring.rep();
+        token.ringSeq = ring.seq();
+        token.backlog = 0;
+        token.fcc = 0;
+        token.entries = 0;
+        token.retransFlg = recovery.announceRetransmission() ? 1 : 0;
+        lastToken.store(ring.successor(), token.bytes, token.encode(ring.myId));
+        ring.counters.orfTokenTx++;
+        ring.tokenTimers.arm(nowNs);
+        lastToken.send();
+    }
+
+    void onToken(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
+        if (!isInRing()) {
+            return;
+        }
+        if (!token.decode(s, o, length, bigEndian)) {
+            ring.counters.rxMsgDropped++;
+            return;
+        }
+        detectIdle(nowNs);
+        final int limit = ring.parameters().seqnoUnchangedConst();
+        // Another node may hold the token on this rotation.
+        holdExpected = seqUnchanged >= limit;
+        final boolean isHolder =
+            seqUnchanged > limit && (ring.state() == RingState.OPERATIONAL ? isPreferredHolder(nowNs) : ring.isRep());
+        if (!ring.isMyRing(token.ringRep, token.ringSeq)) {
+            heartbeat(!isHolder, nowNs);
+            return;
+        }
+        if (SequenceNumbers.lessOrEqual(token.tokenSeq, myTokenSeq)) {
+            return;
+        }
+        // Drop a token whose seq is outside the sort queue window. It cannot be valid for this ring.
+        if (Integer.compareUnsigned(token.seq - receiveWindow.aru(), SortQueue.SIZE) >= 0) {
+            ring.counters.rxMsgDropped++;
+            return;
+        }
+        ring.transport.discardPendingSends();
+        if (ring.state() == RingState.OPERATIONAL) {
+            receiveWindow.updateSafeEnd(token.aru, passedAru);
+            receiveWindow.freeMessages(token.aru, lastAru);
+        }
+        accept(isHolder, nowNs);
+    }
+
+    /**
+     * Returns whether this node should hold the idle token. The node that woke the ring last is likely to do so again,
+     * and need not wait for a token that it holds. The representative holds it if that node lets it pass, and no node
+     * holds a token that is already held elsewhere. With a C member only the representative holds it, as in C corosync:
+     * C nodes do not relay a hold cancel that misses another holder.
+     */
+    private boolean isPreferredHolder(final long nowNs) {
+        if (!ring.supports(Capability.TOKEN_HAND_OFF)) {
+            return ring.isRep();
+        }
+        final boolean heldElsewhere = nowNs - passedNs > ring.parameters().hold() * 1_000_000L / 2;
+        return !heldElsewhere && (ring.isRep()
+            ? wokeLast || seqUnchanged > ring.parameters().seqnoUnchangedConst() + 1
+            : wokeLast && !missedHoldCancel && token.aru == token.seq);
+    }
+
+    private boolean isInRing() {
+        return ring.state() == RingState.OPERATIONAL || ring.state() == RingState.RECOVERY;
+    }
+
+    private void detectIdle(final long nowNs) {
+        if (token.seq == lastSeq) {
+            if (!ring.timers.isArmed(RingTimers.MERGE_DETECT)) {
+                ring.timers.arm(RingTimers.MERGE_DETECT, ring.parameters().merge(), nowNs);
+            }
+            seqUnchanged++;
+        } else {
+            // If this node woke the ring, it has already cleared the expected hold. Otherwise another node woke it.
+            wokeLast &= !holdExpected;
+            ring.timers.cancel(RingTimers.MERGE_DETECT);
+            ring.timers.cancel(RingTimers.HOLD_RETRANSMIT);
+            seqUnchanged = 0;
+        }
+        lastSeq = token.seq;
+    }
+
+    /**
+     * Performs the visit of an accepted token.
+     *
+     * @param isHolder whether the ring is idle and this node should hold the token
+     */
+    private void accept(final boolean isHolder, final long nowNs) {
+        lastToken.enter(TokenState.VISITING);
+        ring.timers.cancel(RingTimers.TOKEN_RELAY);
+        ring.counters.tokenReceived(nowNs, token.backlog);
+        ring.listener.onTokenReceived();
+        final int aruBefore = lastAru;
+        lastAru = token.aru;
+        sender.beginVisit(token, seqUnchanged >= ring.parameters().seqnoUnchangedConst(), nowNs);
+        int allowed = sender.allowed(token);
+        if (token.entries > 0) {
+            ring.trace.retransmitList(token.entrySeq, token.entries);
+        }
+        final int retransmitted = sender.serveRetransmitList(token, allowed);
+        allowed -= retransmitted;
+        receiveWindow.extendRetransmitList(token);
+        if (ring.parameters().cancelTokenHoldOnRetransmit() && (token.entries > 0 || retransmitted > 0)) {
+            holdExpected = false;
+        }
+        sender.sendMessages(token, allowed, retransmitted, nowNs);
+        updateAru();
+        aruCount = token.aru == aruBefore && token.aruAddr != 0 ? aruCount + 1 : 0;
+        if (aruCount <= 1) {
+            aruSinceNs = nowNs;
+        }
+        // A busy ring uses up the visits in a fraction of the token timeout, and no shorter outage may evict a node.
+        if (aruCount > ring.parameters().failRecvConst() && token.aruAddr == ring.myId
+            && nowNs - aruSinceNs >= ring.parameters().token() * 1_000_000L) {
+            ring.transport.flush();
+            lastToken.enter(TokenState.NONE);
+            membership.failedToReceive(nowNs);
+            return;
+        }
+        myTokenSeq = token.tokenSeq;
+        token.tokenSeq++;
+        final boolean installs = ring.state() == RingState.RECOVERY && endsRecovery(isHolder && holdExpected);
+        // A member that lacks a message may get it within the next few visits. If it does not, the token may slow down.
+        final boolean isProgress = isAruAdvancing();
+        if (sender.hasSentNew() || (ring.isRep() || isHolder) && isProgress && receiveWindow.isDeliveryBlocked()) {
+            // Do not hold the token: more messages may be queued here or elsewhere, or safe delivery may be waiting for
+            // a retransmission.
+            holdExpected = false;
+        }
+        final boolean idleHold = isHolder && holdExpected;
+        final int holdMs = idleHold ? holdMs(nowNs) : paceMs(nowNs);
+        final boolean hold = idleHold || holdMs > 0;
+        if (hold) {
+            final boolean idle = idleHold && !installs && token.entries == 0 && token.fcc == 0;
+            endVisit(idle ? TokenState.HELD_IDLE : TokenState.HELD, nowNs);
+        } else {
+            final boolean soleSender =
+                ring.state() == RingState.OPERATIONAL && sender.areOthersIdle() && token.entries == 0;
+            endVisit(soleSender && shouldLinger() ? TokenState.LINGERING : TokenState.PASSED, nowNs);
+        }
+        ring.counters.tokenSent();
+        if (hold) {
+            ring.timers.arm(RingTimers.HOLD_RETRANSMIT, holdMs, nowNs);
+        }
+        if (installs) {
+            // Install only after the token has been passed on, so that delivery to the application does not delay it.
+            membership.install(nowNs);
+            lastAru = ring.firstSeq;
+        }
+        deliverAndReport();
+        if (isProgress && receiveWindow.isDeliveryBlocked() && !sender.hasSentNew()) {
+            // The representative may be the node that lacks the message, and then does not know that delivery is
+            // blocked.
+            cancelHold();
+        }
+        heartbeat(!hold, nowNs);
+    }
+
+    /**
+     * Returns the token hold time in milliseconds. While a member lacks a message, the hold is a fraction of the time
+     * for which it has been missing. The message is then retransmitted soon after the network recovers, without
+     * exhausting the {@code fail_recv_const} visits first.
+     */
+    private int holdMs(final long nowNs) {
+        final int hold = ring.parameters().hold();
+        return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL ? hold
+            : Math.clamp((nowNs - aruSinceNs) / (RETRANSMIT_VISITS * 1_000_000), 1, hold);
+    }
+
+    /**
+     * Returns how many milliseconds to delay the token to protect a C member that misses a message, or 0. C corosync
+     * leaves the ring after {@code fail_recv_const} visits, however short they were. The first half of them runs at
+     * full speed, and the second half is spread over the token timeout. The schedule is absolute, so the delays of
+     * several Gatun members do not add up.
+     */
+    private int paceMs(final long nowNs) {
+        final TotemParameters p = ring.parameters();
+        final int unpaced = p.failRecvConst() / 2;
+        if (aruCount <= unpaced || aruCount > p.failRecvConst() || token.aruAddr == ring.myId
+            || ring.state() != RingState.OPERATIONAL || ring.capabilities() != 0) {
+            return 0;
+        }
+        final long dueMs = (long)p.token() * (aruCount - unpaced) / (p.failRecvConst() - unpaced);
+        return Math.clamp(dueMs - (nowNs - aruSinceNs) / 1_000_000, 0, p.hold() / ring.members().size());
+    }
+
+    private boolean endsRecovery(final boolean holds) {
+        final int retransFlg = token.retransFlg;
+        final boolean ends = recovery.onTokenVisit(token, holds);
+        if (retransFlg != 0 && token.retransFlg == 0) {
+            seqUnchanged = 0;
+        }
+        return ends;
+    }
+
+    /**
+     * Delivers this node's own messages before forwarding the token if no node has a backlog, because the network send
+     * is slower than local delivery. Otherwise the token goes first, since other nodes are waiting for it.
+     */
+    private void deliverEarlyIfNoBacklog() {
+        if (ring.state() == RingState.OPERATIONAL && sender.isBacklogEmpty(token)) {
+            receiveWindow.deliver();
+            ring.options.onEarlyDelivery().run();
+        }
+    }
+
+    private void deliverAndReport() {
+        if (ring.state() == RingState.OPERATIONAL) {
+            receiveWindow.deliver();
+        }
+        if (callbackRequested) {
+            callbackRequested = false;
+            ring.listener.onTokenSent();
+        }
+    }
+
+    /** Stores the token, and then forwards it, holds it or lingers, according to {@code next}. */
+    private void endVisit(final TokenState next, final long nowNs) {
+        lingerAllowed = false;
+        lastToken.store(ring.successor(), token.bytes, token.encode(ring.myId));
+        deliverEarlyIfNoBacklog();
+        // A client cannot reply to a safe message before a rotation has confirmed it, so lingering would be useless.
+        if (next == TokenState.PASSED || next == TokenState.LINGERING && receiveWindow.isDeliveryBlocked()) {
+            lastToken.send();
+        } else {
+            ring.transport.flush();
+            lastToken.enter(next);
+        }
+        passedNs = nowNs;
+        ring.tokenTimers.arm(nowNs);
+    }
+
+    private boolean shouldLinger() {
+        return lingerAllowed && sender.hasSentNew() && sender.isBacklogEmpty(token);
+    }
+
+    /** Permits or forbids a linger at the next visit. A caller that permits it must call {@link #endLinger}. */
+    void allowLinger(final boolean allowed) {
+        lingerAllowed = allowed;
+    }
+
+    boolean isLingering() {
+        return lastToken.state() == TokenState.LINGERING;
+    }
+
+    /** Continues the visit of a lingering token, which may linger once more if {@code allowAgain} is set. */
+    void endLinger(final boolean allowAgain, final long nowNs) {
+        if (isLingering()) {
+            lingerAllowed = allowAgain;
+            continueVisit(nowNs);
+        }
+    }
+
+    /** Returns whether some member probably holds the token or soon will. */
+    boolean isHoldExpected() {
+        return holdExpected;
+    }
+
+    /** Returns whether {@link #continueVisit} is due because this node wants to use the token that it holds. */
+    boolean isResuming() {
+        return lastToken.state() == TokenState.RESUMING;
+    }
+
+    /**
+     * Multicasts what was queued while the token lingered or was held here, without waiting for a rotation. No other
+     * member has seen this token yet, so to them it is still the same visit.
+     */
+    void continueVisit(final long nowNs) {
+        lastToken.enter(TokenState.VISITING);
+        if (ring.state() != RingState.OPERATIONAL || !lastToken.decodeInto(token)) {
+            lastToken.enter(TokenState.NONE);
+            return;
+        }
+        ring.listener.onTokenReceived();
+        final int sent = sender.sentOnVisit();
+        sender.sendMessages(token, Math.max(0, sender.allowed(token) - sent), sent, nowNs);
+        updateAru();
+        endVisit(shouldLinger() ? TokenState.LINGERING : TokenState.PASSED, nowNs);
+        if (!isLingering()) {
+            // If the visit sent nothing, the next node may hold the token.
+            holdExpected = sender.sentOnVisit() == 0;
+        }
+        ring.timers.cancel(RingTimers.HOLD_RETRANSMIT);
+        deliverAndReport();
+        heartbeat(true, nowNs);
+    }
+
+    private void updateAru() {
+        // Only the node that lowered the aru may raise it. If aru_addr is not a member, the token was corrupted and no
+        // node would ever raise it.
+        if (SequenceNumbers.less(receiveWindow.aru(), token.aru) || token.aruAddr == ring.myId || token.aruAddr == 0
+            || !ring.newMembers().contains(token.aruAddr)) {
+            token.aru = receiveWindow.aru();
+            token.aruAddr = token.aru == token.seq ? 0 : ring.myId;
+        }
+        passedAru = token.aru;
+    }
+
+    private void heartbeat(final boolean forwarded, final long nowNs) {
+        final int timeout = ring.parameters().tokenLossMs();
+        if (timeout == ring.parameters().token()) {
+            return;
+        }
+        if (forwarded) {
+            ring.timers.arm(RingTimers.HEARTBEAT, timeout, nowNs);
+        } else {
+            ring.timers.cancel(RingTimers.HEARTBEAT);
+        }
+    }
+
+    /** Ends an expected token hold: locally at the next {@link #continueVisit}, or by multicasting a hold cancel. */
+    void cancelHold() {
+        if (!holdExpected) {
+            return;
+        }
+        holdExpected = false;
+        wokeLast = true;
+        if (lastToken.state() == TokenState.HELD_IDLE && ring.state() == RingState.OPERATIONAL) {
+            lastToken.enter(TokenState.RESUMING);
+        } else if (!isResuming()) {
+            sendHoldCancel();
+        }
+    }
+
+    private void sendHoldCancel() {
+        ring.counters.tokenHoldCancelTx++;
+        ring.multicastControl(control, HoldCancel.encode(control, ring.myId, ring.rep(), ring.seq()));
+    }
+
+    /**
+     * Notes a new message from another node. That node has woken the ring, so the token will arrive without a hold
+     * cancel.
+     */
+    void onMessage(final int seq) {
+        if (holdExpected && SequenceNumbers.less(lastSeq, seq)) {
+            holdExpected = false;
+            wokeLast = false;
+        }
+    }
+
+    void onHoldCancel(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
+        if (!isHoldCancelOfThisRing(s, o, length, bigEndian)) {
+            return;
+        }
+        final int requester = TotemHeader.nodeId(s, o, bigEndian);
+        if (requester != ring.myId) {
+            handOffIfPossible(requester, nowNs);
+        } else if (ring.supports(Capability.TOKEN_HAND_OFF) && !ring.timers.isArmed(RingTimers.TOKEN_RELAY)) {
+            // This node's own request has been looped back: the token should arrive soon.
+            armRelayTimer(nowNs);
+        }
+        endHold(requester, nowNs);
+    }
+
+    private boolean isHoldCancelOfThisRing(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
+        if (length < HoldCancel.LENGTH) {
+            ring.counters.rxMsgDropped++;
+            return false;
+        }
+        return ring.isMyRing(HoldCancel.ringRep(s, o, bigEndian), HoldCancel.ringSeq(s, o, bigEndian));
+    }
+
+    /** Restarts the idle count, and passes the token to the successor if it is held or lingers here. */
+    private void endHold(final int requester, final long nowNs) {
+        seqUnchanged = 0;
+        wokeLast = requester == ring.myId;
+        final TokenState state = lastToken.state();
+        // Under back pressure, a token that follows multicasts waits for its timer.
+        final boolean blocked = state == TokenState.HELD && ring.transport.isBackPressured();
+        if ((state.isHeld() || state == TokenState.LINGERING) && !blocked) {
+            sendToken(nowNs);
+        }
+    }
+
+    /**
+     * Sends an idle held token to the requester, skipping the members in between. They miss nothing: freeing a message
+     * takes a full rotation and another token. A lingering token is never handed off, because every member's flow
+     * control must count its messages.
+     */
+    private void handOffIfPossible(final int requester, final long nowNs) {
+        if (lastToken.state().isHeldIdle() && ring.state() == RingState.OPERATIONAL
+            && ring.supports(Capability.TOKEN_HAND_OFF) && ring.members().contains(requester)
+            && requester != ring.successor() && !noHandOff.contains(requester)) {
+            lastToken.handOff(requester);
+            sendToken(nowNs);
+            armRelayTimer(nowNs);
+        }
+    }
+
+    private void armRelayTimer(final long nowNs) {
+        final TotemParameters p = ring.parameters();
+        ring.timers.arm(RingTimers.TOKEN_RELAY, Math.max(1, Math.min(p.join(), p.tokenRetransmit())), nowNs);
+    }
+
+    /** No token has arrived since this node handed it off or requested it: the direct path may be dead. */
+    void onRelayTimer(final long nowNs) {
+        if (ring.state() != RingState.OPERATIONAL) {
+            return;
+        }
+        if (lastToken.state() == TokenState.HANDED_OFF) {
+            noHandOff.add(lastToken.relay(relay));
+            // The members in between do not retransmit a relay, so repeat it more often than an ordinary token.
+            armRelayTimer(nowNs);
+        } else {
+            relay.send(ring.myId, control, HoldCancel.encode(control, ring.myId, ring.rep(), ring.seq()));
+        }
+    }
+
+    /**
+     * Handles a {@link TokenRelay} frame. Only the target accepts a relayed token, but every member acts on a relayed
+     * hold cancel.
+     */
+    void onRelay(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
+        if (!isInRing() || !relay.isValid(s, o, length, bigEndian)) {
+            return;
+        }
+        final boolean forwarded = relay.forward(s, o, length, bigEndian);
+        final long content = o + TokenRelay.CONTENT;
+        final int contentLength = length - TokenRelay.CONTENT;
+        final int type = TotemHeader.type(s, content);
+        if (type == TotemHeader.ORF_TOKEN && !forwarded) {
+            ring.counters.orfTokenRx++;
+            onToken(s, content, contentLength, bigEndian, nowNs);
+        } else if (type == TotemHeader.HOLD_CANCEL && isHoldCancelOfThisRing(s, content, contentLength, bigEndian)) {
+            missedHoldCancel |= lastToken.state().isHeldIdle();
+            endHold(TotemHeader.nodeId(s, content, bigEndian), nowNs);
+        }
+    }
+
+    void onMergeDetect(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
+        final int systemFrom = length < MergeDetect.LENGTH ? 0 : MergeDetect.systemFrom(s, o, bigEndian);
+        if (systemFrom == 0) {
+            ring.counters.rxMsgDropped++;
+            return;
+        }
+        if (!ring.isMyRing(MergeDetect.ringRep(s, o, bigEndian), MergeDetect.ringSeq(s, o, bigEndian))) {
+            membership.onForeignMergeDetect(systemFrom,
+                Envelope.capabilities(s, o + MergeDetect.LENGTH, length - MergeDetect.LENGTH, bigEndian), nowNs);
+        }
+    }
+
+    void onMergeTimer(final long nowNs) {
+        if (ring.state() == RingState.OPERATIONAL && ring.isRep() && !ring.transport.isBackPressured()
+            && !ring.isIsolated(nowNs)) {
+            ring.counters.membMergeDetectTx++;
+            ring.multicastControl(control, Envelope.appendCapabilities(control,
+                MergeDetect.encode(control, ring.myId, ring.rep(), ring.seq()), ring.capabilities()));
+        }
+    }
+
+    void onRetransmitTimer(final long nowNs) {
+        if (ring.state() != RingState.GATHER && ring.tokenTimers.becomesOverdue(nowNs)) {
+            ring.network.onTokenOverdue();
+        }
+        ring.transport.discardPendingSends();
+        sendToken(nowNs);
+    }
+
+    private void sendToken(final long nowNs) {
+        if (ring.state() != RingState.GATHER) {
+            lastToken.send();
+            ring.timers.arm(RingTimers.TOKEN_RETRANSMIT, ring.parameters().tokenRetransmit(), nowNs);
+        }
+    }
+
+    void onHoldTimer(final long nowNs) {
+        if (isInRing() && lastToken.state().isHeld()) {
+            passedNs = nowNs;
+            lastToken.send();
+        }
+    }
+}

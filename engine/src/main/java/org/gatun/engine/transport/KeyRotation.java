@@ -1,0 +1,43 @@
+package org.gatun.engine.transport;
+
+import org.gatun.engine.config.CryptoSettings;
+
+/**
+ * Changes a transport's crypto settings at runtime in three phases: {@link #load} on all nodes, then {@link #activate}
+ * on all nodes, then {@link #cleanUp}. Every node can therefore decrypt every other node's frames throughout. Confined
+ * to the ring thread, except for {@link #prepare}.
+ */
+public interface KeyRotation {
+    /** The result of {@link #load}. */
+    enum LoadResult {
+        /** The settings are already in use. */
+        SAME,
+        /** The settings are new; all nodes must now call {@link #activate}. */
+        LOADED,
+        /** The settings cannot be used on this node. The reason has been logged, and nothing has changed. */
+        REFUSED
+    }
+
+    /**
+     * Does the blocking work for {@link #load} in advance, such as reading a crypto library from disk. May be called
+     * from any thread, but not concurrently with {@link #load}.
+     */
+    default void prepare(final CryptoSettings requested) {
+    }
+
+    /** Starts accepting frames under the given settings as well. Outgoing frames still use the current settings. */
+    LoadResult load(CryptoSettings requested);
+
+    /**
+     * Keeps sending under the previous settings while {@link #activate} is pending, because not all nodes have loaded
+     * the new ones. Only needed by a transport that guesses which settings the next node has.
+     */
+    default void hold() {
+    }
+
+    /** Starts sending under the most recently loaded settings. All nodes must have loaded them. */
+    void activate();
+
+    /** Discards the previous settings. All nodes must have activated the new ones. */
+    void cleanUp();
+}

@@ -1,0 +1,39 @@
+package org.gatun.engine;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/** Captures a subsystem's log output for a test, diverting it from all other appenders. Not thread-safe. */
+public final class LogCapture implements AutoCloseable {
+    private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    private final Logger logger;
+    private final Level before;
+
+    public LogCapture(final String subsystem) {
+        logger = (Logger)LoggerFactory.getLogger(subsystem);
+        before = logger.getLevel();
+        logger.setLevel(Level.INFO);
+        logger.setAdditive(false);
+        lines.start();
+        logger.addAppender(lines);
+    }
+
+    /** Returns the messages logged since the last call, each prefixed with its level. */
+    public List<String> take() {
+        final List<String> taken =
+            lines.list.stream().map(event -> event.getLevel() + " " + event.getFormattedMessage()).toList();
+        lines.list.clear();
+        return taken;
+    }
+
+    @Override
+    public void close() {
+        logger.detachAppender(lines);
+        logger.setLevel(before);
+        logger.setAdditive(true);
+    }
+}

@@ -1,0 +1,323 @@
+package org.gatun.engine.runtime.seam;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.Groups;
+import org.gatun.engine.totem.MessageKind;
+import org.gatun.engine.totem.QueueLevel;
+import org.gatun.engine.totem.pg.PacketListener;
+import org.gatun.ipc.message.RingId;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class SpscQueueTest {
+    private final Arena arena = Arena.ofShared();
+    private final AtomicInteger wakeUps = new AtomicInteger();
+    private final Doorbell doorbell = new Doorbell(wakeUps::incrementAndGet);
+
+    @AfterEach
+    void close() {
+        arena.close();
+    }
+
+    @Test
+    void shouldDeliverEventsInOrder() {
+        final DeliveryQueue queue = new DeliveryQueue(arena, doorbell);
+        final Recorder recorder = new Recorder();
+        queue.onConfigurationChange(true, new RingId(1, 5), new int[] {1}, new int[0], new int[0]);
+        deliver(queue, 7);
+        queue.onSynchronisation(true);
+        queue.onTokenSent();
+        queue.onSynchronisation(false);
+        assertEquals(4, queue.poll(recorder, 10, number -> { }));
+        assertEquals(List.of("configuration 1.5", "message 7", "synchronisation", "token"), recorder.seen);
+        assertTrue(queue.isEmpty());
+    }
+
+    @Test
+    void shouldBacklogEventsInOrderWhenQueueIsFull() {
+        final DeliveryQueue queue = new DeliveryQueue(arena, doorbell);
+        final Recorder recorder = new Recorder();
+        final int count = SpscQueue.SLOTS + 100;
+        for (int i = 0; i < count; i++) {
+            deliver(queue, i);
+        }
+        assertTrue(queue.isBacklogged());
+        assertEquals(0, queue.drainBacklog());
+        assertEquals(SpscQueue.SLOTS, queue.poll(recorder, count, number -> { }));
+        assertEquals(100, queue.drainBacklog());
+        assertFalse(queue.isBacklogged());
+        assertEquals(100, queue.poll(recorder, count, number -> { }));
+        for (int i = 0; i < count; i++) {
+            assertEquals("message " + i, recorder.seen.get(i));
+        }
+    }
+
+    @Test
+    void shouldRingOnlyWhileTheConsumerSleeps() {
+        final DeliveryQueue queue = new DeliveryQueue(arena, doorbell);
+        deliver(queue, 1);
+        assertEquals(0, wakeUps.get());
+        doorbell.arm();
+        deliver(queue, 2);
+        deliver(queue, 3);
+        assertEquals(1, wakeUps.get());
+    }
+
+    @Test
+    void shouldNotReuseUnreleasedPayloadBytes() {
+        final PayloadArea area = new PayloadArea(arena, 1024);
+        assertEquals(0, area.claim(600));
+        assertEquals(-1, area.claim(600));
+        assertEquals(600, area.claim(400));
+        area.release(600);
+        assertEquals(1024, area.claim(600));
+        assertEquals(-1, area.claim(1));
+        area.release(1000);
+        assertEquals(1624, area.claim(400));
+    }
+
+    @Test
+    void shouldKeepAMessageAtTheHeadWhileTheSendQueueIsFull() {
+        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> { });
+        final Target target = new Target();
+        final MemorySegment bytes = arena.allocate(8);
+        assertTrue(queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0));
+        assertTrue(queue.multicastInNewPacket(GroupName.SERVICES, bytes, 4, 3));
+        queue.requestTokenCallback();
+        target.full = true;
+        assertEquals(0, queue.poll(target, 0, 10, () -> false));
+        target.full = false;
+        assertEquals(3, queue.poll(target, 0, 10, () -> false));
+        assertEquals(List.of("message 8", "apart 3", "callback"), target.seen);
+    }
+
+    @Test
+    void shouldRejectOversizedMessage() {
+        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 22, 100, () -> { });
+        final MemorySegment bytes = arena.allocate(2 << 20);
+        assertThrows(IllegalArgumentException.class,
+            () -> queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 2_000_000));
+        final Target target = new Target();
+        assertEquals(0, queue.poll(target, 0, 10, () -> false));
+    }
+
+    @Test
+    void shouldAcceptCommandsWhenFullOfMessages() {
+        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> { });
+        final MemorySegment bytes = arena.allocate(8);
+        int messages = 0;
+        while (queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0)) {
+            messages++;
+        }
+        for (int i = 0; i < SpscQueue.SLOTS; i++) {
+            queue.requestTokenCallback();
+            queue.forceGather();
+        }
+        final Target target = new Target();
+        assertEquals(messages + 2, queue.poll(target, 0, SpscQueue.SLOTS, () -> false));
+        assertEquals(List.of("gather", "callback"),
+            target.seen.stream().filter(seen -> !seen.startsWith("message")).toList());
+    }
+
+    @Test
+    void shouldKeepOlderMessagesOutOfASynchronisation() {
+        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> { });
+        final Target target = new Target();
+        final MemorySegment bytes = arena.allocate(16);
+        queue.multicast(GroupName.SERVICES, bytes, 0, 1, bytes, 0, 0);
+        // The ring is in configuration 1 before the services learn of it.
+        assertEquals(0, queue.poll(target, 1, 10, () -> true));
+        queue.configurationReported(1);
+        queue.multicast(GroupName.SYNC, bytes, 0, 2, bytes, 0, 0);
+        assertEquals(1, queue.poll(target, 1, 10, () -> true));
+        // The end of a synchronisation is ignored if a newer configuration has superseded it.
+        queue.synchronisationComplete();
+        queue.poll(target, 2, 10, () -> true);
+        queue.configurationReported(2);
+        queue.multicast(GroupName.SYNC, bytes, 0, 3, bytes, 0, 0);
+        queue.synchronisationComplete();
+        queue.multicast(GroupName.SERVICES, bytes, 0, 4, bytes, 0, 0);
+        queue.poll(target, 2, 10, () -> !target.seen.contains("complete"));
+        assertEquals(List.of("message 2", "message 3", "complete", "message 1", "message 4"), target.seen);
+    }
+
+    @Test
+    void shouldReserveFromPublishedCapacity() {
+        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 4_000_000, 4, () -> { });
+        assertEquals(0, queue.reserve(10));
+        queue.publishCapacity(2);
+        assertEquals(2, queue.reserve(1400));
+        assertEquals(0, queue.reserve(10));
+        queue.release(2);
+        assertEquals(1, queue.reserve(10));
+        queue.release(1);
+        final MemorySegment bytes = arena.allocate(1400);
+        queue.multicast(GroupName.SERVICES, bytes, 0, 1400, bytes, 0, 0);
+        assertEquals(0, queue.reserve(10), "what waits in the seam takes room, too");
+        queue.poll(new Target(), 0, 10, () -> false);
+        queue.publishCapacity(2);
+        assertEquals(1, queue.reserve(10));
+        assertEquals(-1, queue.reserve(4_000_000));
+        assertEquals(QueueLevel.CRITICAL, queue.queueLevel());
+        queue.release(1);
+        queue.publishCapacity(4);
+        assertEquals(QueueLevel.LOW, queue.queueLevel());
+    }
+
+    @Test
+    void shouldPassEveryMessageBetweenTwoThreads() throws InterruptedException {
+        final DeliveryQueue queue = new DeliveryQueue(arena, doorbell);
+        final int count = 200_000;
+        final AtomicReference<String> wrong = new AtomicReference<>();
+        final Thread consumer = new Thread(() -> {
+            final Counting counting = new Counting(wrong);
+            while (counting.next < count && wrong.get() == null) {
+                if (queue.poll(counting, 64, number -> { }) == 0) {
+                    Thread.onSpinWait();
+                }
+            }
+        });
+        consumer.start();
+        final MemorySegment bytes = arena.allocate(3000);
+        for (int i = 0; i < count; i++) {
+            bytes.set(ValueLayout.JAVA_INT, 0, i);
+            while (queue.isBacklogged() && queue.drainBacklog() == 0) {
+                Thread.onSpinWait();
+            }
+            queue.onPacket(1, bytes, 0, 4 + i % 2900, false);
+        }
+        while (queue.isBacklogged() && consumer.isAlive()) {
+            queue.drainBacklog();
+        }
+        consumer.join();
+        assertNull(wrong.get());
+    }
+
+    private void deliver(final DeliveryQueue queue, final int number) {
+        final MemorySegment bytes = MemorySegment.ofArray(new int[] {number});
+        queue.onPacket(1, bytes, 0, 4, false);
+    }
+
+    private static final class Recorder implements PacketListener {
+        private final List<String> seen = new ArrayList<>();
+
+        @Override
+        public void onPacket(final int nodeId, final MemorySegment message, final long offset, final int length,
+            final boolean foreignOrder) {
+            seen.add("message " + message.get(ValueLayout.JAVA_INT_UNALIGNED, offset));
+        }
+
+        @Override
+        public void onConfigurationChange(final boolean transitional, final RingId ringId,
+            final int[] members, final int[] left, final int[] joined) {
+            seen.add("configuration " + ringId);
+        }
+
+        @Override
+        public void onSynchronisation(final boolean begins) {
+            seen.add("synchronisation");
+        }
+
+        @Override
+        public void onTokenSent() {
+            seen.add("token");
+        }
+    }
+
+    private static final class Counting implements PacketListener {
+        private final AtomicReference<String> wrong;
+        private int next;
+
+        private Counting(final AtomicReference<String> wrong) {
+            this.wrong = wrong;
+        }
+
+        @Override
+        public void onPacket(final int nodeId, final MemorySegment message, final long offset, final int length,
+            final boolean foreignOrder) {
+            final int number = message.get(ValueLayout.JAVA_INT_UNALIGNED, offset);
+            if (number != next || length != 4 + number % 2900) {
+                wrong.set("expected " + next + ", number=" + number + ", length=" + length);
+            }
+            next++;
+        }
+
+        @Override
+        public void onConfigurationChange(final boolean transitional, final RingId ringId,
+            final int[] members, final int[] left, final int[] joined) {
+            wrong.set("unexpected configuration");
+        }
+
+        @Override
+        public void onSynchronisation(final boolean begins) {
+            wrong.set("unexpected synchronisation");
+        }
+
+        @Override
+        public void onTokenSent() {
+            wrong.set("unexpected token");
+        }
+    }
+
+    private static final class Target implements Groups {
+        private final List<String> seen = new ArrayList<>();
+        private boolean full;
+
+        @Override
+        public int localNodeId() {
+            return 1;
+        }
+
+        @Override
+        public boolean multicast(final MessageKind kind, final GroupName group,
+            final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
+            final long bodyOffset, final int bodyLength) {
+            if (!full) {
+                seen.add((kind == MessageKind.NEW_PACKET ? "apart " : "message ") + (headLength + bodyLength));
+            }
+            return !full;
+        }
+
+        @Override
+        public int reserve(final int bodyBytes) {
+            return 1;
+        }
+
+        @Override
+        public void release(final int units) {
+        }
+
+        @Override
+        public QueueLevel queueLevel() {
+            return QueueLevel.LOW;
+        }
+
+        @Override
+        public void synchronisationComplete() {
+            seen.add("complete");
+        }
+
+        @Override
+        public void requestTokenCallback() {
+            seen.add("callback");
+        }
+
+        @Override
+        public void forceGather() {
+            seen.add("gather");
+        }
+    }
+}

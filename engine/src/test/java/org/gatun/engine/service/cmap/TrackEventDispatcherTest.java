@@ -1,0 +1,113 @@
+package org.gatun.engine.service.cmap;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
+import org.gatun.engine.config.ConfigMap;
+import org.gatun.engine.config.Value;
+import org.gatun.engine.service.TestSession;
+import org.gatun.engine.service.Timers;
+import org.gatun.ipc.message.CmapMessages;
+import org.gatun.ipc.message.Marshal;
+import org.junit.jupiter.api.Test;
+
+class TrackEventDispatcherTest {
+    private static final int TRACKS = 3000;
+
+    private final Timers timers = new Timers();
+    private final TrackEventDispatcher events = new TrackEventDispatcher(timers);
+    private final TestSession session = new TestSession(1);
+    private final List<TrackEventDispatcher.Recipient> recipients = new ArrayList<>();
+
+    private void change(final Value before, final Value after) {
+        recipients.forEach(recipient -> events.report(recipient, "test.key", ConfigMap.TRACK_MODIFY, after, before));
+    }
+
+    private List<Long> notified() {
+        final List<Long> instances = new ArrayList<>();
+        for (final MemorySegment event : session.takeEvents()) {
+            instances.add(Marshal.getLong(event, CmapMessages.EVENT_INSTANCE));
+        }
+        return instances;
+    }
+
+    @Test
+    void shouldSendThousandsOfEventsInOrderOverSeveralCycles() {
+        for (long i = 0; i < TRACKS; i++) {
+            recipients.add(new TrackEventDispatcher.Recipient(session, i));
+        }
+        final Value first = Value.ofString("a".repeat(16_000));
+        final Value second = Value.ofString("b".repeat(16_000));
+
+        change(first, second);
+
+        final List<Long> notified = new ArrayList<>(notified());
+        assertTrue(notified.size() >= 64 && notified.size() < TRACKS, "told=" + notified.size());
+        assertFalse(events.isFull());
+        recipients.getLast().cancel();
+        int cycles = 0;
+        while (timers.nextDeadlineNs() != Long.MAX_VALUE) {
+            timers.advance(++cycles);
+            notified.addAll(notified());
+        }
+        assertTrue(cycles > 2, "turns=" + cycles);
+        final List<Long> expected = new ArrayList<>();
+        for (long i = 0; i < TRACKS - 1; i++) {
+            expected.add(i);
+        }
+        assertEquals(expected, notified);
+    }
+
+    /** Changes made by the engine itself cannot be rejected, so eviction is the only bound on the backlog. */
+    @Test
+    void shouldEvictSessionWithLargestBacklog() {
+        final TestSession other = new TestSession(2);
+        recipients.add(new TrackEventDispatcher.Recipient(other, 1));
+        for (long i = 0; i < TRACKS; i++) {
+            recipients.add(new TrackEventDispatcher.Recipient(session, i));
+        }
+        for (int i = 0; i < 1000 && !session.isClosed(); i++) {
+            change(Value.ofU8(i & 1), Value.ofU8(i + 1 & 1));
+        }
+        assertTrue(session.isClosed());
+        assertFalse(other.isClosed());
+        final TrackEventDispatcher.Recipient last = recipients.getLast();
+        for (int i = 0; i < 100_000; i++) {
+            events.report(last, "test.key", ConfigMap.TRACK_MODIFY, Value.ofU8(1), Value.ofU8(0));
+        }
+        assertFalse(events.isFull());
+        assertFalse(other.isClosed());
+    }
+
+    /** Each eviction pass scans the whole backlog, so it must free a large part of it. */
+    @Test
+    void shouldHalveBacklogInOneEvictionPass() {
+        final List<TestSession> sessions = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            sessions.add(new TestSession(i));
+            recipients.add(new TrackEventDispatcher.Recipient(sessions.getLast(), i));
+        }
+        for (int i = 0; i < 1000 && sessions.stream().noneMatch(TestSession::isClosed); i++) {
+            change(Value.ofU8(i & 1), Value.ofU8(i + 1 & 1));
+        }
+        final long closed = sessions.stream().filter(TestSession::isClosed).count();
+        assertTrue(closed >= 50 && closed < 60, "closed=" + closed);
+    }
+
+    @Test
+    void shouldRejectChangesWhenPendingValuesExceedByteLimit() {
+        for (long i = 0; i < TRACKS; i++) {
+            recipients.add(new TrackEventDispatcher.Recipient(session, i));
+        }
+        int changes = 0;
+        while (!events.isFull()) {
+            change(Value.ofString("a".repeat(16_000)), Value.ofString("b".repeat(16_000)));
+            changes++;
+        }
+        assertTrue(changes < 10, "changes=" + changes);
+    }
+}

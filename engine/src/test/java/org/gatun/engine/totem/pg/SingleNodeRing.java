@@ -1,0 +1,161 @@
+package org.gatun.engine.totem.pg;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.List;
+import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.totem.GroupListener;
+import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.StubRingHost;
+import org.gatun.engine.totem.srp.RingCounters;
+import org.gatun.engine.totem.srp.RingOptions;
+import org.gatun.engine.totem.srp.RingState;
+import org.gatun.engine.totem.srp.RingTrace;
+import org.gatun.engine.totem.srp.SingleRing;
+import org.gatun.ipc.message.RingId;
+
+/**
+ * A single-node ring for tests. Records sent packets and delivered messages while {@link #recording} is set. Not
+ * thread-safe.
+ */
+final class SingleNodeRing extends StubRingHost implements GroupListener, AutoCloseable {
+    static final int NODE = 1;
+    static final int NET_MTU = 1410;
+    private static final int MCAST_LENGTH = 45;
+    private static final int TYPE_OFFSET = 3;
+    private static final int TYPE_MCAST = 1;
+    private static final long STEP_NS = 1_000_000;
+
+    /** Payloads of the multicasts sent. */
+    final List<byte[]> packets = new ArrayList<>();
+    /** Messages delivered, without their group headers. */
+    final List<byte[]> messages = new ArrayList<>();
+    final List<GroupName> groups = new ArrayList<>();
+    final GroupCounters counters = new GroupCounters();
+    final GroupLayer layer;
+    final SingleRing ring;
+    boolean recording = true;
+    long delivered;
+    private final Arena arena = Arena.ofConfined();
+    private long nowNs = 1_000_000_000L;
+    private boolean regular;
+
+    SingleNodeRing() {
+        this(NET_MTU);
+    }
+
+    SingleNodeRing(final int netMtu) {
+        this(netMtu, new TotemParameters.Builder(1));
+    }
+
+    SingleNodeRing(final int netMtu, final TotemParameters.Builder parameters) {
+        layer = new GroupLayer(arena, NODE, netMtu, this, counters);
+        ring = new SingleRing(parameters.with("token", 1000).withNetMtu(netMtu).build(NODE), this,
+            this, layer, new RingCounters(() -> 0), RingTrace.NONE, new RingOptions(arena, bound -> 0, 0));
+        layer.bind(ring);
+    }
+
+    /** Starts the ring and completes its first synchronisation. */
+    SingleNodeRing started() {
+        ring.start(nowNs);
+        ring.onInterfaceChange(true, nowNs);
+        for (int i = 0; i < 10_000 && !regular; i++) {
+            run(1);
+        }
+        if (ring.state() != RingState.OPERATIONAL) {
+            throw new AssertionError("no ring: state=" + ring.state());
+        }
+        ring.synchronisationComplete();
+        run(10);
+        packets.clear();
+        return this;
+    }
+
+    void run(final int ms) {
+        for (int i = 0; i < ms; i++) {
+            nowNs += STEP_NS;
+            for (int calls = 0; calls < 64 && ring.doWork(nowNs) > 0; calls++) {
+                continue;
+            }
+        }
+    }
+
+    /** Runs the ring until it has multicast at least one more packet. */
+    void runUntilNextPacket() {
+        final int before = packets.size();
+        for (int i = 0; i < 10_000 && packets.size() == before; i++) {
+            nowNs += STEP_NS;
+            ring.doWork(nowNs);
+        }
+    }
+
+    /** Enters the gather state, in which nothing is sent. */
+    void gather() {
+        regular = false;
+        ring.forceGather();
+        ring.doWork(nowNs);
+    }
+
+    /** Installs and synchronises the ring after {@link #gather}. {@link #packets} then starts with that ring. */
+    void installRing() {
+        for (int i = 0; i < 10_000 && !regular; i++) {
+            run(1);
+        }
+        run(10);
+        packets.clear();
+        ring.synchronisationComplete();
+    }
+
+    boolean send(final MemorySegment s, final int headLength, final int bodyLength) {
+        return layer.multicast(GroupName.SERVICES, s, 0, headLength, s, headLength, bodyLength);
+    }
+
+    boolean sendInNewPacket(final MemorySegment s, final int length) {
+        return layer.multicastInNewPacket(GroupName.SERVICES, s, 0, length);
+    }
+
+    @Override
+    public void close() {
+        arena.close();
+    }
+
+    @Override
+    public void multicast(final MemorySegment segment, final long offset, final int length) {
+        if (recording && segment.get(ValueLayout.JAVA_BYTE, offset + TYPE_OFFSET) == TYPE_MCAST) {
+            packets.add(bytes(segment, offset + MCAST_LENGTH, length - MCAST_LENGTH));
+        }
+    }
+
+    static byte[] bytes(final MemorySegment segment, final long offset, final int length) {
+        final byte[] bytes = new byte[length];
+        MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset, bytes, 0, length);
+        return bytes;
+    }
+
+    @Override
+    public void onDeliver(final GroupName group, final int nodeId, final MemorySegment message,
+        final long offset, final int length, final boolean foreignOrder) {
+        delivered += length;
+        if (recording) {
+            groups.add(group);
+            messages.add(bytes(message, offset, length));
+        }
+    }
+
+    @Override
+    public void onConfigurationChange(final boolean transitional, final RingId ringId,
+        final int[] members, final int[] left, final int[] joined) {
+        regular |= !transitional;
+    }
+
+    @Override
+    public void onTokenSent() {
+    }
+
+    @Override
+    public void sendToken(final int nodeId, final MemorySegment segment, final long offset, final int length) {
+        throw new AssertionError("nobody else is there: nodeid=" + nodeId);
+    }
+}

@@ -1,5 +1,0 @@
-package org.gatun.ipc;
-
-/** The credentials of a client process, as reported by the kernel; see unix(7). */
-record Peer(int pid, int uid, int gid) {
-}

@@ -1,0 +1,18 @@
+package org.gatun.test.engines;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.gatun.test.hosts.Host;
+import org.gatun.test.hosts.Layout;
+
+/** A test engine that runs {@code gatund} from this checkout's runtime image. */
+final class GatundEngine extends Engine {
+    GatundEngine(final Host host, final Path configuration, final Path directory) {
+        super(EngineKind.GATUN, host, configuration, directory);
+    }
+
+    @Override
+    List<String> command(final Path configurationFile) {
+        return List.of(Layout.gatund().toString(), "-f", "-c", configurationFile.toString());
+    }
+}

@@ -1,0 +1,93 @@
+package org.gatun.test.environment;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.gatun.test.engines.Cluster;
+import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.Engine;
+import org.gatun.test.engines.Mix;
+import org.gatun.test.hosts.Commands;
+import org.gatun.test.hosts.Layout;
+import org.gatun.test.hosts.Requirement;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks that an engine starts, joins, responds and exits normally despite an unusual environment inherited from the
+ * host, a script or a shell.
+ */
+@Tag("interop")
+class UnusualEnvironmentTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    /** Shell commands that pollute the environment and then exec the real command. */
+    private static final String POLLUTED_ENVIRONMENT = """
+        export JAVA_TOOL_OPTIONS=-javaagent:/nonexistent.jar _JAVA_OPTIONS=-Xmx1m JDK_JAVA_OPTIONS=-version CLASSPATH=/nonexistent
+        export LC_ALL=xx_YY.latin1 TZ=Nowhere/Else
+        PATH=/nonexistent
+        umask 000
+        exec "$@"
+        """;
+    /** Mimics a script's background job in a deleted working directory. The test also simulates a kernel from 2020. */
+    private static final String SCRIPT = """
+        trap '' INT TERM
+        mkdir -p "$0" && cd "$0" && rmdir "$0"
+        exec <&- >&-
+        """;
+
+    @Test
+    void shouldStartJoinAndExitInPollutedEnvironment() {
+        Requirement.require(Requirement.STRACE);
+        try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 71)) {
+            final Engine engine = cluster.engine(1);
+            engine.setWrapper("strace", "-D", "-f", "--seccomp-bpf", "-qq", "-o",
+                "/dev/null", "-e", "trace=epoll_pwait2", "-e", "inject=epoll_pwait2:error=ENOSYS", "sh", "-c",
+                SCRIPT + POLLUTED_ENVIRONMENT, Layout.work("odd").resolve("gone").toString());
+            cluster.start();
+
+            final Commands.Result result = Commands.run(engine.onHost(List.of("sh", "-c", POLLUTED_ENVIRONMENT, "tool",
+                Layout.gatun().toString(), "cmapctl", "-g", "totem.version")), "");
+            assertEquals("totem.version (u32) = 2\n", result.output());
+            final String pid = Long.toString(engine.pid());
+            assertEquals("640\n",
+                Commands.run("nsenter", "-m", "-t", pid, "stat", "-c", "%a", "/run/corosync.pid").output());
+            assertTrue(engine.log().stream().anyMatch(line -> line.contains("epoll_pwait2")),
+                () -> engine.lastLogLines(40));
+
+            Commands.run("kill", "-INT", pid).orThrow();
+            assertTrue(engine.awaitExit(TIMEOUT), () -> engine.lastLogLines(40));
+            assertEquals(0, engine.exitStatus(), () -> engine.lastLogLines(40));
+        }
+    }
+
+    /**
+     * Debian's init script and pcs rely on both. JDK tools, which may send SIGQUIT to attach, must not stop the engine.
+     */
+    @Test
+    void shouldHaveCorosyncProcessNameAndExitOnSigquit() throws IOException {
+        try (Cluster cluster = new Cluster(new Mix("GG"), ClusterSettings.QUICK, 72).start()) {
+            final Engine engine = cluster.engine(1);
+            final Path process = Path.of("/proc", Long.toString(engine.pid()));
+            assertEquals("corosync\n", Files.readString(process.resolve("comm")));
+            assertEquals("corosync",
+                Path.of(Files.readString(process.resolve("cmdline")).split("\0")[0]).getFileName().toString());
+            final String pid = Long.toString(engine.pid());
+            final String tool = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+            Commands.run(tool, pid, "VM.uptime").orThrow();
+            Files.delete(Path.of("/tmp/.java_pid" + pid));
+            assertEquals(1, Commands.run(tool, "-J-Dsun.tools.attach.attachTimeout=500", pid, "VM.uptime").status());
+            assertTrue(engine.log().stream().anyMatch(line -> line.contains("cannot attach")),
+                () -> engine.lastLogLines(40));
+
+            Commands.run("kill", "-QUIT", pid).orThrow();
+            assertTrue(engine.awaitExit(TIMEOUT), () -> engine.lastLogLines(40));
+            assertEquals(0, engine.exitStatus(), () -> engine.lastLogLines(40));
+            assertTrue(engine.lastLogLines(1).endsWith("exiting normally"), () -> engine.lastLogLines(40));
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package org.gatun.test.pacemaker;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.gatun.test.engines.Await;
+import org.gatun.test.engines.Cluster;
+import org.gatun.test.engines.CompanionDaemon;
+import org.gatun.test.engines.Engine;
+import org.gatun.test.hosts.Commands;
+
+/**
+ * Runs pacemaker with Dummy resources on the nodes of a test cluster. Each node's /var/lib/pacemaker is mounted from
+ * its engine's directory. Not thread-safe.
+ */
+final class PacemakerCluster implements AutoCloseable {
+    static final Duration CHANGE = Duration.ofSeconds(60);
+
+    private static final String STATE = "pacemaker";
+    private static final String SUFFIX = ".state";
+    private static final String DIRECTORIES = "install -d -o hacluster -g haclient /run/crm /run/resource-agents"
+        + " && mount --bind %s /etc/corosync/corosync.conf && mount --bind %s /var/lib/pacemaker"
+        + " && mount -t tmpfs tmpfs /var/log/pacemaker && cd /var/lib/pacemaker"
+        + " && install -d -o hacluster -g haclient -m 750 cib pengine blackbox cores /var/log/pacemaker/bundles"
+        + " && chown -R hacluster:haclient cib";
+    /**
+     * Template of the initial CIB. It lowers dc-deadtime, because the first node would otherwise wait 20 s for a
+     * designated controller.
+     */
+    private static final String CONFIGURATION = """
+        <cib crm_feature_set="3.0.0" validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0">
+          <configuration>
+            <crm_config><cluster_property_set id="options">
+              <nvpair id="dc-deadtime" name="dc-deadtime" value="3s"/>
+              %s
+            </cluster_property_set></crm_config>
+            <nodes/>
+            <resources>%s</resources>
+            <constraints/>
+            <rsc_defaults><meta_attributes id="defaults">
+              <nvpair id="stickiness" name="resource-stickiness" value="INFINITY"/>
+            </meta_attributes></rsc_defaults>
+          </configuration>
+          <status/>
+        </cib>
+        """;
+    private static final Pattern ONLINE =
+        Pattern.compile("<node name=\"node(\\d)\" [^>]*online=\"true\" [^>]*pending=\"false\"");
+
+    private final Cluster cluster;
+    private final Map<Integer, CompanionDaemon> daemons = new TreeMap<>();
+
+    /**
+     * Writes the initial configuration on all nodes.
+     *
+     * @param options the cluster options, as {@code <nvpair>} elements
+     * @param resources the resource definitions, for example from {@link #dummy}
+     */
+    PacemakerCluster(final Cluster cluster, final String options, final String resources) {
+        this.cluster = cluster;
+        try {
+            for (final Engine engine : cluster.engines()) {
+                final Path directory = Files.createDirectories(directory(engine).resolve("cib"));
+                Files.writeString(directory.resolve("cib.xml"), CONFIGURATION.formatted(options, resources));
+            }
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the XML of a Dummy resource, which creates a state file on the node where it runs. */
+    static String dummy(final String name) {
+        return "<primitive id=\"" + name + "\" class=\"ocf\" provider=\"pacemaker\" type=\"Dummy\">"
+            + "<instance_attributes id=\"" + name + "-attributes\"><nvpair id=\"" + name + "-state\" name=\"state\""
+            + " value=\"/var/lib/pacemaker/" + name + SUFFIX + "\"/></instance_attributes></primitive>";
+    }
+
+    private static Path directory(final Engine engine) {
+        return engine.configuration().resolveSibling(STATE);
+    }
+
+    void start(final Collection<Integer> nodes) {
+        for (final int node : nodes) {
+            final Engine engine = cluster.engine(node);
+            daemons.put(node, new CompanionDaemon(engine, DIRECTORIES.formatted(engine.configuration(), directory(engine)),
+                "env", "PCMK_logfile=none", "PCMK_stderr=1", "pacemakerd"));
+        }
+    }
+
+    /** Shuts pacemaker down gracefully on a node. */
+    void stop(final int node) {
+        daemons.remove(node).stop(CHANGE);
+    }
+
+    /** Simulates a host crash by killing pacemaker on a node and deleting the state of its resources. */
+    void kill(final int node) {
+        final CompanionDaemon daemon = daemons.remove(node);
+        if (daemon != null) {
+            daemon.close();
+        }
+        Commands.run("find", directory(cluster.engine(node)).toString(), "-name", '*' + SUFFIX, "-delete").orThrow();
+    }
+
+    /** Runs a command in pacemaker's environment on a node, without checking its exit status. */
+    Commands.Result tryRun(final int node, final String... command) {
+        return daemons.get(node).run(command);
+    }
+
+    String run(final int node, final String... command) {
+        return tryRun(node, command).orThrow().output();
+    }
+
+    /** Waits until each of the given nodes sees exactly these nodes online, and the cluster has no pending actions. */
+    void awaitOnline(final Set<Integer> expected) {
+        Await.until("pacemaker sees the nodes " + expected, CHANGE, () -> {
+            for (final int node : expected) {
+                final String status = tryRun(node, "crm_mon", "--output-as=xml", "-1").output();
+                final Set<Integer> online = new TreeSet<>();
+                ONLINE.matcher(status).results().forEach(found -> online.add(Integer.valueOf(found.group(1))));
+                if (!online.equals(expected)) {
+                    return Optional.of("on node " + node + ": " + online + "\n" + status);
+                }
+            }
+            return Optional.empty();
+        }, cluster::diagnosis);
+        run(expected.iterator().next(), "crm_resource", "--wait");
+    }
+
+    /**
+     * Returns where and since when each resource runs. This is read from the state files that the agent creates on
+     * start and removes on stop.
+     */
+    Map<String, Run> resources() {
+        final Map<String, Run> runs = new TreeMap<>();
+        for (final Engine engine : cluster.engines()) {
+            try (var files = Files.newDirectoryStream(directory(engine), '*' + SUFFIX)) {
+                for (final Path file : files) {
+                    final BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+                    final Run run =
+                        new Run(engine.nodeId(), attributes.fileKey() + " " + attributes.lastModifiedTime());
+                    final Run other = runs.put(file.getFileName().toString().replace(SUFFIX, ""), run);
+                    if (other != null) {
+                        throw new AssertionError(file + " runs on two nodes: " + run + ", " + other);
+                    }
+                }
+            } catch (final IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return runs;
+    }
+
+    /** One activation of a resource on a node, from start to stop. */
+    record Run(int node, String start) {
+    }
+
+    @Override
+    public void close() {
+        daemons.values().forEach(CompanionDaemon::close);
+        daemons.clear();
+    }
+}

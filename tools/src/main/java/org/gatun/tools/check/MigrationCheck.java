@@ -1,0 +1,253 @@
+package org.gatun.tools.check;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.gatun.engine.config.ConfigFile;
+import org.gatun.engine.config.ConfigurationException;
+import org.gatun.engine.config.CryptoReader;
+import org.gatun.engine.config.GatunSettings;
+import org.gatun.engine.config.HostResolver;
+import org.gatun.engine.config.KeyCursor;
+import org.gatun.engine.config.KeySection;
+import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.config.NodeEntry;
+import org.gatun.engine.config.SystemSettings;
+import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.service.MemberKeys;
+import org.gatun.engine.service.votequorum.VoteForecast;
+
+/**
+ * The preflight check for migrating this host from C corosync to Gatun. It covers the configuration, the host, and
+ * whether the cluster can tolerate this node's restart. Not thread-safe.
+ */
+public final class MigrationCheck {
+    private static final String UNIT = "corosync.service";
+    private static final Path DROP_IN = Path.of("/etc/systemd/system/corosync.service.d/gatun.conf");
+
+    private final HostState host;
+    private final Optional<RunningEngine> engine;
+    private final List<Finding> findings;
+
+    private MigrationCheck(final HostState host, final Optional<RunningEngine> engine, final List<Finding> findings) {
+        this.host = host;
+        this.engine = engine;
+        this.findings = findings;
+    }
+
+    /**
+     * Runs all checks without changing anything.
+     *
+     * @param path the configuration file of this host
+     */
+    public static MigrationCheck of(final Path path, final Optional<RunningEngine> engine, final HostResolver names,
+        final HostState host) {
+        final ConfigurationCheck check = ConfigurationCheck.of(List.of(path), engine, names);
+        final MigrationCheck migration = new MigrationCheck(host, engine, new ArrayList<>(check.files()));
+        if (check.reload().stream().flatMap(List::stream).findAny().isPresent()) {
+            migration.findings.add(Finding.warning(path.toString(),
+                "differs from the running configuration and takes effect on restart: gatun check shows the "
+                    + "differences"));
+        }
+        if (migration.isReady()) {
+            try {
+                migration.configuration(path, names);
+            } catch (final ConfigurationException e) {
+                migration.findings.add(Finding.error(path.toString(), e.getMessage()));
+            }
+        }
+        migration.unit();
+        migration.pacemaker();
+        return migration;
+    }
+
+    /** Checks the configuration as the engine will read it on this host. */
+    private void configuration(final Path path, final HostResolver names) throws ConfigurationException {
+        final ConfigFile file = ConfigFile.read(path);
+        SystemSettings.read(file);
+        final GatunSettings gatunSettings = GatunSettings.read(file);
+        final TotemSettings totem = new TotemReader(file, names).read();
+        keys(file);
+        if (totem.knet() != null && totem.knet().crypto().isEnabled()) {
+            keyPermissions(CryptoReader.keyFile(file));
+        }
+        if (engine.isEmpty()) {
+            ports(totem);
+            return;
+        }
+        final RunningEngine running = engine.get();
+        if (gatunSettings.failureDetection() == GatunSettings.FailureDetection.FAST && !running.isGatun()) {
+            findings.add(Finding.note("failover", "once all nodes run Gatun, a node whose engine has exited is "
+                + "excluded in 0.1 s instead of " + Timers.of(running.keys()).failoverMs() / 1000.0
+                + " s"));
+        }
+        peers(totem, running);
+        quorum(totem.localNode().nodeId(), running);
+    }
+
+    private void keys(final ConfigFile file) {
+        final List<KeySection> known = KeySection.all();
+        final KeyCursor cursor = file.keys().iterate("");
+        for (String key = cursor.next(); key != null; key = cursor.next()) {
+            if (!file.sets(key)) {
+                continue;
+            }
+            final String difference = KeyDifference.of(key);
+            if (!KeySection.isListed(known, key)) {
+                findings.add(Finding.warning(key, "unknown to both Gatun and C corosync (" + file.where(key) + ')'));
+            } else if (difference != null) {
+                findings.add(Finding.note(key, difference + " (" + file.where(key) + ')'));
+            }
+        }
+    }
+
+    private void keyPermissions(final Path key) {
+        if (key == null) {
+            return;
+        }
+        try {
+            final Set<PosixFilePermission> keyPermissions = Files.getPosixFilePermissions(key);
+            if (keyPermissions.contains(PosixFilePermission.OTHERS_READ) || keyPermissions.contains(PosixFilePermission.GROUP_READ)) {
+                findings.add(Finding.warning(key.toString(), "is readable by users other than its owner ("
+                    + PosixFilePermissions.toString(keyPermissions) + "): chmod 400 " + key));
+            }
+        } catch (final IOException e) {
+            findings.add(Finding.error(key.toString(), "cannot read its permissions: " + e.getMessage()));
+        }
+    }
+
+    private void ports(final TotemSettings totem) {
+        for (final LinkSettings link : totem.links()) {
+            if (host.udpPorts().contains(link.port())) {
+                findings.add(Finding.error("port " + link.port(),
+                    "is in use by another process: ss -ulpn sport = :" + link.port() + " shows which"));
+            }
+        }
+    }
+
+    private void peers(final TotemSettings totem, final RunningEngine running) {
+        final Set<Integer> members = running.members();
+        for (final NodeEntry node : totem.nodes()) {
+            final int id = node.nodeId();
+            final String name = "node " + Integer.toUnsignedString(id);
+            final long version = running.keys().getU64(MemberKeys.key(id, "config_version"), totem.configVersion());
+            if (!members.contains(id)) {
+                findings.add(Finding.warning(name, "is not in the ring: only one node should be down at a time"));
+            } else if (version != totem.configVersion()) {
+                findings.add(Finding.warning(name, "has configuration version " + version + ", but this file has version "
+                    + totem.configVersion()));
+            }
+        }
+    }
+
+    /** Checks whether the other nodes keep quorum while this node restarts. */
+    private void quorum(final int ownId, final RunningEngine running) {
+        final Set<Integer> others = new HashSet<>(running.members());
+        others.remove(ownId);
+        if (others.isEmpty()) {
+            findings.add(Finding.warning("quorum", "no other node is in the ring: the cluster is briefly "
+                + "unavailable during the migration"));
+        } else if (running.keys().getString("quorum.provider") != null) {
+            final VoteForecast votes =
+                VoteForecast.of(running.keys().copy(), others.iterator().next(), others, running.deviceVotes());
+            final String text = "while this node is down, the others need " + votes.quorum() + " votes and have "
+                + votes.votes();
+            findings.add(votes.votes() < votes.quorum() ? Finding.error("quorum", text) : Finding.note("quorum", text));
+        }
+    }
+
+    private void unit() {
+        if (engine.isEmpty()) {
+            findings.add(Finding.warning(UNIT, "no engine is running on this host, so the cluster state cannot "
+                + "be checked"));
+        } else if (isGatun()) {
+            findings.add(Finding.note(UNIT, "Gatun is already running on this host"));
+        } else if (!host.unit().equals("active")) {
+            findings.add(Finding.warning(UNIT, "did not start the running engine: stop that engine manually"));
+        }
+        if (!host.isEnabled()) {
+            findings.add(Finding.note(UNIT, "is not enabled at boot, and the migration does not enable it"));
+        }
+        if (host.isDebian()) {
+            findings.add(Finding.note("package corosync", "configuration management that requires this package "
+                + "reinstalls C corosync, unless Gatun's empty package of the same name is installed"));
+        }
+    }
+
+    /** Returns true if the running engine is already Gatun. */
+    public boolean isGatun() {
+        return engine.isPresent() && engine.get().isGatun();
+    }
+
+    private void pacemaker() {
+        if (host.pacemaker().isEmpty()) {
+            return;
+        }
+        final PacemakerState state = host.pacemaker().get();
+        final String id = engine.map(running -> Integer.toUnsignedString(running.localNodeId())).orElse("");
+        for (final PacemakerState.Node node : state.nodes()) {
+            if (!node.isClean()) {
+                findings.add(Finding.error("pacemaker", "does not know the resource state of " + node.name()
+                    + " and must fence it first"));
+            } else if (!node.isOnline()) {
+                findings.add(Finding.warning("pacemaker", "is not running on " + node.name()));
+            } else if (node.id().equals(id)) {
+                findings.add(Finding.note("pacemaker", "has " + node.resources() + " of its resources on this node: they "
+                    + (state.isInMaintenance() ? "stay here, because maintenance mode is on"
+                    : "move to other nodes, unless you run crm_attribute -n maintenance-mode -v true")));
+            }
+        }
+    }
+
+    /** Returns all findings. */
+    public List<Finding> findings() {
+        return List.copyOf(findings);
+    }
+
+    /** Returns true if no finding is an error. */
+    public boolean isReady() {
+        return findings.stream().noneMatch(finding -> finding.level() == Finding.Level.ERROR);
+    }
+
+    /**
+     * Returns the shell commands that migrate this node to Gatun.
+     *
+     * @param home Gatun's installation directory, used on hosts without Debian packages
+     */
+    public List<String> commands(final Path home) {
+        return steps("apt install ./gatun_*.deb", List.of("mkdir -p " + DROP_IN.getParent(),
+            "printf '[Service]\\nExecStart=\\nExecStart=" + home
+            + "/sbin/gatund -f $COROSYNC_OPTIONS\\n' >" + DROP_IN));
+    }
+
+    /** Returns the shell commands that roll this node back to C corosync. */
+    public List<String> rollbackCommands() {
+        // Debian ships corosync-notifyd as a separate package.
+        final String notifyd = host.dependentUnits().contains("corosync-notifyd.service") ? " corosync-notifyd" : "";
+        return steps("apt install corosync" + notifyd, List.of("rm " + DROP_IN));
+    }
+
+    private List<String> steps(final String withPackages, final List<String> otherwise) {
+        final List<String> steps = new ArrayList<>();
+        if (host.isDebian()) {
+            steps.add(withPackages);
+            if (!host.dependentUnits().isEmpty()) {
+                // apt stops the dependent units together with corosync's.
+                steps.add("systemctl start " + String.join(" ", host.dependentUnits()));
+            }
+        } else {
+            steps.addAll(otherwise);
+            steps.add("systemctl daemon-reload");
+            steps.add("systemctl restart corosync");
+        }
+        return steps;
+    }
+}

@@ -1,0 +1,156 @@
+package org.gatun.tools.notify;
+
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.gatun.client.Cmap;
+import org.gatun.client.CmapListener.Change;
+import org.gatun.client.CmapTrack;
+import org.gatun.client.CmapValue;
+import org.gatun.client.CsException;
+import org.gatun.client.Quorum;
+import org.gatun.client.QuorumListener;
+import org.gatun.engine.service.MemberKeys;
+import org.gatun.ipc.message.RingId;
+
+/**
+ * Monitors an engine and reports membership, quorum, client connection and link changes to a listener. Not thread-safe;
+ * the listener is called on the thread that runs the monitor.
+ */
+public final class ClusterEventMonitor implements QuorumListener {
+    private static final String CONNECTIONS = "stats.ipcs.";
+    private static final String LINKS = "stats.knet.";
+    private static final Pattern CONNECTION_NAME =
+        Pattern.compile("stats\\.ipcs\\.service-?\\d+\\.(-?\\d+)\\.([^.]+)\\.procname");
+    private static final Pattern LINK_STATE = Pattern.compile("stats\\.knet\\.node(\\d+)\\.link(\\d+)\\.connected");
+
+    private final Cmap settings;
+    private final Cmap statistics;
+    private final String host;
+    private final int localNodeId;
+    private final boolean resolvesNames;
+    private final Consumer<ClusterEvent> listener;
+    private final Map<String, CmapTrack> links = new HashMap<>();
+    private boolean isQuorate;
+
+    /**
+     * Creates a monitor. The caller keeps ownership of the two cmap connections.
+     *
+     * @param host the local host name
+     * @param resolvesNames whether to resolve node addresses to names
+     */
+    public ClusterEventMonitor(final Cmap settings, final Cmap statistics, final String host,
+        final int localNodeId, final boolean resolvesNames, final Consumer<ClusterEvent> listener) {
+        this.settings = settings;
+        this.statistics = statistics;
+        this.host = host;
+        this.localNodeId = localNodeId;
+        this.resolvesNames = resolvesNames;
+        this.listener = listener;
+    }
+
+    /** Subscribes to the cmap changes that {@link #run} reports. */
+    public void track() throws CsException {
+        settings.trackPrefix(MemberKeys.PREFIX, EnumSet.of(Cmap.Event.ADD, Cmap.Event.MODIFY),
+            (change, key, now, before) -> member(key, now));
+        statistics.trackPrefix(CONNECTIONS, EnumSet.of(Cmap.Event.ADD, Cmap.Event.DELETE), this::connection);
+        statistics.trackPrefix(LINKS, EnumSet.of(Cmap.Event.ADD, Cmap.Event.DELETE), this::onLinkAddedOrRemoved);
+        for (final String key : statistics.keys(LINKS)) {
+            trackLink(key);
+        }
+    }
+
+    @Override
+    public void quorum(final boolean isNowQuorate, final RingId ringId, final int[] members) {
+        if (isNowQuorate != isQuorate) {
+            isQuorate = isNowQuorate;
+            listener.accept(new ClusterEvent.QuorumChange(host, localNodeId, isNowQuorate));
+        }
+    }
+
+    private void member(final String key, final CmapValue state) {
+        final int nodeId = MemberKeys.nodeOfStatus(key);
+        if (nodeId != 0 && state != null) {
+            final String address = address(MemberKeys.key(nodeId, "ip"));
+            final String name = resolvesNames ? NodeNames.of(address) : address;
+            listener.accept(new ClusterEvent.Node(name, nodeId, address, state.toString()));
+        }
+    }
+
+    private String address(final String key) {
+        try {
+            return NodeNames.address(settings.find(key).map(CmapValue::toString).orElse(""));
+        } catch (final CsException e) {
+            // The engine is shutting down, which the dispatch loop will detect.
+            return "";
+        }
+    }
+
+    private void connection(final Change change, final String key, final CmapValue now, final CmapValue before) {
+        final Matcher matcher = CONNECTION_NAME.matcher(key);
+        final CmapValue program = now == null ? before : now;
+        if (matcher.matches() && program != null) {
+            final String client = matcher.group(2) + "." + matcher.group(1) + "." + program;
+            listener.accept(new ClusterEvent.Connection(host, localNodeId, client, change == Change.ADDED));
+        }
+    }
+
+    private void onLinkAddedOrRemoved(final Change change, final String key, final CmapValue now, final CmapValue before) {
+        if (change == Change.DELETED) {
+            final CmapTrack track = links.remove(key);
+            if (track != null) {
+                track.close();
+            }
+            return;
+        }
+        try {
+            trackLink(key);
+        } catch (final CsException e) {
+            // Either the link was removed again, or the engine is shutting down, which the dispatch loop will detect.
+            links.remove(key);
+        }
+    }
+
+    private void trackLink(final String key) throws CsException {
+        if (LINK_STATE.matcher(key).matches() && !links.containsKey(key)) {
+            links.put(key,
+                statistics.track(key, EnumSet.of(Cmap.Event.MODIFY), (change, name, now, before) -> link(name, now)));
+        }
+    }
+
+    private void link(final String key, final CmapValue state) {
+        final Matcher matcher = LINK_STATE.matcher(key);
+        if (matcher.matches() && state != null) {
+            listener.accept(new ClusterEvent.Link(host, localNodeId, Integer.parseUnsignedInt(matcher.group(1)),
+                Integer.parseInt(matcher.group(2)), state.asLong() != 0));
+        }
+    }
+
+    /**
+     * Dispatches events until the connection to the engine is lost.
+     *
+     * @param quorum a quorum connection that has this object as its listener and has tracking started
+     * @return an error message that describes the loss
+     */
+    public String run(final Quorum quorum) {
+        try (ReadyPoll poll = new ReadyPoll(quorum.fd(), settings.fd(), statistics.fd())) {
+            while (true) {
+                poll.await();
+                int rc = quorum.dispatch(Integer.MAX_VALUE, 0);
+                if (rc < 0) {
+                    return "Could not dispatch quorum events. Error " + -rc;
+                }
+                rc = settings.dispatch(Integer.MAX_VALUE, 0);
+                if (rc >= 0) {
+                    rc = statistics.dispatch(Integer.MAX_VALUE, 0);
+                }
+                if (rc < 0) {
+                    return "Could not dispatch cmap events. Error " + -rc;
+                }
+            }
+        }
+    }
+}

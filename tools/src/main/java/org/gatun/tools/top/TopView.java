@@ -1,0 +1,167 @@
+package org.gatun.tools.top;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.gatun.client.CpgProcess;
+import org.gatun.client.VoteQuorumInfo;
+import org.gatun.ipc.message.RingId;
+import org.gatun.tools.observe.DurationHistogram;
+import org.gatun.tools.observe.EngineState;
+
+/**
+ * Renders the screen of {@code gatun top} as rows of text: the current state of an engine and its ring, and rates
+ * between two snapshots.
+ */
+final class TopView {
+    private static final DateTimeFormatter TIME =
+        DateTimeFormatter.ofPattern("HH:mm:ss").withZone(ZoneId.systemDefault());
+    /** The format for times that may be weeks in the past. */
+    private static final DateTimeFormatter DAY_AND_TIME =
+        DateTimeFormatter.ofPattern("d MMM HH:mm", Locale.ENGLISH).withZone(ZoneId.systemDefault());
+    private static final double NANOS_PER_S = 1e9;
+    private static final double MICROS_PER_MS = 1e3;
+    private static final double MILLIS_PER_S = 1e3;
+    private static final double KILO = 1e3;
+    private static final int NAME_WIDTH = 14;
+    private static final int GROUP_WIDTH = 27;
+    private static final double P99 = 0.99;
+    /** Number of pings that may still be in flight and are not counted as lost. */
+    private static final int PINGS_IN_FLIGHT = 1;
+
+    private final EngineState before;
+    private final EngineState now;
+    private final List<Row> rows = new ArrayList<>();
+
+    private TopView(final EngineState before, final EngineState now) {
+        this.before = before;
+        this.now = now;
+    }
+
+    /** Renders the current state, with rates since {@code before}, which may be the same snapshot. */
+    static List<Row> of(final EngineState before, final EngineState now, final Instant time) {
+        final TopView view = new TopView(before, now);
+        view.addRing(time);
+        view.addWork();
+        view.addNodes();
+        view.addGroups();
+        return view.rows;
+    }
+
+    private void addRing(final Instant time) {
+        final String cluster = now.text("totem.cluster_name");
+        rows.add(Row.heading("%s %s  node %s  ring %s", TIME.format(time),
+            printable(cluster.isEmpty() ? "cluster" : cluster), Integer.toUnsignedString(now.localNodeId()),
+            now.ring().map(RingId::toString).orElse("?")));
+        final VoteQuorumInfo votes = now.votes().get(now.localNodeId());
+        rows.add(Row.plain("%d of %d nodes, %s%s", now.members().size(), now.nodes().size(),
+            now.isQuorate() ? "quorate" : "NO QUORUM", votes == null ? "" : " with " + votes.totalVotes() + " votes of "
+            + votes.expectedVotes() + ", " + votes.quorum() + " needed").withStyle(!now.isQuorate()));
+    }
+
+    private void addWork() {
+        final DurationHistogram rotations = DurationHistogram.parse(now.statistics().get("stats.engine.token_rotations"))
+            .since(DurationHistogram.parse(before.statistics().get("stats.engine.token_rotations")));
+        rows.add(Row.plain("Token     %s, timeout %s ms, lost %.0f", rotations.count() == 0
+                ? text("every %.0f ms", now.number("stats.srp.mtt_rx_token"))
+                : text("every %s, 99 %% within %s", time(rotations.meanSeconds()), time(rotations.quantileSeconds(P99))),
+            now.text("runtime.config.totem.token"), now.number("stats.srp.operational_token_lost")));
+        rows.add(Row.plain("Messages  %s/s sent, %s/s received, %s/s retransmitted, %.0f queued",
+            rate("stats.srp.mcast_tx"), rate("stats.srp.mcast_rx"), rate("stats.srp.mcast_retx"),
+            now.number("stats.srp.avg_backlog_calc")));
+        final double pauseMs = now.number("stats.schedmiss.0.delay");
+        rows.add(Row.plain("Pauses    %s%s", now.statistics().containsKey("stats.engine.max_cycle_time_us")
+                ? "longest " + time(now.number("stats.engine.max_cycle_time_us") / MICROS_PER_MS / MILLIS_PER_S) + ", "
+                    + number(now.number("stats.engine.slow_cycles")) + " above 10 ms; " : "",
+            pauseMs == 0 ? "none near the token timeout"
+                : "last " + time(pauseMs / MILLIS_PER_S) + " on "
+                + DAY_AND_TIME.format(Instant.ofEpochMilli((long)now.number("stats.schedmiss.0.timestamp")))));
+    }
+
+    private void addNodes() {
+        rows.add(Row.heading("%10s %-14s %-6s %4s %-4s %7s %7s %4s %7s %7s", "NODE", "NAME", "STATE", "LINK", "",
+            "PING ms", "MAX ms", "LOST", "OUT B/s", "IN B/s"));
+        now.nodes().forEach((id, name) -> {
+            final boolean isMember = now.members().contains(id);
+            final String node = text("%10s %-14s %-6s", Integer.toUnsignedString(id), cut(printable(name), NAME_WIDTH),
+                id == now.localNodeId() ? "local" : isMember ? "member" : "GONE");
+            final List<EngineState.Link> links = id == now.localNodeId() ? List.of() : now.links(id);
+            if (links.isEmpty()) {
+                rows.add(Row.plain("%s", node).withStyle(!isMember));
+            }
+            for (final EngineState.Link link : links) {
+                rows.add(Row.plain("%s %4d %-4s %7.2f %7.2f %3.0f%% %7s %7s", link == links.getFirst()
+                    ? node : " ".repeat(node.length()), link.number(), link.isConnected() ? "up" : "DOWN",
+                    link.statistic("latency_ave") / MICROS_PER_MS, link.statistic("latency_max") / MICROS_PER_MS,
+                    lostPercent(link.prefix()), rate(link.prefix() + "tx_total_bytes"),
+                    rate(link.prefix() + "rx_total_bytes"))
+                    .withStyle(!isMember || !link.isConnected()));
+            }
+        });
+    }
+
+    private void addGroups() {
+        final Map<String, TreeSet<String>> groups = new TreeMap<>();
+        for (final CpgProcess process : now.processes()) {
+            groups.computeIfAbsent(printable(process.groupName()), name -> new TreeSet<>())
+                .add(Integer.toUnsignedString(process.nodeId()) + ":" + Integer.toUnsignedString(process.pid()));
+        }
+        rows.add(Row.heading("%-27s %7s %s", "GROUP", "MEMBERS", "NODE:PROCESS"));
+        groups.forEach((name, members) ->
+            rows.add(Row.plain("%-27s %7d %s", cut(name, GROUP_WIDTH), members.size(), String.join(" ", members))));
+    }
+
+    private double increase(final String key) {
+        // A counter decreases if it was cleared or the engine restarted.
+        return Math.max(0, now.number(key) - before.number(key));
+    }
+
+    private String rate(final String key) {
+        final double seconds = (now.atNs() - before.atNs()) / NANOS_PER_S;
+        return seconds <= 0 ? "0" : number(increase(key) / seconds);
+    }
+
+    private double lostPercent(final String link) {
+        final double pings = increase(link + "tx_ping_packets");
+        final double lost = pings - increase(link + "rx_pong_packets") - PINGS_IN_FLIGHT;
+        return lost <= 0 ? 0 : 100 * lost / pings;
+    }
+
+    /** Formats a number with an SI suffix, in at most six characters. */
+    private static String number(final double value) {
+        final String units = " kMGT";
+        double rest = value;
+        int unit = 0;
+        while (rest >= 10 * KILO && unit < units.length() - 1) {
+            rest /= KILO;
+            unit++;
+        }
+        return text("%.0f%s", rest, units.substring(unit, unit + 1).strip());
+    }
+
+    private static String time(final double seconds) {
+        return seconds < 1 ? text("%.2f ms", seconds * MILLIS_PER_S) : text("%.1f s", seconds);
+    }
+
+    private static String cut(final String name, final int width) {
+        return name.length() > width ? name.substring(0, width) : name;
+    }
+
+    private static String text(final String format, final Object... values) {
+        return String.format(Locale.ROOT, format, values);
+    }
+
+    /**
+     * Replaces everything except printable ASCII with question marks. Names are untrusted and could contain escape
+     * sequences or wide characters.
+     */
+    private static String printable(final String name) {
+        return name.replaceAll("[^ -~]", "?");
+    }
+}

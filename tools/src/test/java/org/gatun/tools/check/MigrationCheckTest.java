@@ -1,0 +1,124 @@
+package org.gatun.tools.check;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.gatun.engine.config.ConfigFile;
+import org.gatun.engine.config.ConfigMap;
+import org.gatun.engine.config.ConfigurationException;
+import org.gatun.engine.config.HostResolver;
+import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.Value;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MigrationCheckTest {
+    private static final HostResolver HOST = NodeHostNames.unnamed(ConfigurationCheckTest.HOST).at(named("n1"), 0);
+    private static final String STATUS = """
+        <pacemaker-result api-version="2.25"><summary><cluster_options maintenance-mode="%s"/></summary><nodes>
+        <node name="n1" id="1" online="true" unclean="false" resources_running="2"/>
+        <node name="n2" id="2" online="true" unclean="%s" resources_running="0"/></nodes>
+        <resources><resource id="a"><node name="n1" id="1" cached="true"/></resource></resources></pacemaker-result>
+        """;
+
+    private static final List<String> DEPENDENT_UNITS = List.of("corosync-notifyd.service", "corosync-qdevice.service",
+        "pacemaker.service");
+
+    @TempDir
+    Path directory;
+    private Path file;
+
+    @BeforeEach
+    void write() throws IOException {
+        final StringBuilder text = new StringBuilder("""
+            totem {
+            version: 2
+            tokn: 5000
+            max_messages: 20
+            key: %s
+            crypto_cipher: aes256
+            crypto_hash: sha256
+            }
+            system {
+            state_dir: %s
+            }
+            quorum {
+            provider: corosync_votequorum
+            }
+            nodelist {
+            """.formatted("k".repeat(200), directory));
+        for (int id = 1; id <= 3; id++) {
+            text.append("node {\nnodeid: " + id + "\nname: n" + id + "\nring0_addr: 10.0.0." + id + "\n}\n");
+        }
+        file = Files.writeString(directory.resolve("corosync.conf"), text.append("}\n"));
+    }
+
+    private static ConfigMap named(final String name) {
+        final ConfigMap keys = new ConfigMap();
+        keys.put("nodelist.node.0.name", Value.ofString(name));
+        return keys;
+    }
+
+    private static HostState host(final String pacemaker, final int... ports) {
+        return new HostState("active", true, DEPENDENT_UNITS, PacemakerState.parse(pacemaker),
+            ports.length == 0 ? Set.of() : Set.of(ports[0]), true);
+    }
+
+    private RunningEngine running(final int... members) throws ConfigurationException {
+        final ConfigFile read = ConfigFile.read(file);
+        new TotemReader(read, HOST).read().publish(read.keys());
+        for (final int id : members) {
+            read.keys().put("runtime.members." + id + ".status", Value.ofString("joined"));
+        }
+        return new RunningEngine(read.keys(), new ConfigMap(), false);
+    }
+
+    private static void assertFound(final MigrationCheck migration, final String finding) {
+        final List<String> found =
+            migration.findings().stream().map(one -> one.level() + " " + one.key() + ": " + one.text()).toList();
+        assertTrue(found.stream().anyMatch(text -> text.startsWith(finding)), found::toString);
+    }
+
+    @Test
+    void shouldReportKeysAndResourceMoves() throws ConfigurationException {
+        final MigrationCheck migration = MigrationCheck.of(file, Optional.of(running(1, 2, 3)), HOST,
+            host(STATUS.formatted("false", "false")));
+        assertTrue(migration.isReady());
+        assertFound(migration, "WARNING totem.tokn: unknown to both Gatun and C corosync (" + file + ":3)");
+        assertFound(migration, "NOTE totem.max_messages: over knet, Gatun also limits");
+        assertFound(migration, "NOTE quorum: while this node is down, the others need 2 votes and have 2");
+        assertFound(migration, "NOTE pacemaker: has 2 of its resources on this node: they move to other nodes");
+        assertFound(migration, "NOTE package corosync: configuration management that requires this package reinstalls C corosync");
+        assertEquals(List.of("apt install ./gatun_*.deb", "systemctl start " + String.join(" ", DEPENDENT_UNITS)),
+            migration.commands(Path.of("/opt/gatun")));
+        assertEquals("apt install corosync corosync-notifyd", migration.rollbackCommands().getFirst());
+        assertFound(MigrationCheck.of(file, Optional.of(running(1, 2, 3)), HOST, host(STATUS.formatted("true", "false"))),
+            "NOTE pacemaker: has 2 of its resources on this node: they stay");
+    }
+
+    @Test
+    void shouldNotBeReadyWhenAnotherNodeIsDown() throws ConfigurationException {
+        final MigrationCheck migration = MigrationCheck.of(file, Optional.of(running(1, 3)), HOST,
+            host(STATUS.formatted("false", "true")));
+        assertFalse(migration.isReady());
+        assertFound(migration, "WARNING node 2: is not in the ring");
+        assertFound(migration, "ERROR quorum: while this node is down, the others need 2 votes and have 1");
+        assertFound(migration, "ERROR pacemaker: does not know the resource state of n2");
+    }
+
+    @Test
+    void shouldReportPortConflictWhenNoEngineRuns() {
+        final MigrationCheck migration = MigrationCheck.of(file, Optional.empty(), HOST, host("", 5405));
+        assertFalse(migration.isReady());
+        assertFound(migration, "ERROR port 5405: is in use by another process");
+        assertTrue(MigrationCheck.of(file, Optional.empty(), HOST, host("", 5406)).isReady());
+    }
+}

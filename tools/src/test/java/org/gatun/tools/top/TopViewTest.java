@@ -1,0 +1,76 @@
+package org.gatun.tools.top;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.gatun.client.CmapValue;
+import org.gatun.client.CpgProcess;
+import org.gatun.ipc.message.RingId;
+import org.gatun.tools.observe.EngineState;
+import org.junit.jupiter.api.Test;
+
+class TopViewTest {
+    private static final long SECOND_NS = 1_000_000_000;
+    private static final int TERMINAL_WIDTH = 80;
+
+    private final SortedMap<String, CmapValue> settings = new TreeMap<>();
+
+    TopViewTest() {
+        for (int id = 1; id <= 3; id++) {
+            settings.put("nodelist.node." + (id - 1) + ".nodeid", CmapValue.ofU32(id));
+            settings.put("nodelist.node." + (id - 1) + ".name", CmapValue.ofString("a-node-with-a-long-name-" + id));
+        }
+        settings.put("totem.cluster_name", CmapValue.ofString("web\u001b[2J"));
+        settings.put("runtime.config.totem.token", CmapValue.ofU32(1000));
+    }
+
+    private EngineState state(final long seconds, final long sent, final long pings, final long pongs,
+        final String rotations) {
+        final SortedMap<String, CmapValue> statistics =
+            new TreeMap<>(Map.of("stats.srp.mcast_tx", CmapValue.ofU64(sent), "stats.engine.token_rotations",
+            CmapValue.ofString(rotations), "stats.schedmiss.0.delay", CmapValue.ofFloat(1234),
+            "stats.schedmiss.0.timestamp", CmapValue.ofU64(0)));
+        for (int id = 2; id <= 3; id++) {
+            final String link = "stats.knet.node" + id + ".link0.";
+            statistics.put(link + "enabled", CmapValue.ofU8(1));
+            statistics.put(link + "connected", CmapValue.ofU8(id == 2 ? 1 : 0));
+            statistics.put(link + "latency_ave", CmapValue.ofU32(250));
+            statistics.put(link + "tx_ping_packets", CmapValue.ofU64(pings));
+            statistics.put(link + "rx_pong_packets", CmapValue.ofU64(pongs));
+        }
+        return new EngineState(seconds * SECOND_NS, settings, statistics, Optional.of(new RingId(1, 0x2c)), true,
+            new TreeSet<>(List.of(1, 2)), 1, Map.of(),
+            List.of(new CpgProcess("g\n".getBytes(), 1, 77), new CpgProcess("g\n".getBytes(), 2, 78)));
+    }
+
+    @Test
+    void shouldShowRatesBetweenTwoSnapshots() {
+        final List<Row> rows = TopView.of(state(0, 100, 0, 0, "16:1 sum:10"),
+            state(2, 400, 101, 90, "16:1 1024:99 2048:1 sum:100010"), Instant.EPOCH);
+        final String text = String.join("\n", rows.stream().map(Row::text).toList());
+        assertTrue(text.contains("2 of 3 nodes, quorate"), text);
+        assertTrue(text.contains("every 1.00 ms, 99 % within 1.02 ms, timeout 1000 ms"), text);
+        assertTrue(text.contains("Messages  150/s sent"), text);
+        assertTrue(text.contains("last 1.2 s on "), text);
+        assertTrue(text.contains("\n         2 a-node-with-a- member    0 up      0.25    0.00  10%"), text);
+        assertTrue(text.contains("\n         3 a-node-with-a- GONE      0 DOWN "), text);
+        assertTrue(text.contains("\ng?                                2 1:77 2:78"), text);
+        assertTrue(text.contains(" web?[2J "), text);
+        rows.forEach(row -> assertTrue(row.text().length() <= TERMINAL_WIDTH, row::text));
+        assertEquals(List.of(Row.Style.BAD),
+            rows.stream().filter(row -> row.text().contains("GONE")).map(Row::style).toList());
+    }
+
+    @Test
+    void shouldFitRowsToTerminalWidth() {
+        assertEquals("12345", Row.plain("1234567").onTerminal(5));
+        assertEquals("\u001b[7m12   \u001b[m", Row.heading("12").onTerminal(5));
+    }
+}
