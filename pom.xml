@@ -135,6 +135,21 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.12.0</version>
+        <!-- One execution in the root covers all modules. "./mvnw -N spotless:apply" formats them. -->
+        <inherited>false</inherited>
+        <configuration>
+          <java>
+            <includes><include>*/src/*/java/**/*.java</include><include>src/test/java/**/*.java</include></includes>
+            <excludes><exclude>**/generated/**</exclude></excludes>
+            <palantirJavaFormat><version>2.103.0</version></palantirJavaFormat>
+          </java>
+        </configuration>
+        <executions><execution><goals><goal>check</goal></goals></execution></executions>
+      </plugin>
     </plugins>
   </build>
   <profiles>

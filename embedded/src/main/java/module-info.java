@@ -2,5 +2,6 @@
 module org.gatun.embedded {
     requires transitive org.gatun.client;
     requires org.gatun.engine;
+
     exports org.gatun.embedded;
 }

@@ -3,6 +3,7 @@
  */
 module org.gatun.ipc {
     requires org.gatun.natives;
+
     exports org.gatun.ipc;
     exports org.gatun.ipc.message;
 }

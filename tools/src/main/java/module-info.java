@@ -9,9 +9,15 @@ module org.gatun.tools {
     requires org.gatun.client;
     requires org.gatun.engine;
     requires org.gatun.natives;
-    opens org.gatun.tools to info.picocli;
-    opens org.gatun.tools.demo to info.picocli;
-    opens org.gatun.tools.admin to info.picocli;
-    opens org.gatun.tools.sam to info.picocli;
+
+    opens org.gatun.tools to
+            info.picocli;
+    opens org.gatun.tools.demo to
+            info.picocli;
+    opens org.gatun.tools.admin to
+            info.picocli;
+    opens org.gatun.tools.sam to
+            info.picocli;
+
     exports org.gatun.tools;
 }

@@ -64,9 +64,13 @@ public interface Gatun extends AutoCloseable {
      * @throws GatunException see {@link #join}
      */
     default Replica replicate(final String name, final StateMachine machine) {
-        final long nodes =
-            keys().list("nodelist.node.").keySet().stream().filter(key -> key.endsWith(".nodeid")).count();
-        return replicate(name, machine, PartitionPolicy.majority(nodes == 0 ? quorum().votes().expected() : (int)nodes));
+        final long nodes = keys().list("nodelist.node.").keySet().stream()
+                .filter(key -> key.endsWith(".nodeid"))
+                .count();
+        return replicate(
+                name,
+                machine,
+                PartitionPolicy.majority(nodes == 0 ? quorum().votes().expected() : (int) nodes));
     }
 
     /** Starts a replica like {@link #replicate(String, StateMachine)}, with a custom policy for network partitions. */

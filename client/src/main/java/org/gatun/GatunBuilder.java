@@ -13,8 +13,7 @@ public final class GatunBuilder {
     private Duration timeout = Duration.ofSeconds(10);
     private boolean isPolledByCaller;
 
-    GatunBuilder() {
-    }
+    GatunBuilder() {}
 
     /**
      * Sets the engine to connect to, instead of the local default: an {@link IpcEndpoint} or the endpoint of a

@@ -14,8 +14,9 @@ public interface Group extends AutoCloseable {
     Member self();
 
     /**
-     * Returns the guarantee currently in effect for this process's messages. It is {@link DeliveryGuarantee#SAFE} if that was
-     * requested on joining and all nodes in the ring run Gatun. If any runs C corosync, it is {@link DeliveryGuarantee#AGREED}.
+     * Returns the guarantee currently in effect for this process's messages. It is {@link DeliveryGuarantee#SAFE} if
+     * that was requested on joining and all nodes in the ring run Gatun. If any runs C corosync, it is
+     * {@link DeliveryGuarantee#AGREED}.
      *
      * @throws GatunException on timeout while waiting for an engine
      */

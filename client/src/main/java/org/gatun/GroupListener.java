@@ -25,15 +25,13 @@ public interface GroupListener {
      * Called once, before any other method and before {@link Gatun#join} returns, so that the listener can send to the
      * group.
      */
-    default void onJoin(final Group group) {
-    }
+    default void onJoin(final Group group) {}
 
     /**
      * Called when the membership changes. The first view precedes the first message. A member in both {@link View#left}
      * and {@link View#joined} left and then rejoined.
      */
-    default void onView(final View view) {
-    }
+    default void onView(final View view) {}
 
     /**
      * Called when the local partition gains or loses quorum without a membership change; see {@link View#isQuorate}.
@@ -42,13 +40,11 @@ public interface GroupListener {
      * <p>After a node failure, quorum is usually lost together with members, and only {@link #onView} reports it.
      * Handle both.
      */
-    default void onQuorum(final View view) {
-    }
+    default void onQuorum(final View view) {}
 
     /**
      * Called when the connection to the engine is lost. This process is no longer in the group, although other members
      * may not know yet. The next event is {@link #onView}, whose view reports the gap.
      */
-    default void onDisconnect() {
-    }
+    default void onDisconnect() {}
 }

@@ -20,6 +20,5 @@ public record NodeState(int nodeId, boolean isReachable, List<Link> links) {
      * @param address the node's address on this link
      * @param mtu the maximum packet size in bytes
      */
-    public record Link(int number, String address, boolean isConnected, int mtu) {
-    }
+    public record Link(int number, String address, boolean isConnected, int mtu) {}
 }

@@ -9,5 +9,4 @@ import java.util.List;
  * @param epoch the number of epoch changes in its history
  * @param changes the number of commands applied to its state
  */
-public record Partition(List<Member> members, long epoch, long changes) {
-}
+public record Partition(List<Member> members, long epoch, long changes) {}

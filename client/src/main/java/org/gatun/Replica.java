@@ -11,9 +11,9 @@ import java.util.function.Supplier;
  * state machine itself is not.
  *
  * <p>Commands and reads are linearizable: a command takes effect at one instant between its call and its return, and a
- * read sees every command that returned before it was called. With the default policy, {@link PartitionPolicy#majority},
- * calls block at first start until every voter is running. After that, they block whenever no majority of voters is
- * reachable.
+ * read sees every command that returned before it was called. With the default policy,
+ * {@link PartitionPolicy#majority}, calls block at first start until every voter is running. After that, they block
+ * whenever no majority of voters is reachable.
  */
 public interface Replica extends AutoCloseable {
     /**

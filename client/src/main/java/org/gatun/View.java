@@ -20,8 +20,13 @@ import org.gatun.client.CpgReason;
  * @param isQuorate whether the nodes in the ring at the time of this view have quorum; see {@link ClusterQuorum}. It is
  *     {@code false} until the votes have been counted, which {@link GroupListener#onQuorum} reports
  */
-public record View(List<Member> members, List<Member> joined, List<Member> left, Map<Member, CpgReason> reasons,
-    Optional<Gap> gap, boolean isQuorate) {
+public record View(
+        List<Member> members,
+        List<Member> joined,
+        List<Member> left,
+        Map<Member, CpgReason> reasons,
+        Optional<Gap> gap,
+        boolean isQuorate) {
     /** Copies the lists. */
     public View {
         members = List.copyOf(members);
@@ -39,6 +44,6 @@ public record View(List<Member> members, List<Member> joined, List<Member> left,
     @Override
     public String toString() {
         return "members " + members + ", joined " + joined + ", left " + left
-            + gap.map(missed -> ", after " + missed).orElse("") + (isQuorate ? "" : ", not quorate");
+                + gap.map(missed -> ", after " + missed).orElse("") + (isQuorate ? "" : ", not quorate");
     }
 }

@@ -8,5 +8,4 @@ package org.gatun;
  * @param expected the expected votes of the whole cluster
  * @param needed the votes that a partition needs to be quorate
  */
-public record Votes(int own, int present, int expected, int needed) {
-}
+public record Votes(int own, int present, int expected, int needed) {}

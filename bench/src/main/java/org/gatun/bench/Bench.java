@@ -9,17 +9,19 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code bench} command, which runs end-to-end benchmarks and microbenchmarks. */
-@Command(name = "bench", description = "Benchmarks Gatun against C corosync, and its components against "
-    + "baselines.",
-    mixinStandardHelpOptions = true, subcommands = {Compare.class, Failover.class, Scale.class, Local.class,
-        Micro.class})
+@Command(
+        name = "bench",
+        description = "Benchmarks Gatun against C corosync, and its components against " + "baselines.",
+        mixinStandardHelpOptions = true,
+        subcommands = {Compare.class, Failover.class, Scale.class, Local.class, Micro.class})
 public final class Bench implements Runnable {
-    private Bench() {
-    }
+    private Bench() {}
 
     /** Runs one command and exits with its status. */
     public static void main(final String[] args) {
-        System.exit(new CommandLine(new Bench()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
+        System.exit(new CommandLine(new Bench())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(args));
     }
 
     @Override

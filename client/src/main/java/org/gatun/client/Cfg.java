@@ -37,7 +37,7 @@ public final class Cfg implements AutoCloseable {
 
     /** Connects to the local engine without a listener. See {@link #open(ClientEndpoint, CfgListener)}. */
     public static Cfg open() throws CsException {
-        return open(IpcEndpoint.standard(), (kind, error) -> { });
+        return open(IpcEndpoint.standard(), (kind, error) -> {});
     }
 
     /**
@@ -48,8 +48,10 @@ public final class Cfg implements AutoCloseable {
      */
     public static Cfg open(final ClientEndpoint endpoint, final CfgListener listener) throws CsException {
         Objects.requireNonNull(listener);
-        return new Cfg(ServiceConnection.open(endpoint, SERVICE, CfgMessages.KILL_LENGTH,
-            CfgMessages.RING_STATUS_RESPONSE_LENGTH), listener);
+        return new Cfg(
+                ServiceConnection.open(
+                        endpoint, SERVICE, CfgMessages.KILL_LENGTH, CfgMessages.RING_STATUS_RESPONSE_LENGTH),
+                listener);
     }
 
     private void argument(final int value) {
@@ -58,8 +60,11 @@ public final class Cfg implements AutoCloseable {
 
     /** Returns the local node's links. */
     public List<CfgLink> links() throws CsException {
-        connection.check("ring status", CfgMessages.RING_STATUS_GET, RequestHeader.LENGTH,
-            CfgMessages.RING_STATUS_RESPONSE_LENGTH);
+        connection.check(
+                "ring status",
+                CfgMessages.RING_STATUS_GET,
+                RequestHeader.LENGTH,
+                CfgMessages.RING_STATUS_RESPONSE_LENGTH);
         final MemorySegment response = connection.response();
         final int count = Marshal.getInt(response, CfgMessages.RING_COUNT);
         if (count < 0 || count > CfgMessages.RINGS_MAX) {
@@ -68,18 +73,22 @@ public final class Cfg implements AutoCloseable {
         final List<CfgLink> links = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             links.add(new CfgLink(
-                Marshal.getText(response, CfgMessages.RING_NAMES + (long)i * CfgMessages.RING_NAME_CAPACITY,
-                    CfgMessages.RING_NAME_CAPACITY),
-                Marshal.getText(response, CfgMessages.RING_STATES + (long)i * CfgMessages.RING_STATE_CAPACITY,
-                    CfgMessages.RING_STATE_CAPACITY)));
+                    Marshal.getText(
+                            response,
+                            CfgMessages.RING_NAMES + (long) i * CfgMessages.RING_NAME_CAPACITY,
+                            CfgMessages.RING_NAME_CAPACITY),
+                    Marshal.getText(
+                            response,
+                            CfgMessages.RING_STATES + (long) i * CfgMessages.RING_STATE_CAPACITY,
+                            CfgMessages.RING_STATE_CAPACITY)));
         }
         return List.copyOf(links);
     }
 
     /** Returns the local node id, unsigned. */
     public int localNodeId() throws CsException {
-        connection.check("local node id", CfgMessages.LOCAL_GET, RequestHeader.LENGTH,
-            CfgMessages.LOCAL_GET_RESPONSE_LENGTH);
+        connection.check(
+                "local node id", CfgMessages.LOCAL_GET, RequestHeader.LENGTH, CfgMessages.LOCAL_GET_RESPONSE_LENGTH);
         return Marshal.getInt(connection.response(), CfgMessages.LOCAL_GET_NODE_ID);
     }
 
@@ -91,8 +100,11 @@ public final class Cfg implements AutoCloseable {
     public CfgNodeStatus nodeStatus(final int nodeId) throws CsException {
         argument(nodeId);
         Marshal.putLong(connection.request(), CfgMessages.NODE_STATUS_VERSION, CfgMessages.NODE_STATUS_V1);
-        connection.check("node status", CfgMessages.NODE_STATUS_GET, CfgMessages.NODE_STATUS_LENGTH,
-            CfgMessages.NODE_STATUS_RESPONSE_LENGTH);
+        connection.check(
+                "node status",
+                CfgMessages.NODE_STATUS_GET,
+                CfgMessages.NODE_STATUS_LENGTH,
+                CfgMessages.NODE_STATUS_RESPONSE_LENGTH);
         return CfgNodeStatus.of(connection.response());
     }
 
@@ -104,21 +116,29 @@ public final class Cfg implements AutoCloseable {
      */
     public List<InetAddress> nodeAddresses(final int nodeId) throws CsException {
         argument(nodeId);
-        connection.check("node addresses", CfgMessages.GET_NODE_ADDRESSES, CfgMessages.ARGUMENT_REQUEST_LENGTH,
-            CfgMessages.ADDRESSES);
+        connection.check(
+                "node addresses",
+                CfgMessages.GET_NODE_ADDRESSES,
+                CfgMessages.ARGUMENT_REQUEST_LENGTH,
+                CfgMessages.ADDRESSES);
         final MemorySegment response = connection.response();
         final int count = Marshal.getInt(response, CfgMessages.ADDRESS_COUNT);
         final int length = ResponseHeader.size(response, 0);
-        if (length > response.byteSize() || !NodeIds.fits(count, CfgMessages.ADDRESS_LENGTH, CfgMessages.ADDRESSES,
-            length)) {
+        if (length > response.byteSize()
+                || !NodeIds.fits(count, CfgMessages.ADDRESS_LENGTH, CfgMessages.ADDRESSES, length)) {
             throw new CsException("node addresses", CsError.MESSAGE_ERROR);
         }
         final boolean isIpv6 = Marshal.getInt(response, CfgMessages.ADDRESS_FAMILY) == CfgMessages.FAMILY_INET6;
         final List<InetAddress> addresses = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             final byte[] bytes = new byte[isIpv6 ? CfgMessages.ADDRESS_LENGTH : IPV4_LENGTH];
-            MemorySegment.copy(response, ValueLayout.JAVA_BYTE,
-                CfgMessages.ADDRESSES + (long)i * CfgMessages.ADDRESS_LENGTH, bytes, 0, bytes.length);
+            MemorySegment.copy(
+                    response,
+                    ValueLayout.JAVA_BYTE,
+                    CfgMessages.ADDRESSES + (long) i * CfgMessages.ADDRESS_LENGTH,
+                    bytes,
+                    0,
+                    bytes.length);
             addresses.add(address(bytes));
         }
         return List.copyOf(addresses);
@@ -145,8 +165,8 @@ public final class Cfg implements AutoCloseable {
         }
         argument(nodeId);
         final MemorySegment request = connection.request();
-        Marshal.clear(request, CfgMessages.KILL_REASON_LENGTH,
-            CfgMessages.KILL_LENGTH - CfgMessages.KILL_REASON_LENGTH);
+        Marshal.clear(
+                request, CfgMessages.KILL_REASON_LENGTH, CfgMessages.KILL_LENGTH - CfgMessages.KILL_REASON_LENGTH);
         Marshal.putU16(request, CfgMessages.KILL_REASON_LENGTH, text.length + 1);
         MemorySegment.copy(text, 0, request, ValueLayout.JAVA_BYTE, CfgMessages.KILL_REASON, text.length);
         return connection.call(CfgMessages.KILL_NODE, CfgMessages.KILL_LENGTH);
@@ -213,12 +233,13 @@ public final class Cfg implements AutoCloseable {
 
     private boolean handle(final MemorySegment event, final long offset, final int length) {
         if (ResponseHeader.id(event, offset) != CfgMessages.TEST_SHUTDOWN_EVENT
-            || length < CfgMessages.TEST_SHUTDOWN_LENGTH) {
+                || length < CfgMessages.TEST_SHUTDOWN_LENGTH) {
             return false;
         }
         final CsError error = CsError.of(ResponseHeader.error(event, offset));
-        listener.shutdownRequested(CfgShutdown.of(Marshal.getInt(event, offset + CfgMessages.TEST_SHUTDOWN_FLAGS)),
-            error == null ? CsError.LIBRARY : error);
+        listener.shutdownRequested(
+                CfgShutdown.of(Marshal.getInt(event, offset + CfgMessages.TEST_SHUTDOWN_FLAGS)),
+                error == null ? CsError.LIBRARY : error);
         return true;
     }
 

@@ -40,6 +40,7 @@ public final class Cmap implements AutoCloseable {
     private static final int VALUE_MAX = 16_384;
     /** Includes a string's terminating NUL. */
     private static final int GET_MAX = VALUE_MAX + 1;
+
     private static final int PREFIX_FLAG = 8;
 
     private final ServiceConnection connection;
@@ -62,8 +63,8 @@ public final class Cmap implements AutoCloseable {
      *     no engine is running
      */
     public static Cmap open(final ClientEndpoint endpoint, final CmapMap map) throws CsException {
-        final Cmap cmap = new Cmap(ServiceConnection.open(endpoint, SERVICE, CmapMessages.SET_VALUE + VALUE_MAX,
-            CmapMessages.GET_RESPONSE_VALUE + GET_MAX));
+        final Cmap cmap = new Cmap(ServiceConnection.open(
+                endpoint, SERVICE, CmapMessages.SET_VALUE + VALUE_MAX, CmapMessages.GET_RESPONSE_VALUE + GET_MAX));
         Marshal.putLong(cmap.connection.request(), CmapMessages.HANDLE, map.number());
         final CsError error = cmap.connection.call(CmapMessages.SET_CURRENT_MAP, CmapMessages.HANDLE_REQUEST_LENGTH);
         if (error != CsError.OK) {
@@ -99,9 +100,9 @@ public final class Cmap implements AutoCloseable {
         final long length = Marshal.getLong(response, CmapMessages.GET_RESPONSE_VALUE_LENGTH);
         final CmapType type = CmapType.of(Marshal.getU8(response, CmapMessages.GET_RESPONSE_TYPE));
         if (length >= 0 && length <= GET_MAX) {
-            final byte[] bytes = new byte[(int)length];
-            MemorySegment.copy(response, ValueLayout.JAVA_BYTE, CmapMessages.GET_RESPONSE_VALUE, bytes, 0,
-                bytes.length);
+            final byte[] bytes = new byte[(int) length];
+            MemorySegment.copy(
+                    response, ValueLayout.JAVA_BYTE, CmapMessages.GET_RESPONSE_VALUE, bytes, 0, bytes.length);
             final CmapValue value = CmapValue.of(type, bytes);
             if (value != null) {
                 return value;
@@ -162,8 +163,9 @@ public final class Cmap implements AutoCloseable {
      * @return OK; NOT_EXIST; ACCESS if the key is read-only; NAME_TOO_LONG
      */
     public CsError delete(final String key) {
-        return putKey(key) ? connection.call(CmapMessages.DELETE, CmapMessages.KEY_REQUEST_LENGTH)
-            : CsError.NAME_TOO_LONG;
+        return putKey(key)
+                ? connection.call(CmapMessages.DELETE, CmapMessages.KEY_REQUEST_LENGTH)
+                : CsError.NAME_TOO_LONG;
     }
 
     /**
@@ -187,16 +189,20 @@ public final class Cmap implements AutoCloseable {
     /** Returns the same keys as {@link #keys}, with the types and lengths of their values. */
     public List<CmapKey> list(final String prefix) throws CsException {
         ServiceConnection.check(prefix, putKey(prefix) ? CsError.OK : CsError.NAME_TOO_LONG);
-        connection.check("iteration", CmapMessages.ITERATION_INITIALISE, CmapMessages.KEY_REQUEST_LENGTH,
-            CmapMessages.HANDLE_RESPONSE_LENGTH);
+        connection.check(
+                "iteration",
+                CmapMessages.ITERATION_INITIALISE,
+                CmapMessages.KEY_REQUEST_LENGTH,
+                CmapMessages.HANDLE_RESPONSE_LENGTH);
         final long handle = Marshal.getLong(connection.response(), CmapMessages.RESPONSE_HANDLE);
         final List<CmapKey> keys = new ArrayList<>();
         CsError error = iterate(handle, CmapMessages.ITERATION_NEXT, CmapMessages.NEXT_RESPONSE_LENGTH);
         while (error == CsError.OK) {
             final MemorySegment response = connection.response();
-            keys.add(new CmapKey(Marshal.getName(response, CmapMessages.NEXT_KEY),
-                CmapType.of(Marshal.getU8(response, CmapMessages.NEXT_TYPE)),
-                Marshal.getLong(response, CmapMessages.NEXT_VALUE_LENGTH)));
+            keys.add(new CmapKey(
+                    Marshal.getName(response, CmapMessages.NEXT_KEY),
+                    CmapType.of(Marshal.getU8(response, CmapMessages.NEXT_TYPE)),
+                    Marshal.getLong(response, CmapMessages.NEXT_VALUE_LENGTH)));
             error = iterate(handle, CmapMessages.ITERATION_NEXT, CmapMessages.NEXT_RESPONSE_LENGTH);
         }
         iterate(handle, CmapMessages.ITERATION_FINALISE, 0);
@@ -218,19 +224,19 @@ public final class Cmap implements AutoCloseable {
      * @throws CsException INVALID_PARAM; NOT_SUPPORTED; NAME_TOO_LONG
      */
     public CmapTrack track(final String key, final Collection<Event> eventTypes, final CmapListener listener)
-        throws CsException {
+            throws CsException {
         return track(key, eventTypes, 0, listener);
     }
 
     /** Subscribes to changes of all keys with the given prefix; see {@link #track}. */
     public CmapTrack trackPrefix(final String prefix, final Collection<Event> eventTypes, final CmapListener listener)
-        throws CsException {
+            throws CsException {
         return track(prefix, eventTypes, PREFIX_FLAG, listener);
     }
 
-    private CmapTrack track(final String key, final Collection<Event> eventTypes, final int moreFlags,
-        final CmapListener listener)
-        throws CsException {
+    private CmapTrack track(
+            final String key, final Collection<Event> eventTypes, final int moreFlags, final CmapListener listener)
+            throws CsException {
         Objects.requireNonNull(listener);
         ServiceConnection.check(key, putKey(key) ? CsError.OK : CsError.NAME_TOO_LONG);
         int flags = moreFlags;
@@ -241,8 +247,8 @@ public final class Cmap implements AutoCloseable {
         Marshal.putLong(connection.request(), CmapMessages.TRACK_FLAGS, flags);
         Marshal.putLong(connection.request(), CmapMessages.TRACK_INSTANCE, instance);
         events.add(instance, listener);
-        final CsError error =
-            connection.call(CmapMessages.TRACK_ADD, CmapMessages.TRACK_ADD_LENGTH, CmapMessages.HANDLE_RESPONSE_LENGTH);
+        final CsError error = connection.call(
+                CmapMessages.TRACK_ADD, CmapMessages.TRACK_ADD_LENGTH, CmapMessages.HANDLE_RESPONSE_LENGTH);
         if (error != CsError.OK) {
             events.remove(instance);
             throw new CsException(key, error);

@@ -35,16 +35,22 @@ final class CmapEvents {
         final long oldLength = Marshal.getLong(event, offset + CmapMessages.EVENT_OLD_LENGTH);
         final long available = length - CmapMessages.EVENT_VALUES;
         final CmapListener.Change change = change(Marshal.getInt(event, offset + CmapMessages.EVENT_KIND));
-        if (change == null || newLength < 0 || newLength > available || oldLength < 0 || oldLength > available - newLength) {
+        if (change == null
+                || newLength < 0
+                || newLength > available
+                || oldLength < 0
+                || oldLength > available - newLength) {
             return false;
         }
         // An event may still be in flight after its track has been deleted.
         final CmapListener listener = listeners.get(Marshal.getLong(event, offset + CmapMessages.EVENT_INSTANCE));
         if (listener != null) {
             final long values = offset + CmapMessages.EVENT_VALUES;
-            listener.changed(change, Marshal.getName(event, offset + CmapMessages.EVENT_KEY),
-                value(event, offset + CmapMessages.EVENT_NEW_TYPE, values, (int)newLength),
-                value(event, offset + CmapMessages.EVENT_OLD_TYPE, values + newLength, (int)oldLength));
+            listener.changed(
+                    change,
+                    Marshal.getName(event, offset + CmapMessages.EVENT_KEY),
+                    value(event, offset + CmapMessages.EVENT_NEW_TYPE, values, (int) newLength),
+                    value(event, offset + CmapMessages.EVENT_OLD_TYPE, values + newLength, (int) oldLength));
         }
         return true;
     }

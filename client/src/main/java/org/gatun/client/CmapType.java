@@ -2,9 +2,16 @@ package org.gatun.client;
 
 /** The type of a cmap value. */
 public enum CmapType {
-    INT8(1, "i8", 1), UINT8(2, "u8", 1), INT16(3, "i16", 2), UINT16(4, "u16", 2),
-        INT32(5, "i32", 4), UINT32(6, "u32", 4),
-    INT64(7, "i64", 8), UINT64(8, "u64", 8), FLOAT(9, "flt", 4), DOUBLE(10, "dbl", 8),
+    INT8(1, "i8", 1),
+    UINT8(2, "u8", 1),
+    INT16(3, "i16", 2),
+    UINT16(4, "u16", 2),
+    INT32(5, "i32", 4),
+    UINT32(6, "u32", 4),
+    INT64(7, "i64", 8),
+    UINT64(8, "u64", 8),
+    FLOAT(9, "flt", 4),
+    DOUBLE(10, "dbl", 8),
     /** A NUL-terminated UTF-8 string. */
     STRING(11, "str", 0),
     /** Arbitrary bytes. */

@@ -34,7 +34,10 @@ public final class CmapValue {
         if (!type.isInteger()) {
             throw new IllegalArgumentException("not an integer type: type=" + type);
         }
-        final byte[] all = ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(value).array();
+        final byte[] all = ByteBuffer.allocate(8)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(value)
+                .array();
         return new CmapValue(type, Arrays.copyOf(all, type.length()));
     }
 
@@ -51,13 +54,21 @@ public final class CmapValue {
     }
 
     public static CmapValue ofFloat(final float value) {
-        return new CmapValue(CmapType.FLOAT,
-            ByteBuffer.allocate(4).order(ByteOrder.LITTLE_ENDIAN).putFloat(value).array());
+        return new CmapValue(
+                CmapType.FLOAT,
+                ByteBuffer.allocate(4)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putFloat(value)
+                        .array());
     }
 
     public static CmapValue ofDouble(final double value) {
-        return new CmapValue(CmapType.DOUBLE,
-            ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putDouble(value).array());
+        return new CmapValue(
+                CmapType.DOUBLE,
+                ByteBuffer.allocate(8)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putDouble(value)
+                        .array());
     }
 
     /** Returns a string value. The string must not contain NUL characters. */

@@ -34,6 +34,7 @@ public final class Cpg implements AutoCloseable {
      * delay.
      */
     private static final int LEAVE_RETRY_MS = 1;
+
     private static final int HEAD_CAPACITY = 256;
     /** The flow control level at which multicasts are rejected. Other requests are held back at a lower level. */
     private static final int MULTICAST_FLOW_CONTROL = 2;
@@ -44,7 +45,7 @@ public final class Cpg implements AutoCloseable {
     private final Arena arena = Arena.ofAuto();
     private final MemorySegment head = arena.allocate(HEAD_CAPACITY, 8);
     private final MemorySegment response = arena.allocate(CpgMessages.MEMBERSHIP_RESPONSE_LENGTH, 8);
-    private final int pid = (int)ProcessHandle.current().pid();
+    private final int pid = (int) ProcessHandle.current().pid();
     private byte[] group;
 
     private Cpg(final IpcClient client, final CpgListener listener, final int flags) {
@@ -66,13 +67,15 @@ public final class Cpg implements AutoCloseable {
      * @throws CsException TRY_AGAIN if the engine is starting; ACCESS if permission is denied; LIBRARY or NOT_EXIST if
      *     no engine is running
      */
-    public static Cpg open(final ClientEndpoint endpoint, final CpgListener listener,
-        final boolean initialTotemConfiguration)
-        throws CsException {
+    public static Cpg open(
+            final ClientEndpoint endpoint, final CpgListener listener, final boolean initialTotemConfiguration)
+            throws CsException {
         Objects.requireNonNull(listener);
         try {
-            return new Cpg(IpcClient.connect(endpoint, SERVICE), listener,
-                initialTotemConfiguration ? CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION : 0);
+            return new Cpg(
+                    IpcClient.connect(endpoint, SERVICE),
+                    listener,
+                    initialTotemConfiguration ? CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION : 0);
         } catch (final IpcException e) {
             throw new CsException(e);
         }
@@ -160,21 +163,27 @@ public final class Cpg implements AutoCloseable {
         return rc == 0 ? CsError.OK : CsErrors.ofResult(rc);
     }
 
-    private CsError multicastFragments(final int guarantee, final MemorySegment message, final long offset,
-        final int length) {
+    private CsError multicastFragments(
+            final int guarantee, final MemorySegment message, final long offset, final int length) {
         CsError error = CsError.OK;
         for (int sent = 0; sent < length && error == CsError.OK; ) {
             final int fragment = Math.min(length - sent, CpgMessages.ATOMIC_MESSAGE_MAX);
-            final int type = sent == 0 ? CpgMessages.PARTIAL_FIRST
-                : sent + fragment == length ? CpgMessages.PARTIAL_LAST : CpgMessages.PARTIAL_CONTINUED;
+            final int type = sent == 0
+                    ? CpgMessages.PARTIAL_FIRST
+                    : sent + fragment == length ? CpgMessages.PARTIAL_LAST : CpgMessages.PARTIAL_CONTINUED;
             error = multicastFragment(guarantee, message, offset + sent, fragment, length, type);
             sent += fragment;
         }
         return error;
     }
 
-    private CsError multicastFragment(final int guarantee, final MemorySegment message,
-        final long offset, final int fragment, final int length, final int type) {
+    private CsError multicastFragment(
+            final int guarantee,
+            final MemorySegment message,
+            final long offset,
+            final int fragment,
+            final int length,
+            final int type) {
         CsError error = CsError.TRY_AGAIN;
         for (int i = 0; i <= PARTIAL_RETRIES && error == CsError.TRY_AGAIN; i++) {
             if (i > 0 && !sleep(PARTIAL_RETRY_MS)) {
@@ -182,8 +191,8 @@ public final class Cpg implements AutoCloseable {
             }
             CpgMessages.putPartialMulticastHead(head, 0, length, fragment, type);
             CpgMessages.putGuarantee(head, 0, guarantee);
-            error = result(client.call(head, 0, CpgMessages.PARTIAL_DATA, message, offset, fragment, response, 0,
-                (int)response.byteSize()));
+            error = result(client.call(head, 0, CpgMessages.PARTIAL_DATA, message, offset, fragment, response, 0, (int)
+                    response.byteSize()));
         }
         return error;
     }
@@ -223,7 +232,8 @@ public final class Cpg implements AutoCloseable {
         }
         // The engine does not set the reason fields in this response.
         return CpgEvents.records(response, CpgMessages.MEMBERSHIP_RECORDS, 0, count).stream()
-            .map(m -> new CpgMember(m.nodeId(), m.pid(), CpgReason.UNDEFINED)).toList();
+                .map(m -> new CpgMember(m.nodeId(), m.pid(), CpgReason.UNDEFINED))
+                .toList();
     }
 
     /** Returns the local node id, unsigned. */
@@ -257,9 +267,10 @@ public final class Cpg implements AutoCloseable {
         final List<CpgProcess> found = new ArrayList<>();
         CsError error = next(handle);
         while (error == CsError.OK) {
-            found.add(new CpgProcess(Marshal.getCpgName(response, CpgMessages.ITERATION_GROUP),
-                Marshal.getInt(response, CpgMessages.ITERATION_NODE_ID),
-                Marshal.getInt(response, CpgMessages.ITERATION_PID)));
+            found.add(new CpgProcess(
+                    Marshal.getCpgName(response, CpgMessages.ITERATION_GROUP),
+                    Marshal.getInt(response, CpgMessages.ITERATION_NODE_ID),
+                    Marshal.getInt(response, CpgMessages.ITERATION_PID)));
             error = next(handle);
         }
         RequestHeader.put(head, 0, CpgMessages.ITERATION_FINALISE, CpgMessages.HANDLE_REQUEST_LENGTH);
@@ -328,11 +339,11 @@ public final class Cpg implements AutoCloseable {
      * free.
      */
     private CsError callWithoutError(final int length) {
-        return CsErrors.ofResult(client.call(head, 0, length, null, 0, 0, response, 0, (int)response.byteSize()));
+        return CsErrors.ofResult(client.call(head, 0, length, null, 0, 0, response, 0, (int) response.byteSize()));
     }
 
     private CsError call(final int length) {
-        return result(client.call(head, 0, length, null, 0, 0, response, 0, (int)response.byteSize()));
+        return result(client.call(head, 0, length, null, 0, 0, response, 0, (int) response.byteSize()));
     }
 
     private CsError result(final int rc) {
@@ -344,7 +355,7 @@ public final class Cpg implements AutoCloseable {
     }
 
     private void check(final String operation, final int length, final int responseLength) throws CsException {
-        final int rc = client.call(head, 0, length, null, 0, 0, response, 0, (int)response.byteSize());
+        final int rc = client.call(head, 0, length, null, 0, 0, response, 0, (int) response.byteSize());
         final CsError error = result(rc);
         if (error != CsError.OK || rc < responseLength) {
             throw new CsException(operation, error == CsError.OK ? CsError.MESSAGE_ERROR : error);

@@ -40,16 +40,15 @@ public final class CpgBuffer implements AutoCloseable {
         this.cpg = cpg;
         this.capacity = capacity;
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            segment = channel.map(FileChannel.MapMode.READ_WRITE, 0, (long)DATA + capacity, arena);
+            segment = channel.map(FileChannel.MapMode.READ_WRITE, 0, (long) DATA + capacity, arena);
         }
-        segment.fill((byte)0);
+        segment.fill((byte) 0);
     }
 
     static CpgBuffer allocate(final Cpg cpg, final int capacity) throws CsException {
         if (capacity < 1 || capacity > CpgMessages.ATOMIC_MESSAGE_MAX) {
-            throw new IllegalArgumentException("capacity out of range 1.."
-                + CpgMessages.ATOMIC_MESSAGE_MAX + ": capacity="
-                + capacity);
+            throw new IllegalArgumentException(
+                    "capacity out of range 1.." + CpgMessages.ATOMIC_MESSAGE_MAX + ": capacity=" + capacity);
         }
         try {
             final Path file = Files.createTempFile(SHARED_MEMORY, "corosync_zerocopy-", "");

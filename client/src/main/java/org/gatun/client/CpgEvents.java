@@ -38,9 +38,12 @@ final class CpgEvents implements ServiceConnection.EventHandler {
         if (messageLength < 0 || messageLength > length - CpgMessages.DELIVER_DATA) {
             return false;
         }
-        listener.deliver(Marshal.getInt(event, offset + CpgMessages.DELIVER_NODE_ID),
-            Marshal.getInt(event, offset + CpgMessages.DELIVER_PID), event,
-            offset + CpgMessages.DELIVER_DATA, messageLength);
+        listener.deliver(
+                Marshal.getInt(event, offset + CpgMessages.DELIVER_NODE_ID),
+                Marshal.getInt(event, offset + CpgMessages.DELIVER_PID),
+                event,
+                offset + CpgMessages.DELIVER_DATA,
+                messageLength);
         return true;
     }
 
@@ -53,10 +56,15 @@ final class CpgEvents implements ServiceConnection.EventHandler {
         if (messageLength < 0 || fragmentLength < 0 || fragmentLength > length - CpgMessages.PARTIAL_DELIVER_DATA) {
             return false;
         }
-        assembly.onFragment(Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_NODE_ID),
-            Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_PID),
-            Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_TYPE), messageLength, event,
-            offset + CpgMessages.PARTIAL_DELIVER_DATA, fragmentLength, listener);
+        assembly.onFragment(
+                Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_NODE_ID),
+                Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_PID),
+                Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_TYPE),
+                messageLength,
+                event,
+                offset + CpgMessages.PARTIAL_DELIVER_DATA,
+                fragmentLength,
+                listener);
         return true;
     }
 
@@ -68,8 +76,12 @@ final class CpgEvents implements ServiceConnection.EventHandler {
         final int joined = Marshal.getInt(event, offset + CpgMessages.CONFIGURATION_JOINED);
         final int left = Marshal.getInt(event, offset + CpgMessages.CONFIGURATION_LEFT);
         final int maxRecords = (length - CpgMessages.CONFIGURATION_RECORDS) / CpgMessages.RECORD_LENGTH;
-        if (members < 0 || members > maxRecords || left < 0 || left > maxRecords - members || joined < 0
-            || joined > maxRecords - members - left) {
+        if (members < 0
+                || members > maxRecords
+                || left < 0
+                || left > maxRecords - members
+                || joined < 0
+                || joined > maxRecords - members - left) {
             return false;
         }
         final long records = offset + CpgMessages.CONFIGURATION_RECORDS;
@@ -77,17 +89,19 @@ final class CpgEvents implements ServiceConnection.EventHandler {
         for (final CpgMember member : leftList) {
             assembly.onMemberLeft(member.nodeId(), member.pid());
         }
-        listener.configurationChange(records(event, records, 0, members), leftList,
-            records(event, records, members + left, joined));
+        listener.configurationChange(
+                records(event, records, 0, members), leftList, records(event, records, members + left, joined));
         return true;
     }
 
     static List<CpgMember> records(final MemorySegment segment, final long records, final int first, final int count) {
         final List<CpgMember> list = new ArrayList<>(count);
         for (int i = first; i < first + count; i++) {
-            final long at = records + (long)i * CpgMessages.RECORD_LENGTH;
-            list.add(new CpgMember(CpgMessages.recordNodeId(segment, at), CpgMessages.recordPid(segment, at),
-                CpgReason.of(CpgMessages.recordReason(segment, at))));
+            final long at = records + (long) i * CpgMessages.RECORD_LENGTH;
+            list.add(new CpgMember(
+                    CpgMessages.recordNodeId(segment, at),
+                    CpgMessages.recordPid(segment, at),
+                    CpgReason.of(CpgMessages.recordReason(segment, at))));
         }
         return List.copyOf(list);
     }
@@ -104,8 +118,10 @@ final class CpgEvents implements ServiceConnection.EventHandler {
         for (int i = 0; i < count; i++) {
             nodeIds[i] = Marshal.getInt(event, offset + CpgMessages.TOTEM_NODE_IDS + 4L * i);
         }
-        listener.totemConfigurationChange(Marshal.getInt(event, offset + CpgMessages.TOTEM_RING_NODE_ID),
-            Marshal.getLong(event, offset + CpgMessages.TOTEM_RING_SEQUENCE), nodeIds);
+        listener.totemConfigurationChange(
+                Marshal.getInt(event, offset + CpgMessages.TOTEM_RING_NODE_ID),
+                Marshal.getLong(event, offset + CpgMessages.TOTEM_RING_SEQUENCE),
+                nodeIds);
         return true;
     }
 }

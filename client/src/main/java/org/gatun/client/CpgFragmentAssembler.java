@@ -26,10 +26,10 @@ final class CpgFragmentAssembler {
             if (fragmentLength > length - received) {
                 return false;
             }
-            final long needed = (long)received + fragmentLength;
+            final long needed = (long) received + fragmentLength;
             if (needed > bytes.byteSize()) {
                 final MemorySegment larger =
-                    Arena.ofAuto().allocate(Math.min(length, Math.max(needed, 2 * bytes.byteSize())), 8);
+                        Arena.ofAuto().allocate(Math.min(length, Math.max(needed, 2 * bytes.byteSize())), 8);
                 MemorySegment.copy(bytes, 0, larger, 0, received);
                 bytes = larger;
             }
@@ -42,15 +42,22 @@ final class CpgFragmentAssembler {
     private final Map<Long, Message> messages = new HashMap<>();
 
     private static long key(final int nodeId, final int pid) {
-        return (long)nodeId << 32 | pid & 0xffff_ffffL;
+        return (long) nodeId << 32 | pid & 0xffff_ffffL;
     }
 
     /**
      * Adds a fragment, and delivers the message if it is now complete. A message is dropped if its first fragment is
      * missing or its fragments do not match the announced length.
      */
-    void onFragment(final int nodeId, final int pid, final int type, final int messageLength, final MemorySegment source,
-        final long offset, final int fragmentLength, final CpgListener listener) {
+    void onFragment(
+            final int nodeId,
+            final int pid,
+            final int type,
+            final int messageLength,
+            final MemorySegment source,
+            final long offset,
+            final int fragmentLength,
+            final CpgListener listener) {
         final long key = key(nodeId, pid);
         if (type == CpgMessages.PARTIAL_FIRST) {
             messages.put(key, new Message(messageLength, fragmentLength));

@@ -24,9 +24,8 @@ public interface CpgListener {
      * @param left the members that left, with reasons
      * @param joined the members that joined, with reasons
      */
-    default void configurationChange(final List<CpgMember> members, final List<CpgMember> left,
-        final List<CpgMember> joined) {
-    }
+    default void configurationChange(
+            final List<CpgMember> members, final List<CpgMember> left, final List<CpgMember> joined) {}
 
     /**
      * Called when the ring configuration changes.
@@ -35,6 +34,5 @@ public interface CpgListener {
      * @param ringSequence the sequence number in the ring id
      * @param nodeIds the ring members in ascending order
      */
-    default void totemConfigurationChange(final int ringNodeId, final long ringSequence, final int[] nodeIds) {
-    }
+    default void totemConfigurationChange(final int ringNodeId, final long ringSequence, final int[] nodeIds) {}
 }

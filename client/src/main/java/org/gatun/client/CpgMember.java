@@ -6,5 +6,4 @@ package org.gatun.client;
  * @param nodeId the node id, unsigned
  * @param pid the process id that the member supplied when joining
  */
-public record CpgMember(int nodeId, int pid, CpgReason reason) {
-}
+public record CpgMember(int nodeId, int pid, CpgReason reason) {}

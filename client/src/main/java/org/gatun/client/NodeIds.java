@@ -5,8 +5,7 @@ import org.gatun.ipc.message.Marshal;
 
 /** Decodes node id lists in events. Stateless. */
 final class NodeIds {
-    private NodeIds() {
-    }
+    private NodeIds() {}
 
     /**
      * Returns whether {@code count} elements of {@code size} bytes, beginning at {@code start}, fit within

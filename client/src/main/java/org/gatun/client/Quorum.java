@@ -44,11 +44,15 @@ public final class Quorum implements AutoCloseable {
      *     no engine is running
      */
     public static Quorum open(final ClientEndpoint endpoint, final QuorumModel model, final QuorumListener listener)
-        throws CsException {
+            throws CsException {
         Objects.requireNonNull(listener);
-        final Quorum quorum =
-            new Quorum(ServiceConnection.open(endpoint, SERVICE, QuorumMessages.ARGUMENT_REQUEST_LENGTH,
-            QuorumMessages.RESULT_RESPONSE_LENGTH), listener);
+        final Quorum quorum = new Quorum(
+                ServiceConnection.open(
+                        endpoint,
+                        SERVICE,
+                        QuorumMessages.ARGUMENT_REQUEST_LENGTH,
+                        QuorumMessages.RESULT_RESPONSE_LENGTH),
+                listener);
         try {
             quorum.initialise(model);
             return quorum;
@@ -61,11 +65,17 @@ public final class Quorum implements AutoCloseable {
     private void initialise(final QuorumModel model) throws CsException {
         if (model == QuorumModel.V1) {
             Marshal.putLong(connection.request(), QuorumMessages.ARGUMENT, 1);
-            connection.check("quorum model", QuorumMessages.MODEL_GET_TYPE, QuorumMessages.ARGUMENT_REQUEST_LENGTH,
-                QuorumMessages.RESULT_RESPONSE_LENGTH);
+            connection.check(
+                    "quorum model",
+                    QuorumMessages.MODEL_GET_TYPE,
+                    QuorumMessages.ARGUMENT_REQUEST_LENGTH,
+                    QuorumMessages.RESULT_RESPONSE_LENGTH);
         } else {
-            connection.check("quorum type", QuorumMessages.GET_TYPE, RequestHeader.LENGTH,
-                QuorumMessages.RESULT_RESPONSE_LENGTH);
+            connection.check(
+                    "quorum type",
+                    QuorumMessages.GET_TYPE,
+                    RequestHeader.LENGTH,
+                    QuorumMessages.RESULT_RESPONSE_LENGTH);
         }
         hasProvider = Marshal.getInt(connection.response(), QuorumMessages.RESULT) != 0;
     }
@@ -79,8 +89,8 @@ public final class Quorum implements AutoCloseable {
     }
 
     public boolean isQuorate() throws CsException {
-        connection.check("quorate", QuorumMessages.GET_QUORATE, RequestHeader.LENGTH,
-            QuorumMessages.RESULT_RESPONSE_LENGTH);
+        connection.check(
+                "quorate", QuorumMessages.GET_QUORATE, RequestHeader.LENGTH, QuorumMessages.RESULT_RESPONSE_LENGTH);
         return Marshal.getInt(connection.response(), QuorumMessages.RESULT) != 0;
     }
 
@@ -129,9 +139,10 @@ public final class Quorum implements AutoCloseable {
         if (!NodeIds.fits(count, 4, QuorumMessages.NOTIFICATION_NODES, length)) {
             return false;
         }
-        listener.quorum(Marshal.getInt(event, offset + QuorumMessages.NOTIFICATION_QUORATE) != 0,
-            new RingId(0, Marshal.getLong(event, offset + QuorumMessages.NOTIFICATION_RING_SEQ)),
-            NodeIds.read(event, offset + QuorumMessages.NOTIFICATION_NODES, count));
+        listener.quorum(
+                Marshal.getInt(event, offset + QuorumMessages.NOTIFICATION_QUORATE) != 0,
+                new RingId(0, Marshal.getLong(event, offset + QuorumMessages.NOTIFICATION_RING_SEQ)),
+                NodeIds.read(event, offset + QuorumMessages.NOTIFICATION_NODES, count));
         return true;
     }
 
@@ -143,9 +154,10 @@ public final class Quorum implements AutoCloseable {
         if (!NodeIds.fits(count, 4, QuorumMessages.QUORUM_NODES, length)) {
             return false;
         }
-        listener.quorum(Marshal.getInt(event, offset + QuorumMessages.QUORUM_QUORATE) != 0,
-            RingId.read(event, offset + QuorumMessages.QUORUM_RING),
-            NodeIds.read(event, offset + QuorumMessages.QUORUM_NODES, count));
+        listener.quorum(
+                Marshal.getInt(event, offset + QuorumMessages.QUORUM_QUORATE) != 0,
+                RingId.read(event, offset + QuorumMessages.QUORUM_RING),
+                NodeIds.read(event, offset + QuorumMessages.QUORUM_NODES, count));
         return true;
     }
 
@@ -157,14 +169,20 @@ public final class Quorum implements AutoCloseable {
         final int joined = Marshal.getInt(event, offset + QuorumMessages.NODELIST_JOINED);
         final int left = Marshal.getInt(event, offset + QuorumMessages.NODELIST_LEFT);
         final int maxNodeIds = (length - QuorumMessages.NODELIST_NODES) / 4;
-        if (members < 0 || members > maxNodeIds || joined < 0 || joined > maxNodeIds - members || left < 0
-            || left > maxNodeIds - members - joined) {
+        if (members < 0
+                || members > maxNodeIds
+                || joined < 0
+                || joined > maxNodeIds - members
+                || left < 0
+                || left > maxNodeIds - members - joined) {
             return false;
         }
         final long lists = offset + QuorumMessages.NODELIST_NODES;
-        listener.nodeList(RingId.read(event, offset + QuorumMessages.NODELIST_RING),
-            NodeIds.read(event, lists, members), NodeIds.read(event, lists + 4L * members, joined),
-            NodeIds.read(event, lists + 4L * (members + joined), left));
+        listener.nodeList(
+                RingId.read(event, offset + QuorumMessages.NODELIST_RING),
+                NodeIds.read(event, lists, members),
+                NodeIds.read(event, lists + 4L * members, joined),
+                NodeIds.read(event, lists + 4L * (members + joined), left));
         return true;
     }
 

@@ -13,8 +13,7 @@ public interface QuorumListener {
      * @param ringId the ring id; its representative is 0 with {@link QuorumModel#V0}
      * @param members the ring members in ascending order
      */
-    default void quorum(final boolean isQuorate, final RingId ringId, final int[] members) {
-    }
+    default void quorum(final boolean isQuorate, final RingId ringId, final int[] members) {}
 
     /**
      * Called when the ring membership changes, before the quorum notification. {@link QuorumModel#V1} only.
@@ -23,6 +22,5 @@ public interface QuorumListener {
      * @param joined the nodes that joined; empty in the initial notification after {@link Quorum#trackStart}
      * @param left the nodes that left
      */
-    default void nodeList(final RingId ringId, final int[] members, final int[] joined, final int[] left) {
-    }
+    default void nodeList(final RingId ringId, final int[] members, final int[] joined, final int[] left) {}
 }

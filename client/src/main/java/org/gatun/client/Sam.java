@@ -100,9 +100,10 @@ public final class Sam implements AutoCloseable {
         final CsError error = error(response);
         if (error != CsError.OK) {
             channel.close();
-            final boolean isNotDirectChild = error == CsError.ACCESS && ResponseHeader.id(response, 0) == SamMessages.REFUSAL;
-            throw new CsException(isNotDirectChild ? "this process was not started directly by its supervisor" : "initialise",
-                error);
+            final boolean isNotDirectChild =
+                    error == CsError.ACCESS && ResponseHeader.id(response, 0) == SamMessages.REFUSAL;
+            throw new CsException(
+                    isNotDirectChild ? "this process was not started directly by its supervisor" : "initialise", error);
         }
         return sam;
     }
@@ -129,7 +130,7 @@ public final class Sam implements AutoCloseable {
     }
 
     private MemorySegment call(final String operation, final MemorySegment request, final int responseLength)
-        throws CsException {
+            throws CsException {
         final MemorySegment response = exchange(request);
         ServiceConnection.check(operation, error(response));
         if (response.byteSize() < responseLength) {
@@ -139,8 +140,9 @@ public final class Sam implements AutoCloseable {
     }
 
     private int query(final String operation, final int id) throws CsException {
-        return Marshal.getInt(call(operation, request(id, RequestHeader.LENGTH), SamMessages.RESULT_RESPONSE_LENGTH),
-            SamMessages.RESULT);
+        return Marshal.getInt(
+                call(operation, request(id, RequestHeader.LENGTH), SamMessages.RESULT_RESPONSE_LENGTH),
+                SamMessages.RESULT);
     }
 
     private void checkState(final String operation, final State... states) throws CsException {
@@ -285,7 +287,8 @@ public final class Sam implements AutoCloseable {
         final String operation = "restore";
         checkOpen(operation);
         return call(operation, request(SamMessages.RESTORE, RequestHeader.LENGTH), SamMessages.RESTORE_DATA)
-            .asSlice(SamMessages.RESTORE_DATA).toArray(ValueLayout.JAVA_BYTE);
+                .asSlice(SamMessages.RESTORE_DATA)
+                .toArray(ValueLayout.JAVA_BYTE);
     }
 
     /**

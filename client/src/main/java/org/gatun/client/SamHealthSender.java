@@ -79,8 +79,9 @@ final class SamHealthSender implements AutoCloseable {
                     wait();
                 }
                 final long beganNs = System.nanoTime();
-                for (long left = pauseNs; left > 0 && isRunning && !isClosed;
-                    left = pauseNs - (System.nanoTime() - beganNs)) {
+                for (long left = pauseNs;
+                        left > 0 && isRunning && !isClosed;
+                        left = pauseNs - (System.nanoTime() - beganNs)) {
                     TimeUnit.NANOSECONDS.timedWait(this, left);
                 }
             } while (!isRunning && !isClosed);

@@ -35,8 +35,9 @@ final class ServiceConnection implements AutoCloseable {
     }
 
     /** Connects to a service; see {@link ClientEndpoint#connect}. The capacities are in bytes. */
-    static ServiceConnection open(final ClientEndpoint endpoint, final String service, final int requestCapacity,
-        final int responseCapacity) throws CsException {
+    static ServiceConnection open(
+            final ClientEndpoint endpoint, final String service, final int requestCapacity, final int responseCapacity)
+            throws CsException {
         try {
             return new ServiceConnection(IpcClient.connect(endpoint, service), requestCapacity, responseCapacity);
         } catch (final IpcException e) {
@@ -69,7 +70,7 @@ final class ServiceConnection implements AutoCloseable {
      */
     CsError call(final int id, final int length, final int responseLength) {
         RequestHeader.put(request, 0, id, length);
-        final int rc = client.call(request, 0, length, null, 0, 0, response, 0, (int)response.byteSize());
+        final int rc = client.call(request, 0, length, null, 0, 0, response, 0, (int) response.byteSize());
         if (rc < 0) {
             return CsErrors.ofResult(rc);
         }
@@ -109,7 +110,7 @@ final class ServiceConnection implements AutoCloseable {
             final boolean isKnown;
             try {
                 isKnown = length >= ResponseHeader.LENGTH
-                    && handler.handle(client.eventSegment(), client.eventOffset(), length);
+                        && handler.handle(client.eventSegment(), client.eventOffset(), length);
             } finally {
                 client.releaseEvent();
             }

@@ -45,8 +45,10 @@ public final class VoteQuorum implements AutoCloseable {
      */
     public static VoteQuorum open(final ClientEndpoint endpoint, final VoteQuorumListener listener) throws CsException {
         Objects.requireNonNull(listener);
-        return new VoteQuorum(ServiceConnection.open(endpoint, SERVICE, VoteQuorumMessages.UPDATE_LENGTH,
-            VoteQuorumMessages.INFO_LENGTH), listener);
+        return new VoteQuorum(
+                ServiceConnection.open(
+                        endpoint, SERVICE, VoteQuorumMessages.UPDATE_LENGTH, VoteQuorumMessages.INFO_LENGTH),
+                listener);
     }
 
     /**
@@ -57,8 +59,11 @@ public final class VoteQuorum implements AutoCloseable {
      */
     public VoteQuorumInfo info(final int nodeId) throws CsException {
         Marshal.putLong(connection.request(), VoteQuorumMessages.ARGUMENT, nodeId & 0xffff_ffffL);
-        connection.check("votequorum info", VoteQuorumMessages.GET_INFO, VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH,
-            VoteQuorumMessages.INFO_LENGTH);
+        connection.check(
+                "votequorum info",
+                VoteQuorumMessages.GET_INFO,
+                VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH,
+                VoteQuorumMessages.INFO_LENGTH);
         return VoteQuorumInfo.of(connection.response());
     }
 
@@ -136,8 +141,8 @@ public final class VoteQuorum implements AutoCloseable {
         if (!isValidName(newName)) {
             return CsError.INVALID_PARAM;
         }
-        Marshal.putText(connection.request(), VoteQuorumMessages.UPDATE_NEW_NAME,
-            VoteQuorumMessages.NAME_CAPACITY, newName);
+        Marshal.putText(
+                connection.request(), VoteQuorumMessages.UPDATE_NEW_NAME, VoteQuorumMessages.NAME_CAPACITY, newName);
         return name(VoteQuorumMessages.QDEVICE_UPDATE, oldName, VoteQuorumMessages.UPDATE_LENGTH);
     }
 
@@ -210,8 +215,10 @@ public final class VoteQuorum implements AutoCloseable {
             final long at = offset + VoteQuorumMessages.EVENT_QUORUM_NODES + 8L * i;
             nodes.add(new VoteQuorumListener.Node(Marshal.getInt(event, at), Marshal.getInt(event, at + 4)));
         }
-        listener.quorum(Marshal.getLong(event, offset + VoteQuorumMessages.EVENT_QUORUM_CONTEXT),
-            Marshal.getInt(event, offset + VoteQuorumMessages.EVENT_QUORATE) != 0, List.copyOf(nodes));
+        listener.quorum(
+                Marshal.getLong(event, offset + VoteQuorumMessages.EVENT_QUORUM_CONTEXT),
+                Marshal.getInt(event, offset + VoteQuorumMessages.EVENT_QUORATE) != 0,
+                List.copyOf(nodes));
         return true;
     }
 
@@ -219,8 +226,9 @@ public final class VoteQuorum implements AutoCloseable {
         if (length < VoteQuorumMessages.EVENT_EXPECTED + 4) {
             return false;
         }
-        listener.expectedVotes(Marshal.getLong(event, offset + VoteQuorumMessages.EVENT_CONTEXT),
-            Marshal.getInt(event, offset + VoteQuorumMessages.EVENT_EXPECTED));
+        listener.expectedVotes(
+                Marshal.getLong(event, offset + VoteQuorumMessages.EVENT_CONTEXT),
+                Marshal.getInt(event, offset + VoteQuorumMessages.EVENT_EXPECTED));
         return true;
     }
 
@@ -232,9 +240,10 @@ public final class VoteQuorum implements AutoCloseable {
         if (!NodeIds.fits(count, 4, VoteQuorumMessages.EVENT_NODELIST_NODES, length)) {
             return false;
         }
-        listener.nodeList(Marshal.getLong(event, offset + VoteQuorumMessages.EVENT_CONTEXT),
-            RingId.read(event, offset + VoteQuorumMessages.EVENT_NODELIST_RING),
-            NodeIds.read(event, offset + VoteQuorumMessages.EVENT_NODELIST_NODES, count));
+        listener.nodeList(
+                Marshal.getLong(event, offset + VoteQuorumMessages.EVENT_CONTEXT),
+                RingId.read(event, offset + VoteQuorumMessages.EVENT_NODELIST_RING),
+                NodeIds.read(event, offset + VoteQuorumMessages.EVENT_NODELIST_NODES, count));
         return true;
     }
 

@@ -18,8 +18,17 @@ import org.gatun.ipc.message.VoteQuorumMessages;
  * @param qdeviceVotes the quorum device's votes
  * @param qdeviceName the quorum device's name, or empty if there is none
  */
-public record VoteQuorumInfo(int nodeId, int state, int votes, int expectedVotes,
-    int highestExpected, int totalVotes, int quorum, int flags, int qdeviceVotes, String qdeviceName) {
+public record VoteQuorumInfo(
+        int nodeId,
+        int state,
+        int votes,
+        int expectedVotes,
+        int highestExpected,
+        int totalVotes,
+        int quorum,
+        int flags,
+        int qdeviceVotes,
+        String qdeviceName) {
     /** A votequorum flag. The first six describe the responding engine, and the others describe the queried node. */
     public enum Flag {
         TWO_NODE(VoteQuorumMessages.INFO_FLAG_TWO_NODE),
@@ -41,16 +50,17 @@ public record VoteQuorumInfo(int nodeId, int state, int votes, int expectedVotes
     }
 
     static VoteQuorumInfo of(final MemorySegment response) {
-        return new VoteQuorumInfo(Marshal.getInt(response, VoteQuorumMessages.INFO_NODE),
-            Marshal.getInt(response, VoteQuorumMessages.INFO_STATE),
-            Marshal.getInt(response, VoteQuorumMessages.INFO_VOTES),
-            Marshal.getInt(response, VoteQuorumMessages.INFO_EXPECTED),
-            Marshal.getInt(response, VoteQuorumMessages.INFO_HIGHEST),
-            Marshal.getInt(response, VoteQuorumMessages.INFO_TOTAL),
-            Marshal.getInt(response, VoteQuorumMessages.INFO_QUORUM),
-            Marshal.getInt(response, VoteQuorumMessages.INFO_FLAGS),
-            Marshal.getInt(response, VoteQuorumMessages.INFO_QDEVICE_VOTES),
-            Marshal.getText(response, VoteQuorumMessages.INFO_QDEVICE_NAME, VoteQuorumMessages.NAME_CAPACITY));
+        return new VoteQuorumInfo(
+                Marshal.getInt(response, VoteQuorumMessages.INFO_NODE),
+                Marshal.getInt(response, VoteQuorumMessages.INFO_STATE),
+                Marshal.getInt(response, VoteQuorumMessages.INFO_VOTES),
+                Marshal.getInt(response, VoteQuorumMessages.INFO_EXPECTED),
+                Marshal.getInt(response, VoteQuorumMessages.INFO_HIGHEST),
+                Marshal.getInt(response, VoteQuorumMessages.INFO_TOTAL),
+                Marshal.getInt(response, VoteQuorumMessages.INFO_QUORUM),
+                Marshal.getInt(response, VoteQuorumMessages.INFO_FLAGS),
+                Marshal.getInt(response, VoteQuorumMessages.INFO_QDEVICE_VOTES),
+                Marshal.getText(response, VoteQuorumMessages.INFO_QDEVICE_NAME, VoteQuorumMessages.NAME_CAPACITY));
     }
 
     public boolean has(final Flag flag) {

@@ -14,8 +14,7 @@ public interface VoteQuorumListener {
      * @param nodeId the node id, unsigned; 0 for a quorum device, whose state is meaningless
      * @param state 1 for member, 2 for dead, 3 for leaving
      */
-    record Node(int nodeId, int state) {
-    }
+    record Node(int nodeId, int state) {}
 
     /**
      * Called with the current quorum state.
@@ -23,18 +22,15 @@ public interface VoteQuorumListener {
      * @param context the value passed to {@link VoteQuorum#trackStart}
      * @param nodes all nodes seen so far, in no particular order
      */
-    default void quorum(final long context, final boolean isQuorate, final List<Node> nodes) {
-    }
+    default void quorum(final long context, final boolean isQuorate, final List<Node> nodes) {}
 
     /**
      * Called when the ring membership changes, before the quorum notification.
      *
      * @param members the ring members in ascending order
      */
-    default void nodeList(final long context, final RingId ringId, final int[] members) {
-    }
+    default void nodeList(final long context, final RingId ringId, final int[] members) {}
 
     /** Called when the cluster's expected votes change. */
-    default void expectedVotes(final long context, final int votes) {
-    }
+    default void expectedVotes(final long context, final int votes) {}
 }

@@ -57,7 +57,8 @@ final class DeduplicationTable {
             out.writeLong(replica.getKey());
             out.writeLong(replica.getValue().lastApplied);
             out.writeInt(replica.getValue().retained.size());
-            for (final Map.Entry<Long, byte[]> result : replica.getValue().retained.entrySet()) {
+            for (final Map.Entry<Long, byte[]> result :
+                    replica.getValue().retained.entrySet()) {
                 out.writeLong(result.getKey());
                 out.writeInt(result.getValue().length);
                 out.write(result.getValue());

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.gatun.Member;
-import org.gatun.PartitionPolicy;
 import org.gatun.Partition;
+import org.gatun.PartitionPolicy;
 
 /**
  * One leader election (phase 1 of Paxos): the members of a view report their log positions so that one of them can lead
@@ -26,9 +26,11 @@ final class Election {
      * records that it has started another election.
      */
     boolean isAnnounced;
+
     boolean isRestarted;
     /** Number of ticks without progress, in the election or in the resulting epoch. */
     int idleTicks;
+
     private final List<Member> members;
     private final PartitionPolicy policy;
     private final Map<Member, LogPosition> positions = new HashMap<>();
@@ -69,7 +71,9 @@ final class Election {
         if (holders.isEmpty()) {
             // An absent node may hold a state. A new state therefore needs all voters, unless every partition may
             // proceed anyway.
-            return isComplete && nodes.size() >= (policy.voterCount() == Integer.MAX_VALUE ? policy.quorumSize() : policy.voterCount());
+            return isComplete
+                    && nodes.size()
+                            >= (policy.voterCount() == Integer.MAX_VALUE ? policy.quorumSize() : policy.voterCount());
         }
         final VoterSet voters = positions.get(leader()).voters();
         if (voters.isQuorum(holders)) {
@@ -93,33 +97,52 @@ final class Election {
         final Map<Epoch, List<Member>> partitions = new HashMap<>();
         positions.forEach((member, position) -> {
             if (position.hasState()) {
-                partitions.computeIfAbsent(position.epoch(), epoch -> new ArrayList<>()).add(member);
+                partitions
+                        .computeIfAbsent(position.epoch(), epoch -> new ArrayList<>())
+                        .add(member);
             }
         });
         if (partitions.isEmpty()) {
             return Collections.min(positions.keySet());
         }
-        final Comparator<Map.Entry<Epoch, List<Member>>> priority = Comparator.comparing(this::partition, policy.mergePriority());
-        return mostUpToDate(partitions.entrySet().stream().max(priority.thenComparingLong(partition -> partition.getKey().nonce()))
-            .orElseThrow()
-            .getValue());
+        final Comparator<Map.Entry<Epoch, List<Member>>> priority =
+                Comparator.comparing(this::partition, policy.mergePriority());
+        return mostUpToDate(partitions.entrySet().stream()
+                .max(priority.thenComparingLong(partition -> partition.getKey().nonce()))
+                .orElseThrow()
+                .getValue());
     }
 
     /** Returns the position at which the epoch begins: the leader's state, or a new state if it has none. */
     LogPosition start() {
         final LogPosition start = positions.get(leader());
-        return start.hasState() ? start : new LogPosition(start.promised(), start.epoch(), start.index(),
-            VoterSet.of(policy, positions.keySet().stream().sorted().map(Member::nodeId).distinct().toList()));
+        return start.hasState()
+                ? start
+                : new LogPosition(
+                        start.promised(),
+                        start.epoch(),
+                        start.index(),
+                        VoterSet.of(
+                                policy,
+                                positions.keySet().stream()
+                                        .sorted()
+                                        .map(Member::nodeId)
+                                        .distinct()
+                                        .toList()));
     }
 
     private Partition partition(final Map.Entry<Epoch, List<Member>> partition) {
-        return new Partition(partition.getValue().stream().sorted().toList(), partition.getKey().number(),
-            positions.get(mostUpToDate(partition.getValue())).index());
+        return new Partition(
+                partition.getValue().stream().sorted().toList(),
+                partition.getKey().number(),
+                positions.get(mostUpToDate(partition.getValue())).index());
     }
 
     /** Returns the first of the members with the longest log. */
     private Member mostUpToDate(final List<Member> partition) {
-        return partition.stream().sorted().max(Comparator.comparingLong(member -> positions.get(member).index()))
-            .orElseThrow();
+        return partition.stream()
+                .sorted()
+                .max(Comparator.comparingLong(member -> positions.get(member).index()))
+                .orElseThrow();
     }
 }

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 /**
  * A period with a single leader, like a Paxos ballot. Later epochs have higher numbers.
  *
- * @param nonce a random value that distinguishes epochs with the same number, which occur if several partitions may make
- *     progress
+ * @param nonce a random value that distinguishes epochs with the same number, which occur if several partitions may
+ *     make progress
  */
 record Epoch(long number, long nonce) {
     static final int LENGTH = 2 * Long.BYTES;

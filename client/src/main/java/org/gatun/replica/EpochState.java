@@ -27,6 +27,7 @@ final class EpochState {
     final List<LogEntry> buffered = new ArrayList<>();
     /** Partially received snapshots, by transfer id. */
     final Map<Long, ByteArrayOutputStream> transfers = new HashMap<>();
+
     long received;
     long receivedChecksum;
     long accepted;
@@ -38,6 +39,7 @@ final class EpochState {
      * back.
      */
     long announced = -1;
+
     boolean isAnnouncementInFlight;
     private final Election election;
     private final Map<Member, Long> acceptedBy = new HashMap<>();
@@ -88,8 +90,8 @@ final class EpochState {
         final long before = committed;
         for (final long count : acceptedBy.values()) {
             if (count > committed
-                && start.voters().isQuorum(
-                    election.nodesWhere(other -> acceptedBy.getOrDefault(other, -1L) >= count))) {
+                    && start.voters()
+                            .isQuorum(election.nodesWhere(other -> acceptedBy.getOrDefault(other, -1L) >= count))) {
                 committed = count;
             }
         }

@@ -44,30 +44,36 @@ public final class GroupReplica implements Replica {
     private final AtomicInteger queuedSends = new AtomicInteger();
     /** Guards the core and the state machine. */
     private final Object lock = new Object();
+
     private final ListenerDispatcher dispatcher;
     private final ReplicaCore core;
     private final Thread sender = Thread.ofVirtual().name("gatun-replica").unstarted(this::sendAll);
     private volatile Group group;
     /** Time of the last view or tick, from {@code System.nanoTime()}. */
     private volatile long lastTickNs;
+
     private Throwable failure;
 
     private GroupReplica(final ListenerDispatcher dispatcher, final StateMachine machine, final PartitionPolicy rule) {
         this.dispatcher = dispatcher;
-        core = new ReplicaCore(machine, rule, new ReplicaCore.MessageSender() {
-            @Override
-            public void send(final ByteBuffer message) {
-                if (queuedSends.get() > 0 || !tryOffer(message)) {
-                    queuedSends.incrementAndGet();
-                    outbox.add(message);
-                }
-            }
+        core = new ReplicaCore(
+                machine,
+                rule,
+                new ReplicaCore.MessageSender() {
+                    @Override
+                    public void send(final ByteBuffer message) {
+                        if (queuedSends.get() > 0 || !tryOffer(message)) {
+                            queuedSends.incrementAndGet();
+                            outbox.add(message);
+                        }
+                    }
 
-            @Override
-            public void sendChunks(final List<ByteBuffer> parts) {
-                Thread.ofVirtual().name("gatun-replica-state").start(() -> sendAll(parts));
-            }
-        }, new SecureRandom()::nextLong);
+                    @Override
+                    public void sendChunks(final List<ByteBuffer> parts) {
+                        Thread.ofVirtual().name("gatun-replica-state").start(() -> sendAll(parts));
+                    }
+                },
+                new SecureRandom()::nextLong);
     }
 
     /**
@@ -75,8 +81,12 @@ public final class GroupReplica implements Replica {
      *
      * @param dispatcher the event loop of {@code gatun}
      */
-    public static Replica start(final Gatun gatun, final ListenerDispatcher dispatcher, final String name, final StateMachine machine,
-        final PartitionPolicy rule) {
+    public static Replica start(
+            final Gatun gatun,
+            final ListenerDispatcher dispatcher,
+            final String name,
+            final StateMachine machine,
+            final PartitionPolicy rule) {
         final GroupReplica replica = new GroupReplica(dispatcher, machine, rule);
         gatun.join(name, replica.new Listener());
         replica.sender.start();
@@ -198,9 +208,10 @@ public final class GroupReplica implements Replica {
     }
 
     private GatunException reason() {
-        return failure == null ? new GatunException("replica " + group.name() + " is closed", CsError.BAD_HANDLE)
-            : new GatunException("replica " + group.name() + " has failed: " + failure, CsError.FAILED_OPERATION,
-                failure);
+        return failure == null
+                ? new GatunException("replica " + group.name() + " is closed", CsError.BAD_HANDLE)
+                : new GatunException(
+                        "replica " + group.name() + " has failed: " + failure, CsError.FAILED_OPERATION, failure);
     }
 
     private Submission enqueue(final byte[] command) {
@@ -239,14 +250,16 @@ public final class GroupReplica implements Replica {
             pollFor(submission, timeoutNs);
             return submission.result.get(timeoutNs - (System.nanoTime() - startNs), TimeUnit.NANOSECONDS);
         } catch (final TimeoutException e) {
-            throw new GatunException("replica " + group.name()
-                + ": timed out. At first start a replica must be running on every node; after that, on a "
-                    + "majority. Current members: " + group.view().members(), CsError.TIMEOUT);
+            throw new GatunException(
+                    "replica " + group.name()
+                            + ": timed out. At first start a replica must be running on every node; after that, on a "
+                            + "majority. Current members: " + group.view().members(),
+                    CsError.TIMEOUT);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new GatunException("interrupted", CsError.INTERRUPT, e);
         } catch (final ExecutionException e) {
-            throw (GatunException)e.getCause();
+            throw (GatunException) e.getCause();
         } finally {
             synchronized (lock) {
                 core.abandon(submission);

@@ -18,7 +18,7 @@ record LogEntry(long replica, long number, long firstPending, byte[] command) {
     }
 
     void put(final ByteBuffer buffer) {
-        buffer.putLong(replica).putLong(number).putLong(firstPending).put((byte)(command == null ? 0 : 1));
+        buffer.putLong(replica).putLong(number).putLong(firstPending).put((byte) (command == null ? 0 : 1));
         if (command != null) {
             buffer.put(command);
         }

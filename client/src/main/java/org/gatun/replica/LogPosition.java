@@ -19,7 +19,8 @@ record LogPosition(long promised, Epoch epoch, long index, VoterSet voters) {
      */
     static LogPosition get(final ByteBuffer buffer) {
         return buffer.get() == FORMAT
-            ? new LogPosition(buffer.getLong(), Epoch.get(buffer), buffer.getLong(), VoterSet.get(buffer)) : null;
+                ? new LogPosition(buffer.getLong(), Epoch.get(buffer), buffer.getLong(), VoterSet.get(buffer))
+                : null;
     }
 
     int length() {

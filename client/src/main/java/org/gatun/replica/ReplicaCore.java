@@ -50,6 +50,7 @@ final class ReplicaCore {
 
     /** "grpl" in ASCII. A message that starts with anything else is not from a replica. */
     private static final int MAGIC = 0x6772706C;
+
     private static final int KIND_OFFSET = Integer.BYTES;
     /** Length of the header that precedes a message's log entry or epoch. */
     private static final int HEADER_LENGTH = KIND_OFFSET + 1;
@@ -59,6 +60,7 @@ final class ReplicaCore {
      * messages; see {@link LogPosition#get}.
      */
     private static final byte PREPARE = 1;
+
     private static final byte PROMISE = 2;
     private static final byte INSTALL_SNAPSHOT = 3;
     private static final byte COMMAND = 4;
@@ -70,6 +72,7 @@ final class ReplicaCore {
      * for all members.
      */
     private static final int MAX_IDLE_TICKS = 4;
+
     private static final int CHUNK_BYTES = 256 * 1024;
     private static final String OTHER_VERSION = "incompatible library version (different message format) at ";
 
@@ -78,6 +81,7 @@ final class ReplicaCore {
     private final LongSupplier random;
     /** Random id of this replica, valid for the lifetime of its process. */
     private final long id;
+
     private final SubmissionTracker submissions;
 
     private final ReplicatedLog state;
@@ -100,7 +104,11 @@ final class ReplicaCore {
     /** The epoch that the latest election began, or {@code null}. */
     private EpochState epochState;
 
-    ReplicaCore(final StateMachine machine, final PartitionPolicy policy, final MessageSender sender, final LongSupplier random) {
+    ReplicaCore(
+            final StateMachine machine,
+            final PartitionPolicy policy,
+            final MessageSender sender,
+            final LongSupplier random) {
         this.policy = policy;
         this.sender = sender;
         this.random = random;
@@ -131,7 +139,10 @@ final class ReplicaCore {
 
     /** Fails a command that the group has permanently rejected. */
     void reject(final ByteBuffer command, final GatunException reason) {
-        submissions.reject(LogEntry.get(command.slice(HEADER_LENGTH, command.limit() - HEADER_LENGTH)).number(), reason);
+        submissions.reject(
+                LogEntry.get(command.slice(HEADER_LENGTH, command.limit() - HEADER_LENGTH))
+                        .number(),
+                reason);
     }
 
     /** Fails all pending submissions. */
@@ -145,7 +156,9 @@ final class ReplicaCore {
     }
 
     private void sendCommand(final LogEntry entry) {
-        final ByteBuffer message = ByteBuffer.allocate(HEADER_LENGTH + entry.length()).putInt(MAGIC).put(COMMAND);
+        final ByteBuffer message = ByteBuffer.allocate(HEADER_LENGTH + entry.length())
+                .putInt(MAGIC)
+                .put(COMMAND);
         entry.put(message);
         sender.send(message.flip());
     }
@@ -174,7 +187,9 @@ final class ReplicaCore {
     }
 
     private ByteBuffer message(final byte kind, final Epoch messageEpoch, final int length) {
-        return messageEpoch.put(ByteBuffer.allocate(HEADER_LENGTH + Epoch.LENGTH + length).putInt(MAGIC).put(kind));
+        return messageEpoch.put(ByteBuffer.allocate(HEADER_LENGTH + Epoch.LENGTH + length)
+                .putInt(MAGIC)
+                .put(kind));
     }
 
     /** Handles a timer tick, which comes a few seconds after the last view or the previous tick. */
@@ -196,7 +211,9 @@ final class ReplicaCore {
 
     /** Returns whether this replica is waiting for another one to act. */
     private boolean isWaiting() {
-        return epochState == null ? !election.coordinator.equals(self) : !epochState.isCaughtUp || epochState.committed < epochState.received;
+        return epochState == null
+                ? !election.coordinator.equals(self)
+                : !epochState.isCaughtUp || epochState.committed < epochState.received;
     }
 
     /**
@@ -212,7 +229,8 @@ final class ReplicaCore {
     private void startElection() {
         hasStartedElection = true;
         lastProposed = Math.max(lastProposed, promised) + 1;
-        sender.send(message(PREPARE, new Epoch(lastProposed, random.getAsLong()), 0).flip());
+        sender.send(
+                message(PREPARE, new Epoch(lastProposed, random.getAsLong()), 0).flip());
     }
 
     /** Handles the next message from the group. Ignores messages that are not from a replica. */
@@ -254,7 +272,8 @@ final class ReplicaCore {
         election = new Election(messageEpoch, from, members, policy);
         final LogPosition position = new LogPosition(promised, epoch, state.length(), voters);
         promised = Math.max(promised, messageEpoch.number());
-        sender.send(position.put(message(PROMISE, messageEpoch, position.length())).flip());
+        sender.send(
+                position.put(message(PROMISE, messageEpoch, position.length())).flip());
     }
 
     private void position(final Member from, final LogPosition position) {
@@ -294,7 +313,9 @@ final class ReplicaCore {
             final Member leader = election.leader();
             final LogPosition start = election.start();
             sender.send(start.put(message(BEGIN_EPOCH, election.epoch, start.length() + 2 * Integer.BYTES))
-                .putInt(leader.nodeId()).putInt(leader.pid()).flip());
+                    .putInt(leader.nodeId())
+                    .putInt(leader.pid())
+                    .flip());
         }
     }
 
@@ -305,7 +326,7 @@ final class ReplicaCore {
         final boolean isExclusive = policy.quorumSize() > policy.voterCount() / 2;
         if (start.voters().requiresMajority() != isExclusive) {
             throw new IllegalStateException("partition policy differs from that of " + leader
-                + ": one of the policies allows two partitions to make progress");
+                    + ": one of the policies allows two partitions to make progress");
         }
         election.idleTicks = 0;
         epochState = new EpochState(election, leader, start);
@@ -362,8 +383,10 @@ final class ReplicaCore {
         if (count > epochState.announced) {
             epochState.announced = count;
             epochState.isAnnouncementInFlight = true;
-            sender.send(message(ACCEPTED, epochState.epoch, 2 * Long.BYTES).putLong(count)
-                .putLong(isLeading ? epochState.receivedChecksum : 0).flip());
+            sender.send(message(ACCEPTED, epochState.epoch, 2 * Long.BYTES)
+                    .putLong(count)
+                    .putLong(isLeading ? epochState.receivedChecksum : 0)
+                    .flip());
         }
     }
 
@@ -417,7 +440,11 @@ final class ReplicaCore {
         for (int offset = 0; offset < bytes.length; offset += CHUNK_BYTES) {
             final int length = Math.min(CHUNK_BYTES, bytes.length - offset);
             chunks.add(message(INSTALL_SNAPSHOT, epochState.epoch, Long.BYTES + 2 * Integer.BYTES + length)
-                .putLong(transfer).putInt(offset).putInt(bytes.length).put(bytes, offset, length).flip());
+                    .putLong(transfer)
+                    .putInt(offset)
+                    .putInt(bytes.length)
+                    .put(bytes, offset, length)
+                    .flip());
         }
         sender.sendChunks(chunks);
     }
@@ -429,7 +456,8 @@ final class ReplicaCore {
         final long transfer = message.getLong();
         final int offset = message.getInt();
         final int length = message.getInt();
-        final ByteArrayOutputStream bytes = epochState.transfers.computeIfAbsent(transfer, key -> new ByteArrayOutputStream());
+        final ByteArrayOutputStream bytes =
+                epochState.transfers.computeIfAbsent(transfer, key -> new ByteArrayOutputStream());
         // Skip a transfer that began before this replica's position was known. Another will follow.
         if (bytes.size() == offset) {
             bytes.write(message.array(), message.arrayOffset() + message.position(), message.remaining());
@@ -446,7 +474,10 @@ final class ReplicaCore {
             restartElection();
             return;
         }
-        epochState.buffered.subList(0, (int)(state.length() - epochState.start.index())).clear();
+        epochState
+                .buffered
+                .subList(0, (int) (state.length() - epochState.start.index()))
+                .clear();
         submissions.completeAllApplied(state.results());
         joinEpoch();
     }

@@ -23,6 +23,7 @@ final class ReplicatedLog {
     private final StateMachine machine;
     /** Number of log entries that have been applied to the state machine. */
     private long applied;
+
     private DeduplicationTable results = new DeduplicationTable();
     private Deque<LogEntry> accepted = new ArrayDeque<>();
 
@@ -49,7 +50,9 @@ final class ReplicatedLog {
             final LogEntry entry = accepted.poll();
             applied++;
             if (results.isNext(entry)) {
-                results.put(entry, entry.command() == null ? EMPTY_RESULT : machine.apply(ByteBuffer.wrap(entry.command())));
+                results.put(
+                        entry,
+                        entry.command() == null ? EMPTY_RESULT : machine.apply(ByteBuffer.wrap(entry.command())));
                 onApplied.accept(entry);
             }
         }

@@ -12,6 +12,7 @@ import org.gatun.GatunException;
 final class SubmissionTracker {
     /** Id of this replica, valid for the lifetime of its process. */
     private final long replica;
+
     private final Consumer<LogEntry> sender;
     /** Submissions that were sent and have no result yet, by sequence number. */
     private final TreeMap<Long, Submission> sent = new TreeMap<>();
@@ -19,6 +20,7 @@ final class SubmissionTracker {
     private final Set<Submission> unsent = new LinkedHashSet<>();
     /** Submissions that have completed or failed since they were last drained. */
     private List<Submission> completed = new ArrayList<>();
+
     private long lastNumber;
 
     SubmissionTracker(final long replica, final Consumer<LogEntry> sender) {

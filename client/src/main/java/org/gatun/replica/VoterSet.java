@@ -23,8 +23,9 @@ record VoterSet(int quorumSize, List<Integer> nodes) {
      * @param nodes the sorted ids of the nodes that run a replica
      */
     static VoterSet of(final PartitionPolicy rule, final List<Integer> nodes) {
-        return new VoterSet(rule.quorumSize(),
-            rule.voterCount() == Integer.MAX_VALUE ? List.of() : List.copyOf(nodes.subList(0, rule.voterCount())));
+        return new VoterSet(
+                rule.quorumSize(),
+                rule.voterCount() == Integer.MAX_VALUE ? List.of() : List.copyOf(nodes.subList(0, rule.voterCount())));
     }
 
     static VoterSet get(final ByteBuffer buffer) {
@@ -47,7 +48,10 @@ record VoterSet(int quorumSize, List<Integer> nodes) {
 
     /** Returns whether the given nodes include a quorum of voters. */
     boolean isQuorum(final Set<Integer> candidates) {
-        return (nodes.isEmpty() ? candidates.size() : nodes.stream().filter(candidates::contains).count()) >= quorumSize;
+        return (nodes.isEmpty()
+                        ? candidates.size()
+                        : nodes.stream().filter(candidates::contains).count())
+                >= quorumSize;
     }
 
     /** Returns whether the given nodes include every voter. */

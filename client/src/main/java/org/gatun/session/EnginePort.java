@@ -1,8 +1,8 @@
 package org.gatun.session;
 
 import org.gatun.client.CfgListener;
-import org.gatun.client.CpgListener;
 import org.gatun.client.CmapListener;
+import org.gatun.client.CpgListener;
 import org.gatun.client.CsException;
 import org.gatun.client.QuorumListener;
 import org.gatun.client.VoteQuorumInfo;

@@ -30,6 +30,7 @@ final class EventLoop implements ListenerDispatcher {
      * interruptible.
      */
     private static final long INTERRUPT_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final long HANDOVER_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private final EnginePort engine;
@@ -41,9 +42,11 @@ final class EventLoop implements ListenerDispatcher {
      * it.
      */
     private final AtomicReference<Thread> poller = new AtomicReference<>();
+
     private final AtomicBoolean isWoken = new AtomicBoolean();
     /** Monitor on which threads wait for progress made by the dispatching thread. Guards no field. */
     private final Object changes = new Object();
+
     private final boolean hasThread;
     private volatile boolean isClosed;
 
@@ -90,8 +93,8 @@ final class EventLoop implements ListenerDispatcher {
         final Thread self = Thread.currentThread();
         final Thread other = poller.compareAndExchange(null, self);
         if (other != null) {
-            throw new IllegalStateException("concurrent poll from two threads: thread=" + self.getName()
-                + ", other=" + other.getName());
+            throw new IllegalStateException(
+                    "concurrent poll from two threads: thread=" + self.getName() + ", other=" + other.getName());
         }
         while (!driver.compareAndSet(null, self)) {
             engine.wakeup();
@@ -103,7 +106,7 @@ final class EventLoop implements ListenerDispatcher {
     public void checkNotInListener() {
         if (isDriver()) {
             throw new IllegalStateException("blocking call from a listener would deadlock: thread="
-                + Thread.currentThread().getName());
+                    + Thread.currentThread().getName());
         }
     }
 
@@ -125,7 +128,7 @@ final class EventLoop implements ListenerDispatcher {
     int poll(final long timeoutNs) {
         if (hasThread) {
             throw new IllegalStateException("poll called from a library thread: thread="
-                + Thread.currentThread().getName());
+                    + Thread.currentThread().getName());
         }
         final long deadlineNs = System.nanoTime() + Math.min(timeoutNs, FOREVER_NS);
         acquireForPolling();
@@ -168,7 +171,7 @@ final class EventLoop implements ListenerDispatcher {
             }
             if (events == 0) {
                 // Round up to avoid spinning during the last millisecond.
-                final int waitMs = (int)Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(remainingNs) + 1);
+                final int waitMs = (int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(remainingNs) + 1);
                 engine.await(isDisconnected ? Math.min(RECHECK_INTERVAL_MS, waitMs) : waitMs);
             }
         }
@@ -266,12 +269,16 @@ final class EventLoop implements ListenerDispatcher {
                 return false;
             }
             if (hasThread || poller.get() != null || !driver.compareAndSet(null, Thread.currentThread())) {
-                awaitChange(isDone, hasThread
-                    ? remainingNs : Math.min(remainingNs, TimeUnit.MILLISECONDS.toNanos(RECHECK_INTERVAL_MS)));
+                awaitChange(
+                        isDone,
+                        hasThread
+                                ? remainingNs
+                                : Math.min(remainingNs, TimeUnit.MILLISECONDS.toNanos(RECHECK_INTERVAL_MS)));
             } else {
                 try {
-                    dispatchUntil(System.nanoTime() + Math.min(remainingNs, INTERRUPT_CHECK_NS),
-                        () -> isDone.getAsBoolean() || poller.get() != null);
+                    dispatchUntil(
+                            System.nanoTime() + Math.min(remainingNs, INTERRUPT_CHECK_NS),
+                            () -> isDone.getAsBoolean() || poller.get() != null);
                 } finally {
                     release();
                 }
@@ -304,8 +311,9 @@ final class EventLoop implements ListenerDispatcher {
         if (hasThread) {
             return request.get();
         }
-        final CompletableFuture<T> response = CompletableFuture.supplyAsync(request,
-            task -> Thread.ofPlatform().name("gatun-question").daemon().start(task));
+        final CompletableFuture<T> response = CompletableFuture.supplyAsync(
+                request,
+                task -> Thread.ofPlatform().name("gatun-question").daemon().start(task));
         response.whenComplete((value, failure) -> signalChange());
         // A closed loop has no events that the engine could be waiting on.
         await(() -> response.isDone() || isClosed, Long.MAX_VALUE);

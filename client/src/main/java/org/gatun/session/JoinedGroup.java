@@ -31,9 +31,10 @@ import org.gatun.ipc.message.RingId;
 
 /** A group membership that rejoins automatically after an engine restart. */
 final class JoinedGroup extends Subscription<GroupPort> implements Group {
-    private static final int PID = (int)ProcessHandle.current().pid();
+    private static final int PID = (int) ProcessHandle.current().pid();
     /** Initial backoff under backpressure, which ends either at the next token visit or much later. */
     private static final long MIN_BACKOFF_NS = TimeUnit.MICROSECONDS.toNanos(20);
+
     private static final long MAX_BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** The cmap key that reports whether all engines of the ring support safe delivery. C corosync has no such key. */
@@ -53,18 +54,25 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     private long sent;
     /** Number of sent messages that have been delivered back. Confined to the loop thread. */
     private long confirmed;
+
     private long lostNs;
     /** The last ring that the engine reported to this membership. Confined to the loop thread, as is the next field. */
     private RingId ring;
     /** The membership changes accumulated during the current ring change, or {@code null}. */
     private PendingChange change;
+
     private volatile Member self;
     private volatile View view;
     /** The ring of the last view. */
     private volatile RingId viewRing;
 
-    JoinedGroup(final EventLoop loop, final Keys keys, final QuorumWatch quorum, final String name,
-        final DeliveryGuarantee requestedGuarantee, final GroupListener listener) {
+    JoinedGroup(
+            final EventLoop loop,
+            final Keys keys,
+            final QuorumWatch quorum,
+            final String name,
+            final DeliveryGuarantee requestedGuarantee,
+            final GroupListener listener) {
         super(loop);
         this.keys = keys;
         this.quorum = quorum;
@@ -97,8 +105,8 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
 
     private final class CpgHandler implements CpgListener {
         @Override
-        public void deliver(final int nodeId, final int pid, final MemorySegment message, final long offset,
-            final int length) {
+        public void deliver(
+                final int nodeId, final int pid, final MemorySegment message, final long offset, final int length) {
             final Member from = new Member(nodeId, pid);
             if (from.equals(self)) {
                 confirmed++;
@@ -111,8 +119,8 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         }
 
         @Override
-        public void configurationChange(final List<CpgMember> members, final List<CpgMember> left,
-            final List<CpgMember> joined) {
+        public void configurationChange(
+                final List<CpgMember> members, final List<CpgMember> left, final List<CpgMember> joined) {
             if (change == null) {
                 change = new PendingChange();
             }
@@ -166,8 +174,13 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         }
 
         private View view(final boolean isQuorate) {
-            return new View(members, members.stream().filter(joinedMembers::contains).toList(),
-                leftMembers.stream().sorted().toList(), reasons, Optional.empty(), isQuorate);
+            return new View(
+                    members,
+                    members.stream().filter(joinedMembers::contains).toList(),
+                    leftMembers.stream().sorted().toList(),
+                    reasons,
+                    Optional.empty(),
+                    isQuorate);
         }
     }
 
@@ -222,8 +235,13 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
      * the new engine does not know.
      */
     private View afterGap(final View before, final List<Member> members, final boolean isQuorate) {
-        return new View(members, without(members, before.members()), without(before.members(), members), Map.of(),
-            Optional.of(new Gap(Duration.ofNanos(System.nanoTime() - lostNs), unconfirmed())), isQuorate);
+        return new View(
+                members,
+                without(members, before.members()),
+                without(before.members(), members),
+                Map.of(),
+                Optional.of(new Gap(Duration.ofNanos(System.nanoTime() - lostNs), unconfirmed())),
+                isQuorate);
     }
 
     private static List<Member> without(final List<Member> members, final List<Member> others) {
@@ -262,16 +280,21 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
 
     @Override
     public DeliveryGuarantee deliveryGuarantee() {
-        return requestedGuarantee == DeliveryGuarantee.SAFE && keys.get(SAFE_DELIVERY).filter(value -> value.asLong() == 1).isPresent()
-            ? DeliveryGuarantee.SAFE : DeliveryGuarantee.AGREED;
+        return requestedGuarantee == DeliveryGuarantee.SAFE
+                        && keys.get(SAFE_DELIVERY)
+                                .filter(value -> value.asLong() == 1)
+                                .isPresent()
+                ? DeliveryGuarantee.SAFE
+                : DeliveryGuarantee.AGREED;
     }
 
     @Override
     public View view() {
         final View reported = view;
         final GroupPort group = port();
-        final boolean isConfirmedQuorate = group != null && isReady()
-            && (isInListener() || group.isConnected() && quorum.isStillQuorate(viewRing));
+        final boolean isConfirmedQuorate = group != null
+                && isReady()
+                && (isInListener() || group.isConnected() && quorum.isStillQuorate(viewRing));
         return reported.isQuorate() && !isConfirmedQuorate ? withQuorum(reported, false) : reported;
     }
 
@@ -290,7 +313,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
             if (group == null || !isReady()) {
                 return false;
             }
-            final CsError error = group.multicast(requestedGuarantee, message, 0, (int)message.byteSize());
+            final CsError error = group.multicast(requestedGuarantee, message, 0, (int) message.byteSize());
             if (error == CsError.OK) {
                 sent++;
                 return true;

@@ -69,8 +69,8 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
         return values;
     }
 
-    private void onChange(final CmapListener.Change change, final String key, final CmapValue newValue,
-        final CmapValue oldValue) {
+    private void onChange(
+            final CmapListener.Change change, final String key, final CmapValue newValue, final CmapValue oldValue) {
         final CmapValue value = change == CmapListener.Change.DELETED ? null : newValue;
         if (snapshot == null) {
             notifyIfChanged(key, value);
@@ -90,8 +90,7 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
 
     /** Reports nothing, because most keys will be unchanged when the engine is back. */
     @Override
-    void onDisconnected() {
-    }
+    void onDisconnected() {}
 
     @Override
     public void close() {

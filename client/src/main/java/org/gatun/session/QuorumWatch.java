@@ -23,6 +23,7 @@ class QuorumWatch extends Subscription<EventPort> implements Watch {
      * may take longer, and groups are then notified later.
      */
     private static final long QUORUM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+
     private static final int STEP_MS = 1;
     /**
      * Number of rings whose quorum state is remembered for listeners that lag behind. Older rings count as not quorate.
@@ -41,6 +42,7 @@ class QuorumWatch extends Subscription<EventPort> implements Watch {
     private RingId overdue;
     /** The ring of the latest quorum state if that is quorate, otherwise {@code null}. */
     private volatile RingId quorateRing;
+
     private volatile QuorumState state;
 
     QuorumWatch(final EventLoop loop, final QuorumWatcher watcher) {
@@ -74,7 +76,8 @@ class QuorumWatch extends Subscription<EventPort> implements Watch {
             public void quorum(final boolean isQuorate, final RingId ringId, final int[] members) {
                 remember(ringId, isQuorate);
                 if (ring == null || ring.equals(ringId)) {
-                    final QuorumState next = new QuorumState(isQuorate, Arrays.stream(members).boxed().toList());
+                    final QuorumState next = new QuorumState(
+                            isQuorate, Arrays.stream(members).boxed().toList());
                     deliverState(() -> notifyIfChanged(next));
                 }
             }
@@ -111,8 +114,9 @@ class QuorumWatch extends Subscription<EventPort> implements Watch {
 
     /** Returns whether a ring's votes have been counted, or never will be because a newer ring has replaced it. */
     private boolean isDecided(final RingId targetRing) {
-        return quorumByRing.containsKey(targetRing) || quorumByRing.containsKey(RingId.NONE)
-            || ring != null && ring.sequence() > targetRing.sequence();
+        return quorumByRing.containsKey(targetRing)
+                || quorumByRing.containsKey(RingId.NONE)
+                || ring != null && ring.sequence() > targetRing.sequence();
     }
 
     /** Waits briefly for a ring's votes to be counted. Call only on the loop thread. */

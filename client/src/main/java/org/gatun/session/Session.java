@@ -42,7 +42,8 @@ public final class Session implements Gatun {
      * @param connector opens the engine port, which is closed with the session, or if no engine becomes available
      * @param connectTimeout how long calls wait for an engine
      */
-    public static Gatun start(final Connector connector, final Duration connectTimeout, final boolean isPolledByCaller) {
+    public static Gatun start(
+            final Connector connector, final Duration connectTimeout, final boolean isPolledByCaller) {
         final Session session;
         try {
             session = new Session(connector.open(), nanos(connectTimeout), isPolledByCaller);
@@ -66,8 +67,13 @@ public final class Session implements Gatun {
 
     @Override
     public Group join(final String name, final DeliveryGuarantee delivery, final GroupListener listener) {
-        final JoinedGroup group = new JoinedGroup(loop, keys, quorum.groupWatch(), name, Objects.requireNonNull(delivery),
-            Objects.requireNonNull(listener));
+        final JoinedGroup group = new JoinedGroup(
+                loop,
+                keys,
+                quorum.groupWatch(),
+                name,
+                Objects.requireNonNull(delivery),
+                Objects.requireNonNull(listener));
         group.start("join group " + name, connectTimeoutNs);
         return group;
     }

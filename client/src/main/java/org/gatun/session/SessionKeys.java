@@ -14,7 +14,7 @@ import org.gatun.ipc.message.CsError;
 
 /** Implements {@link Keys} over a single connection, which is opened lazily and reopened after an engine restart. */
 final class SessionKeys implements Keys {
-    private static final CmapListener NO_OP_LISTENER = (change, key, newValue, oldValue) -> { };
+    private static final CmapListener NO_OP_LISTENER = (change, key, newValue, oldValue) -> {};
 
     /** A request to the engine's cmap service. */
     private interface Request<T> {
@@ -118,8 +118,9 @@ final class SessionKeys implements Keys {
         return switch (error) {
             case OK -> error;
             case ACCESS -> throw new GatunException(operation + ": the key is read-only", error);
-            case NAME_TOO_LONG -> throw new GatunException(operation
-                + ": a key name must have 3 to 255 characters from a-z A-Z 0-9 . _ - / :", error);
+            case NAME_TOO_LONG ->
+                throw new GatunException(
+                        operation + ": a key name must have 3 to 255 characters from a-z A-Z 0-9 . _ - / :", error);
             case INVALID_PARAM -> throw new GatunException(operation + ": the value is too long", error);
             default -> throw new CsException(operation, error);
         };

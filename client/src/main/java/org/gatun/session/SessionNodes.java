@@ -15,7 +15,6 @@ import org.gatun.ShutdownWatcher;
 import org.gatun.Watch;
 import org.gatun.client.CfgNodeStatus;
 import org.gatun.client.CfgShutdown;
-import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
@@ -44,7 +43,7 @@ final class SessionNodes implements ClusterNodes {
     private <T> T execute(final String operation, final Request<T> request) {
         return retryPolicy.execute(operation, () -> {
             loop.checkOpen();
-            try (ControlPort control = loop.engine().openControl((kind, error) -> { })) {
+            try (ControlPort control = loop.engine().openControl((kind, error) -> {})) {
                 activePorts.add(control);
                 try {
                     loop.checkOpen();
@@ -91,8 +90,10 @@ final class SessionNodes implements ClusterNodes {
     @Override
     public List<NodeState> all() {
         final List<Integer> ids = keys.list(NODE_LIST).entrySet().stream()
-            .filter(entry -> entry.getKey().endsWith(NODE_ID)).map(entry -> (int)entry.getValue().asLong())
-            .sorted(Integer::compareUnsigned).toList();
+                .filter(entry -> entry.getKey().endsWith(NODE_ID))
+                .map(entry -> (int) entry.getValue().asLong())
+                .sorted(Integer::compareUnsigned)
+                .toList();
         return execute("state of all nodes", control -> {
             final List<NodeState> states = new ArrayList<>(ids.size());
             for (final int id : ids) {
@@ -130,8 +131,11 @@ final class SessionNodes implements ClusterNodes {
             final CfgNodeStatus.Link link = status.links().get(i);
             if (link.isEnabled()) {
                 // Without knet, the only address is the node's own.
-                links.add(new NodeState.Link(i, link.destination().isEmpty() ? link.source() : link.destination(),
-                    link.isConnected(), link.mtu()));
+                links.add(new NodeState.Link(
+                        i,
+                        link.destination().isEmpty() ? link.source() : link.destination(),
+                        link.isConnected(),
+                        link.mtu()));
             }
         }
         return new NodeState(status.nodeId(), status.isReachable(), links);
@@ -140,16 +144,23 @@ final class SessionNodes implements ClusterNodes {
     @Override
     public void reload() {
         final String operation = "reload the configuration";
-        check(operation, executeOnce(operation, ControlPort::reload),
-            Map.of(CsError.INVALID_PARAM, ": the local configuration file is invalid; see the engine's log"));
+        check(
+                operation,
+                executeOnce(operation, ControlPort::reload),
+                Map.of(CsError.INVALID_PARAM, ": the local configuration file is invalid; see the engine's log"));
     }
 
     @Override
     public void kill(final int nodeId, final String reason) {
         final String operation = "kill node " + Integer.toUnsignedString(nodeId);
-        check(operation, executeOnce(operation, control -> control.killNode(nodeId, reason)),
-            Map.of(CsError.NOT_EXIST, ": it is not reachable from this node", CsError.NAME_TOO_LONG,
-            ": the reason is longer than 255 bytes"));
+        check(
+                operation,
+                executeOnce(operation, control -> control.killNode(nodeId, reason)),
+                Map.of(
+                        CsError.NOT_EXIST,
+                        ": it is not reachable from this node",
+                        CsError.NAME_TOO_LONG,
+                        ": the reason is longer than 255 bytes"));
     }
 
     @Override
@@ -158,7 +169,8 @@ final class SessionNodes implements ClusterNodes {
         final Supplier<CsError> executeOnce = () -> executeOnce(operation, control -> control.tryShutdown(kind));
         // The engine also sends the shutdown request to this process, which must be able to reply.
         final CsError error = kind != CfgShutdown.IMMEDIATE && loop.has(ShutdownWatch.class)
-            ? loop.callWhileDispatching(executeOnce) : executeOnce.get();
+                ? loop.callWhileDispatching(executeOnce)
+                : executeOnce.get();
         if (error == CsError.BUSY) {
             return false;
         }

@@ -30,7 +30,7 @@ final class SessionQuorum implements ClusterQuorum {
 
     @Override
     public QuorumState state() {
-        try (QuorumWatch watch = start(state -> { })) {
+        try (QuorumWatch watch = start(state -> {})) {
             return watch.state();
         }
     }
@@ -44,17 +44,22 @@ final class SessionQuorum implements ClusterQuorum {
     public boolean await(final Predicate<QuorumState> condition, final Duration timeout) {
         final long timeoutNs = Session.nanos(timeout);
         final long startNs = System.nanoTime();
-        try (QuorumWatch watch = new QuorumWatch(loop, state -> { })) {
-            watch.start(QUORUM, () -> watch.state() != null || watch.hasConnectFailed(), Math.max(timeoutNs, INITIAL_STATE_TIMEOUT_NS));
-            return watch.await(QUORUM, () -> watch.state() != null && condition.test(watch.state()),
-                timeoutNs - (System.nanoTime() - startNs));
+        try (QuorumWatch watch = new QuorumWatch(loop, state -> {})) {
+            watch.start(
+                    QUORUM,
+                    () -> watch.state() != null || watch.hasConnectFailed(),
+                    Math.max(timeoutNs, INITIAL_STATE_TIMEOUT_NS));
+            return watch.await(
+                    QUORUM,
+                    () -> watch.state() != null && condition.test(watch.state()),
+                    timeoutNs - (System.nanoTime() - startNs));
         }
     }
 
     /** Returns the quorum watch that all groups share, creating it on first use. */
     synchronized QuorumWatch groupWatch() {
         if (groupWatch == null || groupWatch.isEnded()) {
-            groupWatch = new QuorumWatch(loop, state -> { }) {
+            groupWatch = new QuorumWatch(loop, state -> {}) {
                 @Override
                 boolean isRetriable(final CsError error) {
                     return true;

@@ -35,13 +35,12 @@ final class ShutdownWatch extends Subscription<ControlPort> implements Watch {
 
     /** Keeps the watch open, because the engine would treat closing it as approval of the shutdown. */
     @Override
-    void onListenerFailure(final Throwable failure) {
-    }
+    void onListenerFailure(final Throwable failure) {}
 
     @Override
     void opened(final ControlPort opened) throws CsException {
         opened.track();
-        deliverState(() -> { });
+        deliverState(() -> {});
     }
 
     @Override

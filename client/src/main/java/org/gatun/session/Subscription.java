@@ -21,9 +21,10 @@ abstract class Subscription<P extends EventPort> {
      * being cleaned up.
      */
     static final Set<CsError> RETRIABLE_ERRORS =
-        EnumSet.of(CsError.TRY_AGAIN, CsError.LIBRARY, CsError.BAD_HANDLE, CsError.BUSY, CsError.INTERRUPT);
+            EnumSet.of(CsError.TRY_AGAIN, CsError.LIBRARY, CsError.BAD_HANDLE, CsError.BUSY, CsError.INTERRUPT);
     /** Maximum number of events dispatched before other subscriptions are served. */
     static final int MAX_EVENTS_PER_STEP = 256;
+
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long REJECTED_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -45,8 +46,7 @@ abstract class Subscription<P extends EventPort> {
     abstract P open(EnginePort engine) throws CsException;
 
     /** Called once the connection is open and can deliver events. If this throws, the connection is reopened. */
-    void opened(final P opened) throws CsException {
-    }
+    void opened(final P opened) throws CsException {}
 
     /** Called when the engine whose state was last reported has disconnected. */
     abstract void onDisconnected();
@@ -126,7 +126,9 @@ abstract class Subscription<P extends EventPort> {
     final void start(final String operation, final long connectTimeoutNs) {
         if (!start(operation, () -> wasReady, connectTimeoutNs)) {
             end(null);
-            throw connectFailure == null ? new GatunException(operation, CsError.TIMEOUT) : Failures.of(operation, connectFailure);
+            throw connectFailure == null
+                    ? new GatunException(operation, CsError.TIMEOUT)
+                    : Failures.of(operation, connectFailure);
         }
     }
 

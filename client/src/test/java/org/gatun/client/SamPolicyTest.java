@@ -12,8 +12,8 @@ class SamPolicyTest {
     void shouldAcceptOnlyLibsamPolicyValues() {
         final TreeMap<Integer, SamPolicy> known = new TreeMap<>();
         for (final SamPolicy base : List.of(SamPolicy.QUIT, SamPolicy.RESTART)) {
-            for (final SamPolicy policy : List.of(base, base.withQuorum(), base.withCmap(),
-                base.withQuorum().withCmap())) {
+            for (final SamPolicy policy : List.of(
+                    base, base.withQuorum(), base.withCmap(), base.withQuorum().withCmap())) {
                 known.put(policy.number(), policy);
             }
         }

@@ -26,6 +26,7 @@ class ReplicaCoreTest {
     private static final int STEPS = 3000;
     /** Approximate numbers of steps between two faults. */
     private static final int[] FAULT_INTERVALS = {400, 100, 30};
+
     private static final int SETTLING_STEPS = 200_000;
     /** Number of ticks after which every protocol timeout has expired. */
     private static final int SETTLING_TICKS = 10;
@@ -42,6 +43,7 @@ class ReplicaCoreTest {
         private boolean isAbandoned;
         /** The log length that a read saw, or the length up to and including a command. */
         private int length;
+
         private List<Long> seen;
 
         private Call(final SimulatedGroup.Process process, final long command, final long start) {
@@ -60,7 +62,9 @@ class ReplicaCoreTest {
             if (result != null) {
                 end = now;
                 seen = process.machine.log();
-                length = command == 0 ? seen.size() : (int)ByteBuffer.wrap(result).getLong() + 1;
+                length = command == 0
+                        ? seen.size()
+                        : (int) ByteBuffer.wrap(result).getLong() + 1;
             }
         }
     }
@@ -86,7 +90,8 @@ class ReplicaCoreTest {
         return isStep;
     }
 
-    private static Map<Integer, Integer> partitions(final SplittableRandom random, final int nodes, final int partitions) {
+    private static Map<Integer, Integer> partitions(
+            final SplittableRandom random, final int nodes, final int partitions) {
         final Map<Integer, Integer> partitionOfNode = new HashMap<>();
         for (int node = 1; node <= nodes; node++) {
             partitionOfNode.put(node, random.nextInt(partitions));
@@ -97,7 +102,8 @@ class ReplicaCoreTest {
     /**
      * Runs one random simulation.
      *
-     * @param allowsAllPartitions whether every partition makes progress, and loses its commands if another wins the merge
+     * @param allowsAllPartitions whether every partition makes progress, and loses its commands if another wins the
+     *     merge
      */
     private void run(final long seed, final boolean allowsAllPartitions) {
         calls.clear();
@@ -138,7 +144,8 @@ class ReplicaCoreTest {
             final int dice = random.nextInt(2 * faultInterval);
             if (dice == 0) {
                 if (random.nextBoolean()) {
-                    final SimulatedGroup.Process last = group.running().get(random.nextInt(group.running().size()));
+                    final SimulatedGroup.Process last =
+                            group.running().get(random.nextInt(group.running().size()));
                     for (int j = random.nextInt(10); j > 0; j--) {
                         call(last, false);
                     }
@@ -147,9 +154,13 @@ class ReplicaCoreTest {
                 group.partition(partitions(random, late, 1 + random.nextInt(3)));
             } else if (dice == 1) {
                 final int node = 1 + random.nextInt(late);
-                final long others = group.running().stream().filter(process -> process.member.nodeId() != node
-                    && process.member.nodeId() != late && process.machine.isUsed())
-                    .mapToInt(process -> process.member.nodeId()).distinct().count();
+                final long others = group.running().stream()
+                        .filter(process -> process.member.nodeId() != node
+                                && process.member.nodeId() != late
+                                && process.machine.isUsed())
+                        .mapToInt(process -> process.member.nodeId())
+                        .distinct()
+                        .count();
                 // A quorum must keep its state at all times.
                 if (others >= rule.quorumSize() && node == 1 && hasSecond && random.nextBoolean()) {
                     group.kill(SECOND);
@@ -196,9 +207,10 @@ class ReplicaCoreTest {
         group.running().forEach(process -> assertEquals(log, process.machine.log(), "seed=" + seed));
         assertEquals(log.size(), new HashSet<>(log).size(), "a command twice: seed=" + seed);
         final List<SimulatedGroup.Process> running = group.running();
-        assertFalse(calls.stream()
-            .anyMatch(call -> call.isPending() && !call.isAbandoned && running.contains(call.process)),
-            "no answer: seed=" + seed);
+        assertFalse(
+                calls.stream()
+                        .anyMatch(call -> call.isPending() && !call.isAbandoned && running.contains(call.process)),
+                "no answer: seed=" + seed);
     }
 
     private void verifyLinearizable(final long seed, final SimulatedGroup group) {
@@ -211,8 +223,9 @@ class ReplicaCoreTest {
             }
             for (final Call other : done) {
                 if (other.end < call.start) {
-                    assertTrue(other.length < call.length || call.command == 0 && other.length == call.length,
-                        "a call does not see what was done before it: seed=" + seed);
+                    assertTrue(
+                            other.length < call.length || call.command == 0 && other.length == call.length,
+                            "a call does not see what was done before it: seed=" + seed);
                 }
             }
         }
@@ -389,31 +402,39 @@ class ReplicaCoreTest {
     @Test
     void shouldFailOnMessageFormatMismatch() {
         final List<ByteBuffer> sent = new ArrayList<>();
-        final ReplicaCore core = new ReplicaCore(new RecordingStateMachine(), PartitionPolicy.majority(2), new ReplicaCore.MessageSender() {
-            @Override
-            public void send(final ByteBuffer message) {
-                sent.add(message);
-            }
+        final ReplicaCore core = new ReplicaCore(
+                new RecordingStateMachine(),
+                PartitionPolicy.majority(2),
+                new ReplicaCore.MessageSender() {
+                    @Override
+                    public void send(final ByteBuffer message) {
+                        sent.add(message);
+                    }
 
-            @Override
-            public void sendChunks(final List<ByteBuffer> partitions) {
-                sent.addAll(partitions);
-            }
-        }, () -> 1);
+                    @Override
+                    public void sendChunks(final List<ByteBuffer> partitions) {
+                        sent.addAll(partitions);
+                    }
+                },
+                () -> 1);
         final Member self = new Member(1, 1);
         final Member other = new Member(2, 1);
         core.view(new View(List.of(self, other), List.of(other), List.of()), self);
         core.message(self, sent.getFirst());
         final ByteBuffer position = sent.getLast();
-        position.put(21, (byte)2);
+        position.put(21, (byte) 2);
         assertThrows(IllegalStateException.class, () -> core.message(other, position));
     }
 
     @Test
     void shouldIgnoreForeignMessages() {
         final SimulatedGroup group = threeNodes();
-        for (final byte[] foreign : List.of(new byte[0], new byte[] {4}, "x".repeat(100).getBytes(UTF_8),
-            RecordingStateMachine.bytes(0x0101010101010101L), new byte[100])) {
+        for (final byte[] foreign : List.of(
+                new byte[0],
+                new byte[] {4},
+                "x".repeat(100).getBytes(UTF_8),
+                RecordingStateMachine.bytes(0x0101010101010101L),
+                new byte[100])) {
             group.running().forEach(process -> process.core.message(new Member(9, 9), ByteBuffer.wrap(foreign)));
         }
         assertFalse(callOn(group, 1).isPending());
@@ -478,11 +499,14 @@ class ReplicaCoreTest {
         }
         call(all.get(1), false);
         settle(group);
-        assertEquals(List.of(5, 1, 1), all.stream().map(process -> process.machine.log().size()).toList());
+        assertEquals(
+                List.of(5, 1, 1),
+                all.stream().map(process -> process.machine.log().size()).toList());
         group.partition(Map.of(1, 0, 2, 0, 3, 0));
         settle(group);
-        assertEquals(List.of(List.of(6L), List.of(6L), List.of(6L)),
-            all.stream().map(process -> process.machine.log()).toList());
+        assertEquals(
+                List.of(List.of(6L), List.of(6L), List.of(6L)),
+                all.stream().map(process -> process.machine.log()).toList());
         calls.forEach(call -> assertNotNull(call.seen));
     }
 }

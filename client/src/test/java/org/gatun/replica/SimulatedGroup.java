@@ -26,8 +26,7 @@ import org.gatun.ipc.message.CsError;
  * miss one in the middle. Deterministic for a seed. Not thread-safe.
  */
 final class SimulatedGroup {
-    private record Sent(Member from, ByteBuffer message) {
-    }
+    private record Sent(Member from, ByteBuffer message) {}
 
     /** A simulated process that runs a replica. */
     final class Process implements ReplicaCore.MessageSender {
@@ -69,6 +68,7 @@ final class SimulatedGroup {
 
     /** Length in bytes from which commands are rejected. */
     static final int TOO_LONG = 100;
+
     private static final int SLOWNESS = 20;
 
     private final SplittableRandom random;
@@ -87,7 +87,9 @@ final class SimulatedGroup {
 
     /** Returns the running processes, ordered by node. */
     List<Process> running() {
-        return processes.values().stream().sorted(Comparator.comparing(process -> process.member)).toList();
+        return processes.values().stream()
+                .sorted(Comparator.comparing(process -> process.member))
+                .toList();
     }
 
     boolean isRunning(final int node) {
@@ -117,8 +119,8 @@ final class SimulatedGroup {
     }
 
     /**
-     * Adds a member on this node that is not a replica, effective at the next {@link #partition}. It sorts before the node's
-     * replicas.
+     * Adds a member on this node that is not a replica, effective at the next {@link #partition}. It sorts before the
+     * node's replicas.
      */
     void addNonReplicaMember(final int node) {
         observers.add(new Member(node, 0));
@@ -131,13 +133,14 @@ final class SimulatedGroup {
     void kill(final int node) {
         final Process killed = processes.remove(node);
         if (killed != null) {
-            running().stream().filter(process -> process.member.nodeId() == killed.member.nodeId())
-                .forEach(process -> {
-                process.machine.markUnused();
-                while (process.order == killed.order && process.delivered < killed.delivered) {
-                    process.deliver(process.order.get(process.delivered++));
-                }
-            });
+            running().stream()
+                    .filter(process -> process.member.nodeId() == killed.member.nodeId())
+                    .forEach(process -> {
+                        process.machine.markUnused();
+                        while (process.order == killed.order && process.delivered < killed.delivered) {
+                            process.deliver(process.order.get(process.delivered++));
+                        }
+                    });
         }
     }
 
@@ -162,16 +165,21 @@ final class SimulatedGroup {
         for (final Process process : running()) {
             final int partition = partitionOfNode.get(process.member.nodeId());
             parts.computeIfAbsent(partition, key -> new ArrayList<>()).add(process);
-            together.computeIfAbsent(process.order, key -> new TreeMap<>()).computeIfAbsent(partition,
-                key -> new ArrayList<>()).add(process);
+            together.computeIfAbsent(process.order, key -> new TreeMap<>())
+                    .computeIfAbsent(partition, key -> new ArrayList<>())
+                    .add(process);
         }
         // Sort only so that random numbers are drawn in a reproducible order.
         final List<List<Process>> all = new ArrayList<>();
         together.values().forEach(groups -> all.addAll(groups.values()));
         all.sort(Comparator.comparing(group -> group.getFirst().member));
         all.forEach(this::finish);
-        parts.forEach((partition, group) -> view(group,
-            observers.stream().filter(observer -> partitionOfNode.get(observer.nodeId()).equals(partition)).toList()));
+        parts.forEach((partition, group) -> view(
+                group,
+                observers.stream()
+                        .filter(observer ->
+                                partitionOfNode.get(observer.nodeId()).equals(partition))
+                        .toList()));
         hung.clear();
         slow.clear();
         running().stream().filter(process -> random.nextInt(3) == 0).forEach(slow::add);
@@ -180,7 +188,8 @@ final class SimulatedGroup {
     /** Delivers the same final messages of the old view to processes that stay together. */
     private void finish(final List<Process> group) {
         final List<Sent> order = group.getFirst().order;
-        final int common = group.stream().mapToInt(process -> process.delivered).max().orElseThrow();
+        final int common =
+                group.stream().mapToInt(process -> process.delivered).max().orElseThrow();
         final List<Sent> rest = new ArrayList<>();
         boolean hasGap = false;
         for (final Sent sent : order.subList(common, order.size())) {
@@ -200,15 +209,25 @@ final class SimulatedGroup {
 
     private void view(final List<Process> partition, final List<Member> others) {
         final List<Sent> order = new ArrayList<>();
-        final List<Member> members =
-            Stream.concat(others.stream(), partition.stream().map(process -> process.member)).sorted().toList();
+        final List<Member> members = Stream.concat(
+                        others.stream(), partition.stream().map(process -> process.member))
+                .sorted()
+                .toList();
         for (final Process process : partition) {
             final List<Member> before = process.view;
             process.order = order;
             process.delivered = 0;
             process.view = members;
-            process.core.view(new View(members, members.stream().filter(member -> !before.contains(member)).toList(),
-                before.stream().filter(member -> !members.contains(member)).toList()), process.member);
+            process.core.view(
+                    new View(
+                            members,
+                            members.stream()
+                                    .filter(member -> !before.contains(member))
+                                    .toList(),
+                            before.stream()
+                                    .filter(member -> !members.contains(member))
+                                    .toList()),
+                    process.member);
         }
     }
 
@@ -225,7 +244,8 @@ final class SimulatedGroup {
     /** Sends or delivers one message. Returns {@code false} if there is none. */
     boolean step() {
         final List<Process> busy = running().stream()
-            .filter(process -> !process.isIdle() && !hung.contains(process)).toList();
+                .filter(process -> !process.isIdle() && !hung.contains(process))
+                .toList();
         if (busy.isEmpty()) {
             return false;
         }

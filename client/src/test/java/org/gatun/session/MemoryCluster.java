@@ -29,7 +29,7 @@ import org.gatun.ipc.message.RingId;
 
 /** An in-memory fake of a cluster, in which every action immediately queues its events. Thread-safe. */
 final class MemoryCluster {
-    private static final int PID = (int)ProcessHandle.current().pid();
+    private static final int PID = (int) ProcessHandle.current().pid();
     private static final int GONE = -CsError.LIBRARY.code();
 
     private final List<Engine> engines = new ArrayList<>();
@@ -75,7 +75,9 @@ final class MemoryCluster {
     }
 
     private static List<CpgMember> records(final List<Group> members, final CpgReason reason) {
-        return members.stream().map(group -> new CpgMember(group.engine.nodeId, PID, reason)).toList();
+        return members.stream()
+                .map(group -> new CpgMember(group.engine.nodeId, PID, reason))
+                .toList();
     }
 
     private synchronized void change(final Group group, final boolean isJoined, final CpgReason reason) {
@@ -86,13 +88,16 @@ final class MemoryCluster {
             return;
         }
         final List<CpgMember> now = records(members(group.name), CpgReason.UNDEFINED);
-        members(group.name).forEach(member -> member.add(() ->
-            member.listener.configurationChange(now, isJoined ? List.of() : changed, isJoined ? changed : List.of())));
+        members(group.name)
+                .forEach(member -> member.add(() -> member.listener.configurationChange(
+                        now, isJoined ? List.of() : changed, isJoined ? changed : List.of())));
     }
 
     /** Installs a new ring after a node has joined or left and all groups have been notified. */
     private void ringChanged() {
-        engines.stream().filter(engine -> engine.isRunning && !engine.isGathering).forEach(Engine::form);
+        engines.stream()
+                .filter(engine -> engine.isRunning && !engine.isGathering)
+                .forEach(Engine::form);
     }
 
     /** The fake engine of one node, which can be stopped and restarted. */
@@ -105,6 +110,7 @@ final class MemoryCluster {
         private boolean isRunning = true;
         /** Whether the engine has been restarted, so that its members join with reason NODE_UP. */
         private boolean isRestarted;
+
         private boolean isQuorate = true;
         private boolean isGathering;
         private boolean isSynchronising;
@@ -124,8 +130,10 @@ final class MemoryCluster {
         void stop() {
             synchronized (MemoryCluster.this) {
                 isRunning = false;
-                groups.stream().filter(group -> group.engine == this).toList()
-                    .forEach(group -> change(group, false, CpgReason.NODE_DOWN));
+                groups.stream()
+                        .filter(group -> group.engine == this)
+                        .toList()
+                        .forEach(group -> change(group, false, CpgReason.NODE_DOWN));
                 opened.forEach(FakeConnection::lose);
                 opened.clear();
                 trackers.clear();
@@ -262,11 +270,9 @@ final class MemoryCluster {
             this.engine = engine;
         }
 
-        void ringChanged() {
-        }
+        void ringChanged() {}
 
-        void votesCounted() {
-        }
+        void votesCounted() {}
 
         final void add(final Runnable event) {
             synchronized (MemoryCluster.this) {
@@ -350,8 +356,8 @@ final class MemoryCluster {
         @Override
         void ringChanged() {
             final RingId ring = engine.ring;
-            add(() -> listener.totemConfigurationChange(ring.representative(), ring.sequence(),
-                new int[] {engine.nodeId}));
+            add(() -> listener.totemConfigurationChange(
+                    ring.representative(), ring.sequence(), new int[] {engine.nodeId}));
         }
 
         @Override
@@ -384,20 +390,21 @@ final class MemoryCluster {
         }
 
         @Override
-        public CsError multicast(final DeliveryGuarantee delivery, final MemorySegment message, final long offset,
-            final int length) {
+        public CsError multicast(
+                final DeliveryGuarantee delivery, final MemorySegment message, final long offset, final int length) {
             synchronized (MemoryCluster.this) {
                 lastDelivery = delivery;
                 final CsError error = isGone() ? CsError.LIBRARY : injectedResult();
                 if (error == CsError.OK) {
-                    final MemorySegment copy =
-                        MemorySegment.ofArray(message.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
+                    final MemorySegment copy = MemorySegment.ofArray(
+                            message.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
                     // The engine owns the buffer and reuses it for the next message, so overwrite it after delivery.
-                    members(name).forEach(member -> member.add(() -> {
-                        final MemorySegment event = MemorySegment.ofArray(copy.toArray(ValueLayout.JAVA_BYTE));
-                        member.listener.deliver(engine.nodeId, PID, event, 0, length);
-                        event.fill((byte)'#');
-                    }));
+                    members(name)
+                            .forEach(member -> member.add(() -> {
+                                final MemorySegment event = MemorySegment.ofArray(copy.toArray(ValueLayout.JAVA_BYTE));
+                                member.listener.deliver(engine.nodeId, PID, event, 0, length);
+                                event.fill((byte) '#');
+                            }));
                 }
                 return error;
             }
@@ -441,7 +448,9 @@ final class MemoryCluster {
                 if (isGone()) {
                     throw new CsException(start, CsError.LIBRARY);
                 }
-                return engine.values.keySet().stream().filter(key -> key.startsWith(start)).toList();
+                return engine.values.keySet().stream()
+                        .filter(key -> key.startsWith(start))
+                        .toList();
             }
         }
 
@@ -461,10 +470,12 @@ final class MemoryCluster {
                     return CsError.LIBRARY;
                 }
                 final CmapValue old = value == null ? engine.values.remove(key) : engine.values.put(key, value);
-                final CmapListener.Change change = value == null ? CmapListener.Change.DELETED
-                    : old == null ? CmapListener.Change.ADDED : CmapListener.Change.MODIFIED;
-                engine.trackers.stream().filter(tracker -> key.startsWith(tracker.prefix))
-                    .forEach(tracker -> tracker.add(() -> tracker.listener.changed(change, key, value, old)));
+                final CmapListener.Change change = value == null
+                        ? CmapListener.Change.DELETED
+                        : old == null ? CmapListener.Change.ADDED : CmapListener.Change.MODIFIED;
+                engine.trackers.stream()
+                        .filter(tracker -> key.startsWith(tracker.prefix))
+                        .forEach(tracker -> tracker.add(() -> tracker.listener.changed(change, key, value, old)));
                 return value == null && old == null ? CsError.NOT_EXIST : CsError.OK;
             }
         }
@@ -500,9 +511,17 @@ final class MemoryCluster {
                 throw new CsException("node status", CsError.FAILED_OPERATION);
             }
             final boolean isReachable = nodeId == 1;
-            return new CfgNodeStatus(nodeId, isReachable, false, false, 0, 0, 0, List.of(
-                new CfgNodeStatus.Link(false, false, false, 0, "", ""),
-                new CfgNodeStatus.Link(true, isReachable, false, 1500, "10.0.0.1", "10.0.0." + nodeId)));
+            return new CfgNodeStatus(
+                    nodeId,
+                    isReachable,
+                    false,
+                    false,
+                    0,
+                    0,
+                    0,
+                    List.of(
+                            new CfgNodeStatus.Link(false, false, false, 0, "", ""),
+                            new CfgNodeStatus.Link(true, isReachable, false, 1500, "10.0.0.1", "10.0.0." + nodeId)));
         }
 
         private CsError execute(final String what) {
@@ -533,8 +552,11 @@ final class MemoryCluster {
         @Override
         public CsError tryShutdown(final CfgShutdown kind) {
             synchronized (MemoryCluster.this) {
-                final List<Control> trackers = engine.opened.stream().filter(Control.class::isInstance)
-                    .map(Control.class::cast).filter(control -> control.isTracker).toList();
+                final List<Control> trackers = engine.opened.stream()
+                        .filter(Control.class::isInstance)
+                        .map(Control.class::cast)
+                        .filter(control -> control.isTracker)
+                        .toList();
                 for (final Control tracker : trackers) {
                     tracker.vote = null;
                     tracker.add(() -> tracker.listener.shutdownRequested(kind, CsError.OK));
@@ -550,7 +572,8 @@ final class MemoryCluster {
                     return CsError.BAD_HANDLE;
                 }
                 return trackers.stream().allMatch(tracker -> tracker.vote == CsError.OK)
-                    ? execute("shut down") : CsError.BUSY;
+                        ? execute("shut down")
+                        : CsError.BUSY;
             }
         }
 

@@ -38,9 +38,11 @@ class ReplicaTest {
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(10);
 
     private final MemoryCluster cluster = new MemoryCluster();
-    private final List<MemoryCluster.Engine> engines = IntStream.rangeClosed(1, 3).mapToObj(cluster::engine).toList();
-    private final List<Gatun> sessions =
-        engines.stream().map(engine -> Session.start(() -> engine, WAIT_TIMEOUT, false)).toList();
+    private final List<MemoryCluster.Engine> engines =
+            IntStream.rangeClosed(1, 3).mapToObj(cluster::engine).toList();
+    private final List<Gatun> sessions = engines.stream()
+            .map(engine -> Session.start(() -> engine, WAIT_TIMEOUT, false))
+            .toList();
 
     @AfterEach
     void close() {
@@ -98,7 +100,9 @@ class ReplicaTest {
         assertEquals("abcd", one.submit("d"));
         two.close();
         assertEquals("abcde", three.submit("e"));
-        assertEquals(CsError.BAD_HANDLE, assertThrows(GatunException.class, () -> two.submit("f")).error());
+        assertEquals(
+                CsError.BAD_HANDLE,
+                assertThrows(GatunException.class, () -> two.submit("f")).error());
     }
 
     @Test
@@ -114,18 +118,24 @@ class ReplicaTest {
         three.close();
         assertEquals("ab", one.submit("b"));
         two.close();
-        assertEquals(CsError.TIMEOUT,
-            assertThrows(GatunException.class, () -> one.submit(new byte[] {'c'}, Duration.ofMillis(100))).error());
+        assertEquals(
+                CsError.TIMEOUT,
+                assertThrows(GatunException.class, () -> one.submit(new byte[] {'c'}, Duration.ofMillis(100)))
+                        .error());
     }
 
     @Test
     void shouldTimeOutSubmitAndRead() {
         final Replica one = replicate(1, new TextMachine());
         final Duration timeout = Duration.ofMillis(10);
-        assertEquals(CsError.TIMEOUT,
-            assertThrows(GatunException.class, () -> one.submit(new byte[] {'a'}, timeout)).error());
-        assertEquals(CsError.TIMEOUT,
-            assertThrows(GatunException.class, () -> one.read(() -> "", timeout)).error());
+        assertEquals(
+                CsError.TIMEOUT,
+                assertThrows(GatunException.class, () -> one.submit(new byte[] {'a'}, timeout))
+                        .error());
+        assertEquals(
+                CsError.TIMEOUT,
+                assertThrows(GatunException.class, () -> one.read(() -> "", timeout))
+                        .error());
         replicate(2, new TextMachine());
         replicate(3, new TextMachine());
         assertEquals("b", one.submit("b"), "what was given up before it was sent takes no effect");
@@ -138,8 +148,7 @@ class ReplicaTest {
         final CountDownLatch disconnected = new CountDownLatch(1);
         sessions.getFirst().join("users", new GroupListener() {
             @Override
-            public void onMessage(final Member from, final ByteBuffer message) {
-            }
+            public void onMessage(final Member from, final ByteBuffer message) {}
 
             @Override
             public void onDisconnect() {
@@ -149,8 +158,10 @@ class ReplicaTest {
         engines.getFirst().stop();
         disconnected.await();
         final Duration timeout = Duration.ofMillis(1);
-        assertEquals(CsError.TIMEOUT,
-            assertThrows(GatunException.class, () -> one.submit(new byte[] {'b'}, timeout)).error());
+        assertEquals(
+                CsError.TIMEOUT,
+                assertThrows(GatunException.class, () -> one.submit(new byte[] {'b'}, timeout))
+                        .error());
         final CompletableFuture<String> awaited = one.submitAsync("c");
         engines.getFirst().start();
         assertEquals("ac", awaited.join());
@@ -179,7 +190,8 @@ class ReplicaTest {
                 return new byte[0];
             }
         }
-        final List<Replica> others = List.of(replicate(2, new DiscardingMachine()), replicate(3, new DiscardingMachine()));
+        final List<Replica> others =
+                List.of(replicate(2, new DiscardingMachine()), replicate(3, new DiscardingMachine()));
         others.getFirst().submit("a");
         final byte[] command = new byte[20_000];
         final CompletableFuture<byte[]> first = others.getFirst().submitAsync(command);
@@ -195,12 +207,15 @@ class ReplicaTest {
         final Replica one = replicate(1, new TextMachine());
         final Replica two = replicate(2, new TextMachine());
         final Gatun polled = Session.start(() -> cluster.engine(4), WAIT_TIMEOUT, true);
-        final Replica broken = polled.replicate("text", new TextMachine() {
-            @Override
-            public byte[] apply(final ByteBuffer command) {
-                throw new IllegalStateException("broken");
-            }
-        }, PartitionPolicy.majority(3));
+        final Replica broken = polled.replicate(
+                "text",
+                new TextMachine() {
+                    @Override
+                    public byte[] apply(final ByteBuffer command) {
+                        throw new IllegalStateException("broken");
+                    }
+                },
+                PartitionPolicy.majority(3));
         final AtomicBoolean isOver = new AtomicBoolean();
         final AtomicInteger failures = new AtomicInteger();
         final Thread poller = Thread.ofVirtual().start(() -> {
@@ -214,9 +229,13 @@ class ReplicaTest {
         });
         assertEquals("a", one.submit("a"));
         two.close();
-        assertEquals(CsError.TIMEOUT,
-            assertThrows(GatunException.class, () -> one.submit(new byte[] {'b'}, Duration.ofMillis(200))).error());
-        assertEquals(CsError.FAILED_OPERATION, assertThrows(GatunException.class, () -> broken.submit("c")).error());
+        assertEquals(
+                CsError.TIMEOUT,
+                assertThrows(GatunException.class, () -> one.submit(new byte[] {'b'}, Duration.ofMillis(200)))
+                        .error());
+        assertEquals(
+                CsError.FAILED_OPERATION,
+                assertThrows(GatunException.class, () -> broken.submit("c")).error());
         isOver.set(true);
         assertTrue(poller.join(WAIT_TIMEOUT));
         polled.close();
@@ -226,17 +245,23 @@ class ReplicaTest {
     @Test
     void shouldReportFailuresToPollingThread() {
         final Gatun polled = Session.start(() -> cluster.engine(4), WAIT_TIMEOUT, true);
-        final Replica broken = polled.replicate("alone", new TextMachine() {
-            @Override
-            public byte[] apply(final ByteBuffer command) {
-                throw new IllegalStateException("broken");
-            }
-        }, PartitionPolicy.majority(1));
-        assertEquals(CsError.FAILED_OPERATION, assertThrows(GatunException.class, () -> broken.submit("a")).error());
+        final Replica broken = polled.replicate(
+                "alone",
+                new TextMachine() {
+                    @Override
+                    public byte[] apply(final ByteBuffer command) {
+                        throw new IllegalStateException("broken");
+                    }
+                },
+                PartitionPolicy.majority(1));
+        assertEquals(
+                CsError.FAILED_OPERATION,
+                assertThrows(GatunException.class, () -> broken.submit("a")).error());
         final Replica replica = polled.replicate("other", new TextMachine(), PartitionPolicy.majority(1));
         polled.join("users", (from, message) -> {
-            throw new IllegalArgumentException("not of the replica");
-        }).send("");
+                    throw new IllegalArgumentException("not of the replica");
+                })
+                .send("");
         assertThrows(IllegalArgumentException.class, () -> replica.submit("a"));
         assertEquals("ab", replica.submit("b"));
         polled.close();
@@ -248,8 +273,13 @@ class ReplicaTest {
         assertEquals("a", one.submit("a"));
         cluster.failWith(CsError.TOO_BIG);
         final CompletableFuture<String> tooLong = one.submitAsync("b");
-        assertEquals(CsError.TOO_BIG, assertInstanceOf(GatunException.class,
-            assertThrows(CompletionException.class, tooLong::join).getCause()).error());
+        assertEquals(
+                CsError.TOO_BIG,
+                assertInstanceOf(
+                                GatunException.class,
+                                assertThrows(CompletionException.class, tooLong::join)
+                                        .getCause())
+                        .error());
         cluster.accept();
         assertEquals("ac", one.submit("c"));
     }
@@ -263,16 +293,16 @@ class ReplicaTest {
         final CompletableFuture<String> result = new CompletableFuture<>();
         sessions.get(0).join("users", new GroupListener() {
             @Override
-            public void onMessage(final Member from, final ByteBuffer message) {
-            }
+            public void onMessage(final Member from, final ByteBuffer message) {}
 
             @Override
             public void onView(final View view) {
-                view.left().forEach(member -> one.submitAsync("left " + member.nodeId()).thenAccept(result::complete));
+                view.left()
+                        .forEach(member ->
+                                one.submitAsync("left " + member.nodeId()).thenAccept(result::complete));
             }
         });
-        sessions.get(2).join("users", (from, message) -> {
-        });
+        sessions.get(2).join("users", (from, message) -> {});
         // Wait for the initial state, which needs all three replicas.
         assertEquals("", one.submit(""));
         assertEquals("", two.read(text2::tail));
@@ -303,8 +333,7 @@ class ReplicaTest {
         final Replica two = sessions.get(1).replicate("text", new TextMachine(), PartitionPolicy.majority(2));
         sessions.get(2).replicate("text", new TextMachine(), PartitionPolicy.majority(2));
         assertEquals("a", two.submit("a"));
-        sessions.getFirst().join("replica.text", (from, message) -> {
-        }).send("");
+        sessions.getFirst().join("replica.text", (from, message) -> {}).send("");
         assertEquals("ab", two.submit("b"));
     }
 
@@ -313,7 +342,8 @@ class ReplicaTest {
         final Replica one = replicate(1, new TextMachine());
         final AtomicReference<CsError> error = new AtomicReference<>();
         final Thread thread = Thread.ofVirtual()
-            .start(() -> error.set(assertThrows(GatunException.class, () -> one.submit("a")).error()));
+                .start(() -> error.set(assertThrows(GatunException.class, () -> one.submit("a"))
+                        .error()));
         thread.interrupt();
         assertTrue(thread.join(WAIT_TIMEOUT));
         assertEquals(CsError.INTERRUPT, error.get());

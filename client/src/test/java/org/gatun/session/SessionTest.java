@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SessionTest {
-    private static final int PID = (int)ProcessHandle.current().pid();
+    private static final int PID = (int) ProcessHandle.current().pid();
     private static final Member ONE = new Member(1, PID);
     private static final Member TWO = new Member(2, PID);
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(10);
@@ -149,11 +149,14 @@ class SessionTest {
     @Test
     void shouldBeAMemberWhenJoinReturns() {
         final RecordingListener recorded = new RecordingListener();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", recorded)) {
+        try (Gatun gatun = polled(engine1);
+                Group group = gatun.join("g", recorded)) {
             assertEquals(List.of("[1] +[1] -[]"), recorded.take());
             assertEquals(ONE, group.self());
             assertEquals(List.of(ONE), group.view().members());
-            assertEquals(Optional.of(CpgReason.JOIN), Optional.ofNullable(group.view().reasons().get(ONE)));
+            assertEquals(
+                    Optional.of(CpgReason.JOIN),
+                    Optional.ofNullable(group.view().reasons().get(ONE)));
         }
     }
 
@@ -161,7 +164,9 @@ class SessionTest {
     void shouldDeliverSameEventsToAllMembers() {
         final RecordingListener one = new RecordingListener();
         final RecordingListener two = new RecordingListener();
-        try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2); Group group1 = gatun1.join("g", one)) {
+        try (Gatun gatun1 = polled(engine1);
+                Gatun gatun2 = polled(engine2);
+                Group group1 = gatun1.join("g", one)) {
             try (Group group2 = gatun2.join("g", two)) {
                 group1.send("a");
                 group2.send("b".getBytes(UTF_8));
@@ -178,19 +183,22 @@ class SessionTest {
     @Test
     void shouldLetListenerKeepMessageBuffers() {
         final List<ByteBuffer> kept = new ArrayList<>();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", (from, message) -> kept.add(message))) {
+        try (Gatun gatun = polled(engine1);
+                Group group = gatun.join("g", (from, message) -> kept.add(message))) {
             group.send("first");
             group.send("second");
             pollAll(gatun);
         }
-        assertEquals(List.of("first", "second"),
-            kept.stream().map(message -> UTF_8.decode(message).toString()).toList());
+        assertEquals(
+                List.of("first", "second"),
+                kept.stream().map(message -> UTF_8.decode(message).toString()).toList());
     }
 
     @Test
     void shouldBlockSendButNotOfferUnderBackpressure() throws InterruptedException {
         final RecordingListener recorded = new RecordingListener();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", recorded)) {
+        try (Gatun gatun = polled(engine1);
+                Group group = gatun.join("g", recorded)) {
             cluster.failWith(CsError.TRY_AGAIN);
             assertFalse(group.offer("not sent"));
             final Thread sender = Thread.ofVirtual().start(() -> group.send("sent"));
@@ -208,7 +216,9 @@ class SessionTest {
     void shouldReportGapAfterEngineRestart() {
         final RecordingListener one = new RecordingListener();
         final RecordingListener two = new RecordingListener();
-        try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2); Group group1 = gatun1.join("g", one)) {
+        try (Gatun gatun1 = polled(engine1);
+                Gatun gatun2 = polled(engine2);
+                Group group1 = gatun1.join("g", one)) {
             final Group group2 = gatun2.join("g", two);
             group1.send("confirmed");
             pollAll(gatun1, gatun2);
@@ -254,7 +264,8 @@ class SessionTest {
     @Test
     void shouldCountUnconfirmedMessagesInGap() {
         final RecordingListener recorded = new RecordingListener();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", recorded)) {
+        try (Gatun gatun = polled(engine1);
+                Group group = gatun.join("g", recorded)) {
             group.send("one");
             pollAll(gatun);
             group.send("two");
@@ -321,9 +332,10 @@ class SessionTest {
 
     @Test
     void shouldPropagateListenerExceptionToPollingThread() {
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", (from, message) -> {
-            throw new IllegalArgumentException("no such command");
-        })) {
+        try (Gatun gatun = polled(engine1);
+                Group group = gatun.join("g", (from, message) -> {
+                    throw new IllegalArgumentException("no such command");
+                })) {
             group.send("x");
             assertThrows(IllegalArgumentException.class, () -> gatun.poll(WAIT_TIMEOUT));
             assertTrue(group.offer("y"));
@@ -381,7 +393,9 @@ class SessionTest {
             pollAll(gatun);
         }
         assertEquals(List.of("[1] +[1] -[]", "disconnected", "[1] +[] -[]", "1: a", "disconnected"), recorded.take());
-        assertEquals(List.of(true, false, true, false), states.stream().map(QuorumState::isQuorate).toList());
+        assertEquals(
+                List.of(true, false, true, false),
+                states.stream().map(QuorumState::isQuorate).toList());
     }
 
     private static void failOnce(final AtomicBoolean isFailing) {
@@ -429,8 +443,8 @@ class SessionTest {
             assertThrows(AssertionError.class, () -> gatun.join("g", failing));
             assertEquals(1, engine1.connections(), "that of quorum is for all groups");
             final CompletableFuture<Throwable> seen = new CompletableFuture<>();
-            final Thread loop = Thread.ofPlatform().start(() ->
-                seen.complete(assertThrows(AssertionError.class, () -> gatun.poll(WAIT_TIMEOUT))));
+            final Thread loop = Thread.ofPlatform()
+                    .start(() -> seen.complete(assertThrows(AssertionError.class, () -> gatun.poll(WAIT_TIMEOUT))));
             while (loop.getState() != Thread.State.TIMED_WAITING) {
                 Thread.onSpinWait();
             }
@@ -464,11 +478,12 @@ class SessionTest {
     void shouldLetOthersWaitWhileOneThreadPolls() throws InterruptedException {
         final Gatun gatun = polled(engine1);
         final AtomicReference<Throwable> end = new AtomicReference<>();
-        final Thread loop = Thread.ofPlatform().start(() -> end.set(assertThrows(RuntimeException.class, () -> {
-            while (true) {
-                gatun.poll(Duration.ofMillis(1));
-            }
-        })));
+        final Thread loop = Thread.ofPlatform()
+                .start(() -> end.set(assertThrows(RuntimeException.class, () -> {
+                    while (true) {
+                        gatun.poll(Duration.ofMillis(1));
+                    }
+                })));
         for (int i = 0; i < 100; i++) {
             gatun.join("g", new RecordingListener()).close();
             assertTrue(gatun.quorum().state().isQuorate());
@@ -486,11 +501,12 @@ class SessionTest {
         final Thread other = Thread.ofPlatform().start(() -> gatun.poll(Duration.ofDays(1)));
         gatun.wakeup();
         other.join();
-        final Thread third = Thread.ofPlatform().start(() -> assertThrows(GatunException.class, () -> {
-            while (true) {
-                gatun.poll(Duration.ofDays(1));
-            }
-        }));
+        final Thread third = Thread.ofPlatform()
+                .start(() -> assertThrows(GatunException.class, () -> {
+                    while (true) {
+                        gatun.poll(Duration.ofDays(1));
+                    }
+                }));
         gatun.close();
         third.join();
         assertTrue(engine1.isClosed());
@@ -506,8 +522,10 @@ class SessionTest {
         final CountDownLatch isSet = new CountDownLatch(1);
         final Group group = gatun.join("g", (from, message) -> {
             await(isSet);
-            seen.add(assertThrows(IllegalStateException.class, self.get()::awaitClosed).getClass());
-            seen.add(assertThrows(IllegalStateException.class, () -> gatun.poll(Duration.ZERO)).getClass());
+            seen.add(assertThrows(IllegalStateException.class, self.get()::awaitClosed)
+                    .getClass());
+            seen.add(assertThrows(IllegalStateException.class, () -> gatun.poll(Duration.ZERO))
+                    .getClass());
             final RecordingListener recorded = new RecordingListener();
             try (Group other = gatun.join("h", recorded)) {
                 seen.add(recorded.take());
@@ -520,8 +538,9 @@ class SessionTest {
         isSet.countDown();
         group.send("x");
         group.awaitClosed();
-        assertEquals(List.of(IllegalStateException.class, IllegalStateException.class,
-            List.of("[1] +[1] -[]"), "h", true), seen);
+        assertEquals(
+                List.of(IllegalStateException.class, IllegalStateException.class, List.of("[1] +[1] -[]"), "h", true),
+                seen);
     }
 
     @Test
@@ -535,7 +554,8 @@ class SessionTest {
 
     @Test
     void shouldRejectJoiningSameGroupTwice() {
-        try (Gatun gatun = threaded(engine1); Group group = gatun.join("g", new RecordingListener())) {
+        try (Gatun gatun = threaded(engine1);
+                Group group = gatun.join("g", new RecordingListener())) {
             assertEquals(CsError.EXIST, error(() -> gatun.join("g", new RecordingListener())));
             assertTrue(group.offer("still there"));
         }
@@ -551,8 +571,11 @@ class SessionTest {
             gatun.keys().set("other", "3");
             assertEquals("[app.a, app.b]", gatun.keys().list("app.").keySet().toString());
             assertEquals(Optional.empty(), gatun.keys().get("app.c"));
-            final Watch watch =
-                gatun.keys().watch("app.", change -> recorded.add(change.key() + "=" + change.value().orElse(null)));
+            final Watch watch = gatun.keys()
+                    .watch(
+                            "app.",
+                            change -> recorded.add(
+                                    change.key() + "=" + change.value().orElse(null)));
             assertEquals(List.of("app.a=1", "app.b=2"), recorded);
             recorded.clear();
             gatun.keys().set("app.a", "4");
@@ -591,8 +614,13 @@ class SessionTest {
             engine1.stop();
             pollAll(gatun);
             watch.close();
-            assertEquals(List.of(new QuorumState(true, List.of(1)), new QuorumState(false, List.of(1)),
-                new QuorumState(true, List.of(1)), new QuorumState(false, List.of())), recorded);
+            assertEquals(
+                    List.of(
+                            new QuorumState(true, List.of(1)),
+                            new QuorumState(false, List.of(1)),
+                            new QuorumState(true, List.of(1)),
+                            new QuorumState(false, List.of())),
+                    recorded);
         }
     }
 
@@ -632,14 +660,16 @@ class SessionTest {
     }
 
     private static void later(final Duration pause, final Runnable action) {
-        CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS).execute(action);
+        CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(action);
     }
 
     /** The engine reports joins and leaves to groups before it has counted votes. */
     @Test
     void shouldDeliverViewWithQuorumStateOfItsRing() {
         final RecordingListener recorded = new RecordingListener();
-        try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2)) {
+        try (Gatun gatun1 = polled(engine1);
+                Gatun gatun2 = polled(engine2)) {
             final Group group = joinBoth(gatun1, recorded, gatun2);
             engine1.startSync();
             engine2.stop();
@@ -661,7 +691,8 @@ class SessionTest {
     @Test
     void shouldDeliverOneViewPerRingChange() {
         final RecordingListener recorded = new RecordingListener();
-        try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2)) {
+        try (Gatun gatun1 = polled(engine1);
+                Gatun gatun2 = polled(engine2)) {
             joinBoth(gatun1, recorded, gatun2);
             engine1.gather();
             engine2.stop();
@@ -673,7 +704,8 @@ class SessionTest {
             pollAll(gatun1);
             assertEquals(List.of("[1, 2] +[2] -[2]"), recorded.take());
             assertEquals(List.of(true, true, true), recorded.quorum());
-            assertEquals(Map.of(TWO, CpgReason.NODE_UP), recorded.views.getLast().reasons());
+            assertEquals(
+                    Map.of(TWO, CpgReason.NODE_UP), recorded.views.getLast().reasons());
         }
     }
 
@@ -682,7 +714,9 @@ class SessionTest {
     void shouldGiveSlowListenerQuorumStateOfEachView() {
         final MemoryCluster.Engine engine3 = cluster.engine(3);
         final RecordingListener recorded = new RecordingListener();
-        try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2); Gatun gatun3 = polled(engine3)) {
+        try (Gatun gatun1 = polled(engine1);
+                Gatun gatun2 = polled(engine2);
+                Gatun gatun3 = polled(engine3)) {
             joinBoth(gatun1, recorded, gatun2);
             gatun3.join("g", new RecordingListener());
             engine1.startSync();
@@ -700,16 +734,25 @@ class SessionTest {
             engine1.quorate(true);
             engine3.stop();
             pollAll(gatun1);
-            assertEquals(List.of("[1, 2, 3] +[3] -[]", "[1, 3] +[] -[2]", "[1] +[] -[3]", "[1, 3] +[3] -[]",
-                "[1, 2, 3] +[2] -[]", "[1, 2] +[] -[3]"), recorded.take());
+            assertEquals(
+                    List.of(
+                            "[1, 2, 3] +[3] -[]",
+                            "[1, 3] +[] -[2]",
+                            "[1] +[] -[3]",
+                            "[1, 3] +[3] -[]",
+                            "[1, 2, 3] +[2] -[]",
+                            "[1, 2] +[] -[3]"),
+                    recorded.take());
             assertEquals(List.of(true, true, true, false, false, false, true, true), recorded.quorum());
         }
     }
 
     @Test
     void shouldWaitForLateQuorumStateOnceForAllGroups() {
-        final List<RecordingListener> recorded = List.of(new RecordingListener(), new RecordingListener(), new RecordingListener(), new RecordingListener());
-        try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2)) {
+        final List<RecordingListener> recorded = List.of(
+                new RecordingListener(), new RecordingListener(), new RecordingListener(), new RecordingListener());
+        try (Gatun gatun1 = polled(engine1);
+                Gatun gatun2 = polled(engine2)) {
             for (int i = 0; i < recorded.size(); i++) {
                 gatun1.join("g" + i, recorded.get(i));
                 gatun2.join("g" + i, new RecordingListener());
@@ -741,7 +784,8 @@ class SessionTest {
     @Test
     void shouldReportQuorumBeforeMessagesOfNewRing() {
         final RecordingListener recorded = new RecordingListener();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", recorded)) {
+        try (Gatun gatun = polled(engine1);
+                Group group = gatun.join("g", recorded)) {
             recorded.take();
             engine1.startSync();
             engine1.form();
@@ -760,17 +804,18 @@ class SessionTest {
     void shouldGiveListenerViewAtItsDeliveryPosition() {
         final AtomicReference<Group> joined = new AtomicReference<>();
         final List<Boolean> quorateFlags = new ArrayList<>();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", new GroupListener() {
-            @Override
-            public void onJoin(final Group one) {
-                joined.set(one);
-            }
+        try (Gatun gatun = polled(engine1);
+                Group group = gatun.join("g", new GroupListener() {
+                    @Override
+                    public void onJoin(final Group one) {
+                        joined.set(one);
+                    }
 
-            @Override
-            public void onMessage(final Member from, final ByteBuffer message) {
-                quorateFlags.add(joined.get().view().isQuorate());
-            }
-        })) {
+                    @Override
+                    public void onMessage(final Member from, final ByteBuffer message) {
+                        quorateFlags.add(joined.get().view().isQuorate());
+                    }
+                })) {
             group.send("a");
             engine1.form();
             group.send("b");
@@ -787,18 +832,21 @@ class SessionTest {
     @Test
     void shouldReturnInquorateViewEvenWhenListenerLags() {
         final RecordingListener recorded = new RecordingListener();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", recorded)) {
+        try (Gatun gatun = polled(engine1);
+                Group group = gatun.join("g", recorded)) {
             for (int i = 0; i < 2 * Subscription.MAX_EVENTS_PER_STEP; i++) {
                 group.send("a");
             }
             final List<Boolean> quorateFlags = new ArrayList<>();
-            final Group other = gatun.join("other", (from, message) -> quorateFlags.add(group.view().isQuorate()));
+            final Group other = gatun.join(
+                    "other", (from, message) -> quorateFlags.add(group.view().isQuorate()));
             engine1.form();
             engine1.quorate(false);
             other.send("b");
             assertTrue(group.view().isQuorate());
             gatun.poll(WAIT_TIMEOUT);
-            assertEquals(List.of(false), quorateFlags, "the listener of another group has no place in this one's order");
+            assertEquals(
+                    List.of(false), quorateFlags, "the listener of another group has no place in this one's order");
             assertFalse(group.view().isQuorate());
             assertFalse(recorded.all.contains("[1] not quorate"));
             pollAll(gatun);
@@ -809,7 +857,9 @@ class SessionTest {
     @Test
     void shouldReportQuorumBetweenMessages() {
         final RecordingListener recorded = new RecordingListener();
-        try (Gatun gatun1 = polled(engine1); Gatun gatun2 = polled(engine2); Group group = gatun1.join("g", recorded)) {
+        try (Gatun gatun1 = polled(engine1);
+                Gatun gatun2 = polled(engine2);
+                Group group = gatun1.join("g", recorded)) {
             gatun2.join("g", new RecordingListener());
             pollAll(gatun1);
             recorded.take();
@@ -834,7 +884,8 @@ class SessionTest {
     @Test
     void shouldReportQuorumDespitePermanentBacklog() {
         final RecordingListener recorded = new RecordingListener();
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", recorded)) {
+        try (Gatun gatun = polled(engine1);
+                Group group = gatun.join("g", recorded)) {
             for (final boolean isQuorate : List.of(false, true)) {
                 engine1.quorate(isQuorate);
                 for (int i = 0; i < 3 * Subscription.MAX_EVENTS_PER_STEP; i++) {
@@ -876,12 +927,11 @@ class SessionTest {
             gatun.keys().set("nodelist.node.1.nodeid", CmapValue.ofU32(1));
             gatun.keys().set("nodelist.node.1.ring1_addr", "10.0.0.1");
             gatun.keys().set("nodelist.node.2.nodeid", CmapValue.ofU32(3));
-            final NodeState two =
-                new NodeState(2, false, List.of(new NodeState.Link(1, "10.0.0.2", false, 1500)));
+            final NodeState two = new NodeState(2, false, List.of(new NodeState.Link(1, "10.0.0.2", false, 1500)));
             assertEquals(1, gatun.nodes().self());
-            assertEquals(List.of(
-                new NodeState(1, true, List.of(new NodeState.Link(1, "10.0.0.1", true, 1500))), two),
-                gatun.nodes().all());
+            assertEquals(
+                    List.of(new NodeState(1, true, List.of(new NodeState.Link(1, "10.0.0.1", true, 1500))), two),
+                    gatun.nodes().all());
             assertEquals(two, gatun.nodes().state(2));
             assertEquals(CsError.FAILED_OPERATION, error(() -> gatun.nodes().state(3)));
         }
@@ -918,8 +968,9 @@ class SessionTest {
 
     @Test
     void shouldRequestSafeDelivery() {
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", new RecordingListener());
-            Group safe = gatun.join("safe", DeliveryGuarantee.SAFE, new RecordingListener())) {
+        try (Gatun gatun = polled(engine1);
+                Group group = gatun.join("g", new RecordingListener());
+                Group safe = gatun.join("safe", DeliveryGuarantee.SAFE, new RecordingListener())) {
             group.send("a");
             assertEquals(DeliveryGuarantee.AGREED, cluster.lastDelivery());
             safe.send("b");
@@ -966,8 +1017,11 @@ class SessionTest {
 
     @Test
     void shouldRejectShutdownRequestFromListener() {
-        try (Gatun gatun = polled(engine1); Group group = gatun.join("g", (from, message) ->
-            assertThrows(IllegalStateException.class, () -> gatun.nodes().shutDown(CfgShutdown.REQUEST)))) {
+        try (Gatun gatun = polled(engine1);
+                Group group = gatun.join(
+                        "g",
+                        (from, message) -> assertThrows(
+                                IllegalStateException.class, () -> gatun.nodes().shutDown(CfgShutdown.REQUEST)))) {
             gatun.nodes().watchShutdown(kind -> true);
             group.send("a");
             pollAll(gatun);
@@ -980,8 +1034,8 @@ class SessionTest {
         try (Gatun silent = polled(engine1)) {
             silent.nodes().watchShutdown(kind -> true);
             final Gatun gatun = threaded(engine1);
-            final CompletableFuture<CsError> result =
-                CompletableFuture.supplyAsync(() -> error(() -> gatun.nodes().shutDown(CfgShutdown.REQUEST)));
+            final CompletableFuture<CsError> result = CompletableFuture.supplyAsync(
+                    () -> error(() -> gatun.nodes().shutDown(CfgShutdown.REQUEST)));
             while (engine1.connections() < 2) {
                 Thread.onSpinWait();
             }
@@ -996,8 +1050,12 @@ class SessionTest {
     void shouldNotWaitForAnEngineThatHangs(@TempDir final Path directory) throws IOException {
         try (ServerSocketChannel hung = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             hung.bind(UnixDomainSocketAddress.of(directory.resolve("cmap")));
-            assertEquals(CsError.TRY_AGAIN, error(() -> Gatun.builder().endpoint(IpcEndpoint.filesystem(directory))
-                .timeout(Duration.ZERO).connect()));
+            assertEquals(
+                    CsError.TRY_AGAIN,
+                    error(() -> Gatun.builder()
+                            .endpoint(IpcEndpoint.filesystem(directory))
+                            .timeout(Duration.ZERO)
+                            .connect()));
         }
     }
 }

@@ -35,24 +35,25 @@ public final class GatunEngineBuilder {
     private static final List<KeySection> KEYS = KeySection.all();
     /** Prefixes of the keys that have no effect in an embedded engine, each with the reason. */
     private static final Map<String, String> UNSUPPORTED_KEYS = Map.ofEntries(
-        Map.entry("nodelist.", "use node(…) instead"),
-        Map.entry("totem.key", "use key(…) instead"),
-        Map.entry("totem.interface.mcastport", "use port(…) instead"),
-        Map.entry("totem.interface.linknumber", "per-link settings require configuration(…)"),
-        Map.entry("system.state_dir", "use stateDirectory(…) instead"),
-        Map.entry("logging.", LOG),
-        Map.entry("gatun.json_log", LOG),
-        Map.entry("resources.", DAEMON),
-        Map.entry("system.sched_rr", DAEMON),
-        Map.entry("system.priority", DAEMON),
-        Map.entry("system.move_to_root_cgroup", DAEMON),
-        Map.entry("gatun.pid_file", DAEMON),
-        Map.entry("gatun.flight_recorder", DAEMON));
+            Map.entry("nodelist.", "use node(…) instead"),
+            Map.entry("totem.key", "use key(…) instead"),
+            Map.entry("totem.interface.mcastport", "use port(…) instead"),
+            Map.entry("totem.interface.linknumber", "per-link settings require configuration(…)"),
+            Map.entry("system.state_dir", "use stateDirectory(…) instead"),
+            Map.entry("logging.", LOG),
+            Map.entry("gatun.json_log", LOG),
+            Map.entry("resources.", DAEMON),
+            Map.entry("system.sched_rr", DAEMON),
+            Map.entry("system.priority", DAEMON),
+            Map.entry("system.move_to_root_cgroup", DAEMON),
+            Map.entry("gatun.pid_file", DAEMON),
+            Map.entry("gatun.flight_recorder", DAEMON));
 
     private final Map<Integer, String[]> nodes = new LinkedHashMap<>();
     private final Map<String, String> settings = new LinkedHashMap<>();
     /** The builder methods called so far that conflict with a configuration file. */
     private final Set<String> calledMethods = new TreeSet<>();
+
     private Path file;
     private Path stateDirectory;
     private int self;
@@ -83,13 +84,13 @@ public final class GatunEngineBuilder {
         }
         for (final String address : addresses) {
             if (address.matches("[^:]*:\\d+")) {
-                throw new IllegalArgumentException("an address must not include a port, use port(…) instead: address="
-                    + address);
+                throw new IllegalArgumentException(
+                        "an address must not include a port, use port(…) instead: address=" + address);
             }
             nodes.forEach((other, theirs) -> {
                 if (List.of(theirs).contains(address)) {
                     throw new IllegalArgumentException("nodes " + other + " and " + nodeId
-                        + " cannot have the same address, because all nodes use the same port: address=" + address);
+                            + " cannot have the same address, because all nodes use the same port: address=" + address);
                 }
             });
         }
@@ -133,7 +134,7 @@ public final class GatunEngineBuilder {
     public GatunEngineBuilder key(final byte[] secret) {
         if (secret.length < CryptoReader.KEY_LENGTH_MIN || secret.length > CryptoReader.KEY_LENGTH_MAX) {
             throw new IllegalArgumentException("key length out of range " + CryptoReader.KEY_LENGTH_MIN + ".."
-                + CryptoReader.KEY_LENGTH_MAX + " bytes: length=" + secret.length);
+                    + CryptoReader.KEY_LENGTH_MAX + " bytes: length=" + secret.length);
         }
         key = secret.clone();
         calledMethods.add("key");
@@ -159,7 +160,8 @@ public final class GatunEngineBuilder {
         }
         UNSUPPORTED_KEYS.forEach((start, reason) -> {
             if (name.startsWith(start)) {
-                throw new IllegalArgumentException("setting not supported by the builder, " + reason + ": name=" + name);
+                throw new IllegalArgumentException(
+                        "setting not supported by the builder, " + reason + ": name=" + name);
             }
         });
         settings.put(name, value);
@@ -211,12 +213,12 @@ public final class GatunEngineBuilder {
             throw new IllegalStateException("configuration(…) cannot be combined with: " + calledMethods);
         }
         if (file == null && nodes.isEmpty()) {
-            throw new GatunException("start engine: neither node(…) nor configuration(…) was called",
-                CsError.INVALID_PARAM);
+            throw new GatunException(
+                    "start engine: neither node(…) nor configuration(…) was called", CsError.INVALID_PARAM);
         }
         try {
-            return new GatunEngine(EmbeddedEngine.start(source(), self, file != null
-                || stateDirectory != null, servesLocalClients));
+            return new GatunEngine(
+                    EmbeddedEngine.start(source(), self, file != null || stateDirectory != null, servesLocalClients));
         } catch (final ConfigurationException e) {
             throw new GatunException("start engine: " + e.getMessage(), CsError.INVALID_PARAM, e);
         } catch (final ServiceStartException | TransportFailedException | LinuxException | IpcException e) {
@@ -241,17 +243,27 @@ public final class GatunEngineBuilder {
 
     private String text() {
         final StringBuilder text = new StringBuilder();
-        settings.forEach((name, value) -> section(text, name.substring(0, name.lastIndexOf('.')),
-            name.substring(name.lastIndexOf('.') + 1) + ": " + value));
-        final int links = nodes.values().stream().mapToInt(addresses -> addresses.length).max().orElse(0);
+        settings.forEach((name, value) -> section(
+                text,
+                name.substring(0, name.lastIndexOf('.')),
+                name.substring(name.lastIndexOf('.') + 1) + ": " + value));
+        final int links = nodes.values().stream()
+                .mapToInt(addresses -> addresses.length)
+                .max()
+                .orElse(0);
         for (int link = 0; link < links; link++) {
             section(text, "totem.interface", "linknumber: " + link + "\nmcastport: " + (port + link));
         }
-        section(text, "nodelist",
-            nodes.entrySet().stream().map(node -> "node {\n" + keys(node.getKey(), node.getValue()) + "}")
-            .collect(Collectors.joining("\n")));
-        section(text, "system",
-            "state_dir: " + (stateDirectory == null ? System.getProperty("java.io.tmpdir") : stateDirectory));
+        section(
+                text,
+                "nodelist",
+                nodes.entrySet().stream()
+                        .map(node -> "node {\n" + keys(node.getKey(), node.getValue()) + "}")
+                        .collect(Collectors.joining("\n")));
+        section(
+                text,
+                "system",
+                "state_dir: " + (stateDirectory == null ? System.getProperty("java.io.tmpdir") : stateDirectory));
         if (servesLocalClients) {
             section(text, "uidgid", "uid: " + Processes.geteuid());
         }
@@ -261,7 +273,11 @@ public final class GatunEngineBuilder {
     private static String keys(final int nodeId, final String... addresses) {
         final StringBuilder text = new StringBuilder("nodeid: " + nodeId + '\n');
         for (int link = 0; link < addresses.length; link++) {
-            text.append("ring").append(link).append("_addr: ").append(addresses[link]).append('\n');
+            text.append("ring")
+                    .append(link)
+                    .append("_addr: ")
+                    .append(addresses[link])
+                    .append('\n');
         }
         return text.toString();
     }
@@ -269,7 +285,10 @@ public final class GatunEngineBuilder {
     /** Appends a section. A dotted name produces nested sections. */
     private static void section(final StringBuilder text, final String name, final String content) {
         final String[] names = name.split("\\.");
-        text.append(String.join(" {\n", names)).append(" {\n").append(content).append('\n')
-            .append("}\n".repeat(names.length));
+        text.append(String.join(" {\n", names))
+                .append(" {\n")
+                .append(content)
+                .append('\n')
+                .append("}\n".repeat(names.length));
     }
 }

@@ -66,8 +66,12 @@ class GatunEngineTest {
     }
 
     private GatunEngineBuilder builder(final int self) {
-        return GatunEngine.builder().node(1, "127.0.0.1").node(2, "127.0.0.2")
-            .node(3, "127.0.0.3").self(self).port(port);
+        return GatunEngine.builder()
+                .node(1, "127.0.0.1")
+                .node(2, "127.0.0.2")
+                .node(3, "127.0.0.3")
+                .self(self)
+                .port(port);
     }
 
     private GatunEngine start(final GatunEngineBuilder builder) {
@@ -84,9 +88,12 @@ class GatunEngineTest {
 
     /** Returns the names of all engine and client library threads. */
     private static List<String> threads() {
-        return Thread.getAllStackTraces().keySet().stream().map(Thread::getName)
-            .filter(name -> name.startsWith("gatun-")
-            || List.of("configuration", "log-work", "ended-clients", "ring-id").contains(name)).toList();
+        return Thread.getAllStackTraces().keySet().stream()
+                .map(Thread::getName)
+                .filter(name -> name.startsWith("gatun-")
+                        || List.of("configuration", "log-work", "ended-clients", "ring-id")
+                                .contains(name))
+                .toList();
     }
 
     private static void await(final String what, final BooleanSupplier condition) {
@@ -105,7 +112,7 @@ class GatunEngineTest {
         @Override
         public void onMessage(final Member from, final ByteBuffer message) {
             messages.add(from.nodeId() + ": "
-                + (message.remaining() > LONG ? Arrays.hashCode(message.array()) : UTF_8.decode(message)));
+                    + (message.remaining() > LONG ? Arrays.hashCode(message.array()) : UTF_8.decode(message)));
         }
 
         @Override
@@ -122,22 +129,29 @@ class GatunEngineTest {
     @ValueSource(strings = {"shared", "dedicated"})
     void shouldFormAClusterInOneProcess(final String threading) {
         final byte[] key = new byte[128];
-        Arrays.fill(key, (byte)5);
-        final List<GatunEngine> three =
-            Stream.of(1, 2, 3).map(id -> start(builder(id).key(key).set("gatun.threading", threading))).toList();
-        final RecordingGroupListener[] listener = {new RecordingGroupListener(), new RecordingGroupListener(), new RecordingGroupListener()};
-        try (Gatun gatun1 = three.get(0).connect(); Gatun gatun2 = three.get(1).connect();
-            Gatun gatun3 = three.get(2).connect();
-            Group group1 = gatun1.join("g", listener[0]); Group group2 = gatun2.join("g", listener[1]); Group group3 =
-                gatun3.join("g", listener[2])) {
-            await("one group", () -> Stream.of(listener).allMatch(one -> one.nodes().equals(List.of(1, 2, 3))));
+        Arrays.fill(key, (byte) 5);
+        final List<GatunEngine> three = Stream.of(1, 2, 3)
+                .map(id -> start(builder(id).key(key).set("gatun.threading", threading)))
+                .toList();
+        final RecordingGroupListener[] listener = {
+            new RecordingGroupListener(), new RecordingGroupListener(), new RecordingGroupListener()
+        };
+        try (Gatun gatun1 = three.get(0).connect();
+                Gatun gatun2 = three.get(1).connect();
+                Gatun gatun3 = three.get(2).connect();
+                Group group1 = gatun1.join("g", listener[0]);
+                Group group2 = gatun2.join("g", listener[1]);
+                Group group3 = gatun3.join("g", listener[2])) {
+            await(
+                    "one group",
+                    () -> Stream.of(listener).allMatch(one -> one.nodes().equals(List.of(1, 2, 3))));
             for (int i = 0; i < 100; i++) {
                 group1.send("a" + i);
                 group2.send("b" + i);
                 group3.send("c" + i);
             }
             final byte[] large = new byte[3_000_000];
-            Arrays.fill(large, (byte)7);
+            Arrays.fill(large, (byte) 7);
             group1.send(large);
             await("all messages", () -> Stream.of(listener).allMatch(one -> one.messages.size() == 301));
             assertTrue(listener[1].messages.contains("1: " + Arrays.hashCode(large)));
@@ -146,7 +160,10 @@ class GatunEngineTest {
             gatun1.quorum().await();
 
             three.get(2).close();
-            await("two members", () -> listener[0].nodes().equals(List.of(1, 2)) && listener[1].nodes().equals(List.of(1, 2)));
+            await(
+                    "two members",
+                    () -> listener[0].nodes().equals(List.of(1, 2))
+                            && listener[1].nodes().equals(List.of(1, 2)));
             await("the group closes with its engine", group3::isClosed);
             await("quorum of two", () -> gatun1.quorum().state().equals(new QuorumState(true, List.of(1, 2))));
             three.get(1).close();
@@ -163,7 +180,8 @@ class GatunEngineTest {
     @Test
     void shouldReportQuorumInView() {
         final RecordingGroupListener listener = new RecordingGroupListener();
-        try (Gatun gatun = start(builder(1)).connect(); Group group = gatun.join("g", listener)) {
+        try (Gatun gatun = start(builder(1)).connect();
+                Group group = gatun.join("g", listener)) {
             assertFalse(listener.view.isQuorate());
             for (int i = 0; i < 3; i++) {
                 final GatunEngine second = start(builder(2));
@@ -172,7 +190,10 @@ class GatunEngineTest {
                     await("two members", () -> listener.nodes().equals(List.of(1, 2)));
                     assertTrue(listener.view.isQuorate());
                     second.close();
-                    await("alone", () -> listener.nodes().equals(List.of(1)) && !group.view().isQuorate());
+                    await(
+                            "alone",
+                            () -> listener.nodes().equals(List.of(1))
+                                    && !group.view().isQuorate());
                 }
             }
         }
@@ -184,22 +205,28 @@ class GatunEngineTest {
         final CountDownLatch isBusy = new CountDownLatch(1);
         final CountDownLatch mayContinue = new CountDownLatch(1);
         final RecordingGroupListener listener = new RecordingGroupListener();
-        try (Gatun slow = engine.connect(); Gatun quick = engine.connect(); Gatun keys = engine.connect()) {
+        try (Gatun slow = engine.connect();
+                Gatun quick = engine.connect();
+                Gatun keys = engine.connect()) {
             final List<Integer> lengths = Collections.synchronizedList(new ArrayList<>());
             slow.join("slow", (from, message) -> {
-                lengths.add(message.remaining());
-                isBusy.countDown();
-                try {
-                    mayContinue.await();
-                } catch (final InterruptedException e) {
-                    throw new AssertionError(e);
-                }
-            }).send(new byte[1]);
+                        lengths.add(message.remaining());
+                        isBusy.countDown();
+                        try {
+                            mayContinue.await();
+                        } catch (final InterruptedException e) {
+                            throw new AssertionError(e);
+                        }
+                    })
+                    .send(new byte[1]);
             isBusy.await();
             final Group group = quick.join("quick", listener);
             final Group sender = keys.join("other", listener);
             // A process can join a group only once, so the slow listener has a group to itself.
-            assertEquals(CsError.EXIST, assertThrows(GatunException.class, () -> keys.join("slow", listener)).error());
+            assertEquals(
+                    CsError.EXIST,
+                    assertThrows(GatunException.class, () -> keys.join("slow", listener))
+                            .error());
             sender.send("x");
             group.send("y");
             await("both messages", () -> listener.messages.size() == 2);
@@ -213,9 +240,13 @@ class GatunEngineTest {
     void shouldReleaseThreadsAndDescriptorsOnClose() throws IOException {
         int before = 0;
         for (int round = 0; round < 50; round++) {
-            try (GatunEngine engine = GatunEngine.builder().node(1, "127.0.0.1").port(port)
-                .set("totem.token", "1000").start();
-                Gatun gatun = engine.connect(); Group group = gatun.join("g", new RecordingGroupListener())) {
+            try (GatunEngine engine = GatunEngine.builder()
+                            .node(1, "127.0.0.1")
+                            .port(port)
+                            .set("totem.token", "1000")
+                            .start();
+                    Gatun gatun = engine.connect();
+                    Group group = gatun.join("g", new RecordingGroupListener())) {
                 group.send("hello");
             }
             await("threads end", () -> threads().isEmpty());
@@ -241,13 +272,15 @@ class GatunEngineTest {
 
     /** Returns the size of this process's data segments (VmData) in KiB. */
     private static long memoryKb() throws IOException {
-        return Files.readAllLines(Path.of("/proc/self/status")).stream().filter(line -> line.startsWith("VmData:"))
-            .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
+        return Files.readAllLines(Path.of("/proc/self/status")).stream()
+                .filter(line -> line.startsWith("VmData:"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                .sum();
     }
 
     private static int descriptors() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("/proc/self/fd"))) {
-            return (int)files.count();
+            return (int) files.count();
         }
     }
 
@@ -257,23 +290,36 @@ class GatunEngineTest {
         final IpcEndpoint sockets = IpcEndpoint.standard().withNames("", suffix);
         final GatunEngine closed = start(builder(1).set("gatun.ipc_name_suffix", suffix));
         closed.connect().close();
-        assertEquals(CsError.LIBRARY,
-            assertThrows(CsException.class, () -> Cfg.open(sockets, (kind, error) -> { })).error());
-        final GatunEngineBuilder open = builder(2).set("gatun.ipc_name_suffix", suffix).serveLocalClients();
+        assertEquals(
+                CsError.LIBRARY,
+                assertThrows(CsException.class, () -> Cfg.open(sockets, (kind, error) -> {}))
+                        .error());
+        final GatunEngineBuilder open =
+                builder(2).set("gatun.ipc_name_suffix", suffix).serveLocalClients();
         final GatunEngine engine = start(open);
         engine.connect().close();
         try (Gatun gatun = Gatun.builder().endpoint(sockets).connect()) {
             assertEquals(2, gatun.join("g", new RecordingGroupListener()).self().nodeId());
         }
-        assertEquals(CsError.INIT,
-            assertThrows(GatunException.class, () -> builder(3).set("gatun.ipc_name_suffix", suffix).serveLocalClients()
-            .start()).error());
+        assertEquals(
+                CsError.INIT,
+                assertThrows(
+                                GatunException.class,
+                                () -> builder(3)
+                                        .set("gatun.ipc_name_suffix", suffix)
+                                        .serveLocalClients()
+                                        .start())
+                        .error());
     }
 
     @Test
     void shouldRejectInvalidBuilderOptions() {
-        assertFailsWith("start engine: neither node(…) nor configuration(…)", () -> GatunEngine.builder().start());
-        assertEquals(CsError.INVALID_PARAM, assertThrows(GatunException.class, () -> builder(4).start()).error());
+        assertFailsWith(
+                "start engine: neither node(…) nor configuration(…)",
+                () -> GatunEngine.builder().start());
+        assertEquals(
+                CsError.INVALID_PARAM,
+                assertThrows(GatunException.class, () -> builder(4).start()).error());
         assertThrows(IllegalArgumentException.class, () -> builder(1).set("totem.token", "1\n}"));
         assertThrows(IllegalArgumentException.class, () -> builder(1).key(new byte[5]));
         assertThrows(IllegalArgumentException.class, () -> builder(1).node(4, "127.0.0.1"));
@@ -286,20 +332,33 @@ class GatunEngineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"totem.tokne, corosync.conf has no such setting", "nodelist.node.name, node(…)",
-        "totem.keyfile, key(…)", "totem.interface.mcastport, port(…)", "system.state_dir, stateDirectory(…)",
-        "logging.debug, SLF4J", "system.priority, only to the daemon"})
+    @CsvSource({
+        "totem.tokne, corosync.conf has no such setting",
+        "nodelist.node.name, node(…)",
+        "totem.keyfile, key(…)",
+        "totem.interface.mcastport, port(…)",
+        "system.state_dir, stateDirectory(…)",
+        "logging.debug, SLF4J",
+        "system.priority, only to the daemon"
+    })
     void shouldRejectSettingsThatHaveNoEffect(final String name, final String reason) {
-        final String message =
-            assertThrows(IllegalArgumentException.class, () -> builder(1).set(name, "1")).getMessage();
+        final String message = assertThrows(
+                        IllegalArgumentException.class, () -> builder(1).set(name, "1"))
+                .getMessage();
         assertTrue(message.contains(reason), message);
     }
 
     @Test
     void shouldRejectFileCombinedWithBuilderOptions(@TempDir final Path directory) throws IOException {
         final Path file = file(directory);
-        final String message = assertThrows(IllegalStateException.class,
-            () -> GatunEngine.builder().key(new byte[128]).port(port).configuration(file).start()).getMessage();
+        final String message = assertThrows(
+                        IllegalStateException.class,
+                        () -> GatunEngine.builder()
+                                .key(new byte[128])
+                                .port(port)
+                                .configuration(file)
+                                .start())
+                .getMessage();
         assertTrue(message.endsWith("[key, port]"), message);
     }
 
@@ -307,31 +366,42 @@ class GatunEngineTest {
     void shouldTrackVotesAcrossRestartsWithStateDirectory(@TempDir final Path directory) {
         final String tracking = "quorum.expected_votes_tracking";
         start(builder(1).set(tracking, "1")).close();
-        final GatunEngineBuilder one = GatunEngine.builder().node(1, "127.0.0.1").port(port).set(tracking, "1");
+        final GatunEngineBuilder one =
+                GatunEngine.builder().node(1, "127.0.0.1").port(port).set(tracking, "1");
         assertEquals(1, expectedVotes(one), "those of another cluster are not its own");
         start(builder(1).set(tracking, "1").stateDirectory(directory)).close();
         assertEquals(3, expectedVotes(one.stateDirectory(directory)));
     }
 
     private int expectedVotes(final GatunEngineBuilder builder) {
-        try (GatunEngine engine = start(builder); Gatun gatun = engine.connect()) {
+        try (GatunEngine engine = start(builder);
+                Gatun gatun = engine.connect()) {
             return gatun.quorum().votes().expected();
         }
     }
 
     @Test
     void shouldBeQuorateWithoutQuorumProvider(@TempDir final Path directory) throws CsException, IOException {
-        final GatunEngine engine = start(GatunEngine.builder().configuration(file(directory)).self(7));
+        final GatunEngine engine =
+                start(GatunEngine.builder().configuration(file(directory)).self(7));
         engine.connect().close();
         try (Cmap statistics = Cmap.open(engine.endpoint(), CmapMap.STATS)) {
-            try (Gatun gatun = Gatun.builder().endpoint(engine.endpoint()).pollByCaller().connect()) {
+            try (Gatun gatun =
+                    Gatun.builder().endpoint(engine.endpoint()).pollByCaller().connect()) {
                 assertEquals(new QuorumState(true, List.of()), gatun.quorum().state());
-                assertEquals(CsError.NOT_EXIST, assertThrows(GatunException.class, gatun.quorum()::votes).error());
-                assertThrows(IllegalArgumentException.class, () -> gatun.quorum().watch(state -> {
-                    throw new IllegalArgumentException("test");
-                }));
+                assertEquals(
+                        CsError.NOT_EXIST,
+                        assertThrows(GatunException.class, gatun.quorum()::votes)
+                                .error());
+                assertThrows(
+                        IllegalArgumentException.class,
+                        () -> gatun.quorum().watch(state -> {
+                            throw new IllegalArgumentException("test");
+                        }));
             }
-            await("no other connection is left", () -> value(statistics, "stats.ipcs.global.active").asLong() == 1);
+            await(
+                    "no other connection is left",
+                    () -> value(statistics, "stats.ipcs.global.active").asLong() == 1);
         }
     }
 
@@ -367,18 +437,23 @@ class GatunEngineTest {
 
     @Test
     void shouldTerminateOnCfgShutdown(@TempDir final Path directory) throws CsException, IOException {
-        final GatunEngine engine = start(GatunEngine.builder().configuration(file(directory)).self(7));
+        final GatunEngine engine =
+                start(GatunEngine.builder().configuration(file(directory)).self(7));
         final Gatun gatun = engine.connect();
         assertTrue(Files.exists(directory.resolve("ringid_7")));
         assertFalse(engine.terminated().toCompletableFuture().isDone());
-        try (Cfg cfg = Cfg.open(engine.endpoint(), (kind, error) -> { })) {
+        try (Cfg cfg = Cfg.open(engine.endpoint(), (kind, error) -> {})) {
             cfg.tryShutdown(CfgShutdown.IMMEDIATE);
         }
         engine.terminated().toCompletableFuture().join();
-        assertEquals(CsError.BAD_HANDLE,
-            assertThrows(GatunException.class, () -> gatun.keys().get("totem.version")).error());
+        assertEquals(
+                CsError.BAD_HANDLE,
+                assertThrows(GatunException.class, () -> gatun.keys().get("totem.version"))
+                        .error());
         gatun.close();
-        assertEquals(CsError.BAD_HANDLE, assertThrows(GatunException.class, engine::connect).error());
+        assertEquals(
+                CsError.BAD_HANDLE,
+                assertThrows(GatunException.class, engine::connect).error());
     }
 
     /** The sending thread is the one that would detect the engine's shutdown. */
@@ -392,7 +467,8 @@ class GatunEngineTest {
                 @Override
                 public void onMessage(final Member from, final ByteBuffer message) {
                     engine.close();
-                    error.complete(assertThrows(GatunException.class, () -> group[0].send("b")).error());
+                    error.complete(assertThrows(GatunException.class, () -> group[0].send("b"))
+                            .error());
                 }
             });
             group[0].send("a");
@@ -408,7 +484,9 @@ class GatunEngineTest {
         try (Gatun gatun = engine.connect()) {
             final Group group = gatun.join("g", (from, message) -> {
                 isWaiting.countDown();
-                error.complete(assertThrows(GatunException.class, () -> gatun.quorum().await()).error());
+                error.complete(
+                        assertThrows(GatunException.class, () -> gatun.quorum().await())
+                                .error());
             });
             group.send("a");
             isWaiting.await();
@@ -432,11 +510,20 @@ class GatunEngineTest {
     @Test
     void shouldExplainFailuresInExceptionMessages() {
         try (Gatun gatun = start(builder(1)).connect()) {
-            assertFailsWith("set totem.version: the key is read-only", () -> gatun.keys().set("totem.version", "3"));
-            assertFailsWith("set my key: a key name must have 3 to 255 characters", () -> gatun.keys().set("my key", "1"));
-            assertFailsWith("set my.key: the value is too long", () -> gatun.keys().set("my.key", "x".repeat(100_000)));
-            assertFailsWith("state of node 9: no such node in the configuration", () -> gatun.nodes().state(9));
-            assertFailsWith("kill node 2: it is not reachable from this node", () -> gatun.nodes().kill(2, "test"));
+            assertFailsWith(
+                    "set totem.version: the key is read-only",
+                    () -> gatun.keys().set("totem.version", "3"));
+            assertFailsWith(
+                    "set my key: a key name must have 3 to 255 characters",
+                    () -> gatun.keys().set("my key", "1"));
+            assertFailsWith(
+                    "set my.key: the value is too long", () -> gatun.keys().set("my.key", "x".repeat(100_000)));
+            assertFailsWith(
+                    "state of node 9: no such node in the configuration",
+                    () -> gatun.nodes().state(9));
+            assertFailsWith(
+                    "kill node 2: it is not reachable from this node",
+                    () -> gatun.nodes().kill(2, "test"));
         }
     }
 
@@ -449,18 +536,25 @@ class GatunEngineTest {
     void shouldSupportNodeAdministration() {
         final GatunEngine one = start(builder(1));
         final GatunEngine two = start(builder(2));
-        try (Gatun gatun = one.connect(); Group group = gatun.join("g", DeliveryGuarantee.SAFE, new RecordingGroupListener())) {
-            await("two nodes", () -> gatun.nodes().all().stream().map(NodeState::isReachable).toList()
-                .equals(List.of(true, true, false)));
+        try (Gatun gatun = one.connect();
+                Group group = gatun.join("g", DeliveryGuarantee.SAFE, new RecordingGroupListener())) {
+            await(
+                    "two nodes",
+                    () -> gatun.nodes().all().stream()
+                            .map(NodeState::isReachable)
+                            .toList()
+                            .equals(List.of(true, true, false)));
             assertEquals(1, gatun.nodes().self());
             assertEquals("127.0.0.2", gatun.nodes().state(2).links().getFirst().address());
             await("a ring of Gatuns", () -> group.deliveryGuarantee() == DeliveryGuarantee.SAFE);
             gatun.nodes().reload();
             gatun.quorum().await();
             gatun.nodes().kill(2, "test");
-            assertEquals("the engine was stopped: killed by node 1: test",
-                assertThrows(CompletionException.class, two.terminated().toCompletableFuture()::join).getCause()
-                .getMessage());
+            assertEquals(
+                    "the engine was stopped: killed by node 1: test",
+                    assertThrows(CompletionException.class, two.terminated().toCompletableFuture()::join)
+                            .getCause()
+                            .getMessage());
             final Watch watch = gatun.nodes().watchShutdown(kind -> false);
             assertFalse(gatun.nodes().shutDown(CfgShutdown.REQUEST));
             watch.close();

@@ -9,12 +9,11 @@ import java.lang.management.ManagementFactory;
 public final class Allocations {
     private static final long COMPILED_NS = 30_000_000_000L;
 
-    private Allocations() {
-    }
+    private Allocations() {}
 
     /** Repeats the work until one run allocates nothing. Allows 30 s, because C2 may have to compile it first. */
     public static void assertNoneOnceCompiled(final Runnable work) {
-        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+        final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         final long endNs = System.nanoTime() + COMPILED_NS;
         long allocated;
         do {

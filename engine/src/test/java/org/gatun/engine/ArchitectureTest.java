@@ -55,89 +55,176 @@ import org.junit.jupiter.params.provider.MethodSource;
  * deterministic, and which classes may write the ring's state.
  */
 final class ArchitectureTest {
-    private static final JavaClasses CLASSES =
-        new ClassFileImporter().withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-        .importPackages("org.gatun.engine");
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .importPackages("org.gatun.engine");
     private static final String CONFIG = "org.gatun.engine.config..";
     private static final String TOTEM = "org.gatun.engine.totem..";
     private static final String TRANSPORT = "org.gatun.engine.transport..";
     /** Excludes the subpackage {@code host}. */
     private static final String KNET = "org.gatun.engine.transport.knet";
+
     private static final String SERVICE = "org.gatun.engine.service..";
     private static final String RUNTIME = "org.gatun.engine.runtime..";
 
-    private static final DescribedPredicate<JavaClass> CORE_MAY_USE =
-        resideInAnyPackage(TOTEM, "java.lang", "java.lang.foreign", "java.lang.invoke", "java.lang.runtime",
-        "java.util", "java.util.function", "java.util.stream", "java.nio", "java.nio.charset")
-        .or(describe("the ring's parameters", type -> type.isEquivalentTo(TotemParameters.class)))
-        .or(describe("hash functions", type -> type.isEquivalentTo(MessageDigest.class)
-            || type.isEquivalentTo(NoSuchAlgorithmException.class) || type.isEquivalentTo(DigestException.class)))
-        .or(describe("ids of rings", type -> type.isEquivalentTo(RingId.class)))
-        .or(describe("arrays of primitives", type -> type.isArray() && type.getBaseComponentType().isPrimitive()))
-        .or(describe("primitives", JavaClass::isPrimitive));
+    private static final DescribedPredicate<JavaClass> CORE_MAY_USE = resideInAnyPackage(
+                    TOTEM,
+                    "java.lang",
+                    "java.lang.foreign",
+                    "java.lang.invoke",
+                    "java.lang.runtime",
+                    "java.util",
+                    "java.util.function",
+                    "java.util.stream",
+                    "java.nio",
+                    "java.nio.charset")
+            .or(describe("the ring's parameters", type -> type.isEquivalentTo(TotemParameters.class)))
+            .or(describe(
+                    "hash functions",
+                    type -> type.isEquivalentTo(MessageDigest.class)
+                            || type.isEquivalentTo(NoSuchAlgorithmException.class)
+                            || type.isEquivalentTo(DigestException.class)))
+            .or(describe("ids of rings", type -> type.isEquivalentTo(RingId.class)))
+            .or(describe(
+                    "arrays of primitives",
+                    type -> type.isArray() && type.getBaseComponentType().isPrimitive()))
+            .or(describe("primitives", JavaClass::isPrimitive));
 
     private static final ArchRule CORE_IS_PURE =
-        classes().that().resideInAPackage(TOTEM).should().onlyDependOnClassesThat(CORE_MAY_USE);
+            classes().that().resideInAPackage(TOTEM).should().onlyDependOnClassesThat(CORE_MAY_USE);
 
-    private static final DescribedPredicate<JavaClass> KNET_MAY_USE =
-        resideInAnyPackage(KNET, CONFIG, "org.gatun.engine.totem", "org.gatun.engine.transport", "org.slf4j",
-            "java.lang", "java.lang.invoke", "java.lang.runtime", "java.util", "java.util.function", "java.util.stream",
-            "java.util.zip", "io.airlift.compress..", "org.tukaani.xz", "javax.crypto..")
-        .or(belongToAnyOf(MemorySegment.class, SegmentAllocator.class, ValueLayout.class, InetAddress.class,
-            Inet6Address.class, InetSocketAddress.class, GeneralSecurityException.class, DigestException.class,
-            MessageDigest.class, Provider.class, IOException.class, InputStream.class, OutputStream.class,
-            ByteArrayInputStream.class, ByteArrayOutputStream.class))
-        .or(describe("primitives", JavaClass::isPrimitive));
+    private static final DescribedPredicate<JavaClass> KNET_MAY_USE = resideInAnyPackage(
+                    KNET,
+                    CONFIG,
+                    "org.gatun.engine.totem",
+                    "org.gatun.engine.transport",
+                    "org.slf4j",
+                    "java.lang",
+                    "java.lang.invoke",
+                    "java.lang.runtime",
+                    "java.util",
+                    "java.util.function",
+                    "java.util.stream",
+                    "java.util.zip",
+                    "io.airlift.compress..",
+                    "org.tukaani.xz",
+                    "javax.crypto..")
+            .or(belongToAnyOf(
+                    MemorySegment.class,
+                    SegmentAllocator.class,
+                    ValueLayout.class,
+                    InetAddress.class,
+                    Inet6Address.class,
+                    InetSocketAddress.class,
+                    GeneralSecurityException.class,
+                    DigestException.class,
+                    MessageDigest.class,
+                    Provider.class,
+                    IOException.class,
+                    InputStream.class,
+                    OutputStream.class,
+                    ByteArrayInputStream.class,
+                    ByteArrayOutputStream.class))
+            .or(describe("primitives", JavaClass::isPrimitive));
 
-    private static final ArchRule KNET_IS_PURE =
-        classes().that().resideInAPackage(KNET).should().onlyDependOnClassesThat(
-            describe(KNET_MAY_USE.getDescription(), type -> KNET_MAY_USE.test(type.getBaseComponentType())));
+    private static final ArchRule KNET_IS_PURE = classes()
+            .that()
+            .resideInAPackage(KNET)
+            .should()
+            .onlyDependOnClassesThat(
+                    describe(KNET_MAY_USE.getDescription(), type -> KNET_MAY_USE.test(type.getBaseComponentType())));
 
-    private static final ArchRule CORE_USES_NO_THREADS_OR_RANDOMNESS =
-        noClasses().that().resideInAnyPackage(TOTEM, KNET).should()
-        .dependOnClassesThat().belongToAnyOf(Thread.class, ThreadLocal.class, Runtime.class,
-        ProcessBuilder.class, UUID.class,
-            SplittableRandom.class, IdentityHashMap.class, WeakHashMap.class, Random.class, Date.class,
-            Calendar.class, GregorianCalendar.class, Timer.class)
-        .orShould().dependOnClassesThat().resideInAnyPackage("java.time..", "java.util.random")
-        .orShould().callMethod(Math.class, "random")
-        .orShould().callMethod(StrictMath.class, "random")
-        .orShould().callMethod(Collections.class, "shuffle", List.class);
+    private static final ArchRule CORE_USES_NO_THREADS_OR_RANDOMNESS = noClasses()
+            .that()
+            .resideInAnyPackage(TOTEM, KNET)
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(
+                    Thread.class,
+                    ThreadLocal.class,
+                    Runtime.class,
+                    ProcessBuilder.class,
+                    UUID.class,
+                    SplittableRandom.class,
+                    IdentityHashMap.class,
+                    WeakHashMap.class,
+                    Random.class,
+                    Date.class,
+                    Calendar.class,
+                    GregorianCalendar.class,
+                    Timer.class)
+            .orShould()
+            .dependOnClassesThat()
+            .resideInAnyPackage("java.time..", "java.util.random")
+            .orShould()
+            .callMethod(Math.class, "random")
+            .orShould()
+            .callMethod(StrictMath.class, "random")
+            .orShould()
+            .callMethod(Collections.class, "shuffle", List.class);
 
-    private static final ArchRule CORE_READS_NO_CLOCK_AND_NO_ENVIRONMENT =
-        noClasses().that().resideInAnyPackage(TOTEM, KNET).should()
-        .accessTargetWhere(describe("owner is System, except for copies of arrays",
-            (final JavaAccess<?> call) -> call.getTargetOwner().isEquivalentTo(System.class)
-            && !call.getName().equals("arraycopy")));
+    private static final ArchRule CORE_READS_NO_CLOCK_AND_NO_ENVIRONMENT = noClasses()
+            .that()
+            .resideInAnyPackage(TOTEM, KNET)
+            .should()
+            .accessTargetWhere(describe(
+                    "owner is System, except for copies of arrays",
+                    (final JavaAccess<?> call) -> call.getTargetOwner().isEquivalentTo(System.class)
+                            && !call.getName().equals("arraycopy")));
 
-    private static final ArchRule CORE_HAS_DETERMINISTIC_ITERATION_ORDER =
-        noClasses().that().resideInAnyPackage(TOTEM, KNET).should()
-        .callMethodWhere(describe("owner is Set or Map and the order changes from run to run",
-            (final JavaMethodCall call) -> (call.getTargetOwner().isEquivalentTo(Set.class)
-                || call.getTargetOwner().isEquivalentTo(Map.class))
-                && Set.of("of", "ofEntries", "copyOf").contains(call.getName())));
+    private static final ArchRule CORE_HAS_DETERMINISTIC_ITERATION_ORDER = noClasses()
+            .that()
+            .resideInAnyPackage(TOTEM, KNET)
+            .should()
+            .callMethodWhere(describe(
+                    "owner is Set or Map and the order changes from run to run",
+                    (final JavaMethodCall call) -> (call.getTargetOwner().isEquivalentTo(Set.class)
+                                    || call.getTargetOwner().isEquivalentTo(Map.class))
+                            && Set.of("of", "ofEntries", "copyOf").contains(call.getName())));
 
-    private static final ArchRule EACH_FIELD_OF_THE_RING_HAS_ONE_WRITER = fields().that().areNotFinal().and()
-        .areDeclaredInClassesThat(describe("are the ring's, but neither its counters nor contents of a frame",
-            (final JavaClass type) -> type.getPackageName().equals("org.gatun.engine.totem.srp")
-                && !Set.of("RingCounters", "OrfToken", "CommitToken", "Join").contains(type.getSimpleName())))
-        .should().bePrivate();
+    private static final ArchRule EACH_FIELD_OF_THE_RING_HAS_ONE_WRITER = fields().that()
+            .areNotFinal()
+            .and()
+            .areDeclaredInClassesThat(describe(
+                    "are the ring's, but neither its counters nor contents of a frame",
+                    (final JavaClass type) -> type.getPackageName().equals("org.gatun.engine.totem.srp")
+                            && !Set.of("RingCounters", "OrfToken", "CommitToken", "Join")
+                                    .contains(type.getSimpleName())))
+            .should()
+            .bePrivate();
 
-    private static final ArchRule CONFIG_USES_NO_OTHER_PART = noClasses().that().resideInAPackage(CONFIG).should()
-        .dependOnClassesThat().resideInAnyPackage(TOTEM, TRANSPORT, SERVICE, RUNTIME);
+    private static final ArchRule CONFIG_USES_NO_OTHER_PART = noClasses()
+            .that()
+            .resideInAPackage(CONFIG)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(TOTEM, TRANSPORT, SERVICE, RUNTIME);
 
-    private static final ArchRule TRANSPORT_KNOWS_NO_SERVICE = noClasses().that().resideInAPackage(TRANSPORT).should()
-        .dependOnClassesThat().resideInAnyPackage(SERVICE, RUNTIME, "org.gatun.engine.totem.srp..",
-        "org.gatun.engine.totem.pg..");
+    private static final ArchRule TRANSPORT_KNOWS_NO_SERVICE = noClasses()
+            .that()
+            .resideInAPackage(TRANSPORT)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(SERVICE, RUNTIME, "org.gatun.engine.totem.srp..", "org.gatun.engine.totem.pg..");
 
-    private static final ArchRule SERVICE_KNOWS_NO_SOCKET = noClasses().that().resideInAPackage(SERVICE).should()
-        .dependOnClassesThat().resideInAnyPackage(TRANSPORT, RUNTIME);
+    private static final ArchRule SERVICE_KNOWS_NO_SOCKET = noClasses()
+            .that()
+            .resideInAPackage(SERVICE)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(TRANSPORT, RUNTIME);
 
     static Stream<ArchRule> rules() {
-        return Stream.of(CORE_IS_PURE, KNET_IS_PURE, CORE_USES_NO_THREADS_OR_RANDOMNESS,
-            CORE_READS_NO_CLOCK_AND_NO_ENVIRONMENT,
-            CORE_HAS_DETERMINISTIC_ITERATION_ORDER, EACH_FIELD_OF_THE_RING_HAS_ONE_WRITER, CONFIG_USES_NO_OTHER_PART,
-            TRANSPORT_KNOWS_NO_SERVICE, SERVICE_KNOWS_NO_SOCKET);
+        return Stream.of(
+                CORE_IS_PURE,
+                KNET_IS_PURE,
+                CORE_USES_NO_THREADS_OR_RANDOMNESS,
+                CORE_READS_NO_CLOCK_AND_NO_ENVIRONMENT,
+                CORE_HAS_DETERMINISTIC_ITERATION_ORDER,
+                EACH_FIELD_OF_THE_RING_HAS_ONE_WRITER,
+                CONFIG_USES_NO_OTHER_PART,
+                TRANSPORT_KNOWS_NO_SERVICE,
+                SERVICE_KNOWS_NO_SOCKET);
     }
 
     @ParameterizedTest

@@ -52,7 +52,7 @@ public final class FuzzInput {
             if (at + Integer.BYTES <= patched.length) {
                 view.putInt(at, value);
             } else {
-                patched[at] = (byte)value;
+                patched[at] = (byte) value;
             }
         }
         return (flags & TRUNCATE) == 0 ? patched : Arrays.copyOf(patched, u16() % (patched.length + 1));

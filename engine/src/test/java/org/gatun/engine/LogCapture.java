@@ -14,7 +14,7 @@ public final class LogCapture implements AutoCloseable {
     private final Level before;
 
     public LogCapture(final String subsystem) {
-        logger = (Logger)LoggerFactory.getLogger(subsystem);
+        logger = (Logger) LoggerFactory.getLogger(subsystem);
         before = logger.getLevel();
         logger.setLevel(Level.INFO);
         logger.setAdditive(false);
@@ -24,8 +24,9 @@ public final class LogCapture implements AutoCloseable {
 
     /** Returns the messages logged since the last call, each prefixed with its level. */
     public List<String> take() {
-        final List<String> taken =
-            lines.list.stream().map(event -> event.getLevel() + " " + event.getFormattedMessage()).toList();
+        final List<String> taken = lines.list.stream()
+                .map(event -> event.getLevel() + " " + event.getFormattedMessage())
+                .toList();
         lines.list.clear();
         return taken;
     }

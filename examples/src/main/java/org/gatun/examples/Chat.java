@@ -11,8 +11,7 @@ import org.gatun.View;
 
 /** Joins a group, sends a greeting, and prints all messages and membership changes. */
 public final class Chat {
-    private Chat() {
-    }
+    private Chat() {}
 
     public static void main(final String[] arguments) {
         final GroupListener listener = new GroupListener() {

@@ -37,7 +37,8 @@ public final class Counter implements StateMachine {
     }
 
     public static void main(final String[] arguments) throws InterruptedException {
-        try (Gatun gatun = Gatun.connect(); Replica counter = gatun.replicate("counter", new Counter())) {
+        try (Gatun gatun = Gatun.connect();
+                Replica counter = gatun.replicate("counter", new Counter())) {
             while (true) {
                 System.out.println(counter.submit("1"));
                 Thread.sleep(1000);

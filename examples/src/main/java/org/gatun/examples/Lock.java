@@ -45,8 +45,9 @@ public final class Lock implements StateMachine {
     }
 
     public static void main(final String[] arguments) throws InterruptedException {
-        try (Gatun gatun = Gatun.connect(); Replica lock = gatun.replicate("lock", new Lock());
-             Group users = gatun.join("lock.users", (from, message) -> { })) {
+        try (Gatun gatun = Gatun.connect();
+                Replica lock = gatun.replicate("lock", new Lock());
+                Group users = gatun.join("lock.users", (from, message) -> {})) {
             final String self = users.self().toString();
             while (true) {
                 final String[] taken = lock.submit("take " + self).split(" ");
@@ -59,7 +60,9 @@ public final class Lock implements StateMachine {
                 Thread.sleep(200);
                 final View view = users.view();
                 // A minority partition cannot see the holder either, and must not release a lock that is still held.
-                if (view.isQuorate() && view.members().stream().noneMatch(user -> user.toString().equals(taken[1]))) {
+                if (view.isQuorate()
+                        && view.members().stream()
+                                .noneMatch(user -> user.toString().equals(taken[1]))) {
                     lock.submit("release " + taken[0]);
                 }
             }

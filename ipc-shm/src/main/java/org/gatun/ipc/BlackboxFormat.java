@@ -53,6 +53,5 @@ public final class BlackboxFormat {
     /** Maximum length of a record, in bytes. */
     public static final int RECORD_MAX = 1024;
 
-    private BlackboxFormat() {
-    }
+    private BlackboxFormat() {}
 }

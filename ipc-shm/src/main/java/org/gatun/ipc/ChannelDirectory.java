@@ -27,7 +27,7 @@ final class ChannelDirectory {
     static ChannelDirectory create(final PeerCredentials peer, final int socket) throws IpcException {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment name = arena.allocateFrom(IpcEndpoint.SHARED_MEMORY + "/qb-" + Processes.getpid() + "-"
-                + peer.pid() + "-" + socket + "-XXXXXX");
+                    + peer.pid() + "-" + socket + "-XXXXXX");
             final int rc = Files.mkdtemp(name);
             if (rc < 0) {
                 throw new IpcException("mkdtemp " + name.getString(0), rc);

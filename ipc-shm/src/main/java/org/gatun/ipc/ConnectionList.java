@@ -24,7 +24,7 @@ final class ConnectionList<T extends IpcConnection> {
 
     @SuppressWarnings("unchecked")
     T get(final int index) {
-        return (T)items[index];
+        return (T) items[index];
     }
 
     void set(final int index, final T connection) {

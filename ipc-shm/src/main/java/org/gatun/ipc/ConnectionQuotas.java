@@ -57,8 +57,11 @@ final class ConnectionQuotas {
             return null;
         }
         final Usage usage = users.get(uid);
-        if (!UserQuota.isFair(usage == null ? 0 : usage.descriptors, transport.descriptors(), descriptors - usedDescriptors,
-            UserQuota.reserve(descriptors))) {
+        if (!UserQuota.isFair(
+                usage == null ? 0 : usage.descriptors,
+                transport.descriptors(),
+                descriptors - usedDescriptors,
+                UserQuota.reserve(descriptors))) {
             return "it has " + usage(usage) + " and the remaining file descriptors are reserved for other users";
         }
         final long requested = transport.sharedMemory(maxMessageSize);
@@ -66,11 +69,12 @@ final class ConnectionQuotas {
         final long free = freeSharedMemory.getAsLong();
         final long all = sharedMemory.getAsLong();
         final long reserve =
-            Math.min(UserQuota.reserve(all), ROOT_CONNECTIONS * transport.sharedMemory(Handshake.MAX_MESSAGE_SIZE));
+                Math.min(UserQuota.reserve(all), ROOT_CONNECTIONS * transport.sharedMemory(Handshake.MAX_MESSAGE_SIZE));
         // Containers have 64 MiB by default, and the daemons of one user may need half of that.
         final boolean isWithinHalf = held + requested <= all / 2 && requested <= free - reserve;
         if (all != 0 && !isWithinHalf && !UserQuota.isFair(held, requested, free, reserve)) {
-            return "it has " + usage(usage) + " and the remaining space in " + IpcEndpoint.SHARED_MEMORY + " is reserved for other users";
+            return "it has " + usage(usage) + " and the remaining space in " + IpcEndpoint.SHARED_MEMORY
+                    + " is reserved for other users";
         }
         return null;
     }

@@ -43,19 +43,19 @@ final class ControlFile {
     }
 
     void sent(final int channel) {
-        final int ignored = (int)INT.getAndAdd(segment, (long)channel, 1);
+        final int ignored = (int) INT.getAndAdd(segment, (long) channel, 1);
     }
 
     void received(final int channel) {
-        final int ignored = (int)INT.getAndAdd(segment, (long)channel, -1);
+        final int ignored = (int) INT.getAndAdd(segment, (long) channel, -1);
     }
 
     int flowControl() {
-        return (int)INT.getVolatile(segment, (long)FLOW_CONTROL);
+        return (int) INT.getVolatile(segment, (long) FLOW_CONTROL);
     }
 
     void setFlowControl(final int value) {
-        INT.setVolatile(segment, (long)FLOW_CONTROL, value);
+        INT.setVolatile(segment, (long) FLOW_CONTROL, value);
     }
 
     String path() {

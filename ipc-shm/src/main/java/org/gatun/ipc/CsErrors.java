@@ -11,8 +11,7 @@ public final class CsErrors {
     private static final int EBADE = 52;
     private static final int ETIME = 62;
 
-    private CsErrors() {
-    }
+    private CsErrors() {}
 
     /** Returns the error code for a result, which is non-negative on success or a negative errno. */
     public static CsError ofResult(final int result) {

@@ -32,10 +32,11 @@ final class DatagramSocket {
      * @param maxMessageSize the socket buffers are enlarged to hold one message of this size, as far as the system
      *     allows
      */
-    static DatagramSocket open(final String name, final String peerName, final boolean passCredentials,
-        final int maxMessageSize) throws IpcException {
-        final int fd = Sockets.socket(Sockets.AF_UNIX,
-            Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
+    static DatagramSocket open(
+            final String name, final String peerName, final boolean passCredentials, final int maxMessageSize)
+            throws IpcException {
+        final int fd =
+                Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
         if (fd < 0) {
             throw new IpcException("socket", fd);
         }
@@ -56,7 +57,7 @@ final class DatagramSocket {
 
     private static void growBuffer(final int fd, final int option, final int force, final int size) {
         if (Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, option) <= size
-            && Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, force, size) < 0) {
+                && Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, force, size) < 0) {
             // Without privileges the size is capped at the system limit; longer messages then fail with EMSGSIZE.
             Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, option, size);
         }
@@ -86,8 +87,13 @@ final class DatagramSocket {
      *
      * @return 0, -EAGAIN if the peer's queue is full, -ECONNREFUSED or -EMSGSIZE
      */
-    int send(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    int send(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         final int rc = connect();
         if (rc < 0) {
             return rc;
@@ -101,7 +107,7 @@ final class DatagramSocket {
         MessageHeaders.setControl(message, 0, 0, 0);
         final long sent = Sockets.sendmsg(fd, message, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
         // ENOBUFS means that the kernel is temporarily out of memory.
-        return sent >= 0 ? 0 : sent == -Errno.ENOBUFS || sent == -Errno.EINTR ? -Errno.EAGAIN : (int)sent;
+        return sent >= 0 ? 0 : sent == -Errno.ENOBUFS || sent == -Errno.EINTR ? -Errno.EAGAIN : (int) sent;
     }
 
     /**
@@ -111,7 +117,7 @@ final class DatagramSocket {
      */
     int receive(final MemorySegment buffer, final long offset, final int capacity) {
         final long count = Sockets.recv(fd, buffer, offset, capacity, Sockets.MSG_DONTWAIT);
-        return (int)count;
+        return (int) count;
     }
 
     /** Like {@link #receive}, but also receives the credentials for {@link #senderUid}. */
@@ -120,14 +126,17 @@ final class DatagramSocket {
         MessageHeaders.setName(message, 0, 0, 0);
         MessageHeaders.setIovecs(message, 0, iovecs.address(), 1);
         MessageHeaders.setControl(message, 0, control.address(), control.byteSize());
-        return (int)Sockets.recvmsg(fd, message, Sockets.MSG_DONTWAIT);
+        return (int) Sockets.recvmsg(fd, message, Sockets.MSG_DONTWAIT);
     }
 
     /** Returns the unsigned user id of the last datagram's sender, or -1 if it carried no credentials. */
     long senderUid() {
-        final long at =
-            MessageHeaders.findControl(control, MessageHeaders.controlLength(message, 0), SocketOptions.SOL_SOCKET,
-            MessageHeaders.SCM_CREDENTIALS, MessageHeaders.UCRED_SIZE);
+        final long at = MessageHeaders.findControl(
+                control,
+                MessageHeaders.controlLength(message, 0),
+                SocketOptions.SOL_SOCKET,
+                MessageHeaders.SCM_CREDENTIALS,
+                MessageHeaders.UCRED_SIZE);
         return at < 0 ? -1 : Integer.toUnsignedLong(control.get(java.lang.foreign.ValueLayout.JAVA_INT, at + 4));
     }
 

@@ -32,7 +32,7 @@ final class EventChunkPool {
         }
 
         int size() {
-            return (int)bytes.byteSize();
+            return (int) bytes.byteSize();
         }
 
         Chunk next() {
@@ -68,8 +68,8 @@ final class EventChunkPool {
         if (mappedBytes + size > limit) {
             return null;
         }
-        final long address = Memory.mmap(0, size, Memory.PROT_READ | Memory.PROT_WRITE,
-            Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0);
+        final long address = Memory.mmap(
+                0, size, Memory.PROT_READ | Memory.PROT_WRITE, Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0);
         if (address < 0) {
             return null;
         }

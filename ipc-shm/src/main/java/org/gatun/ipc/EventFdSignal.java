@@ -59,8 +59,8 @@ public final class EventFdSignal {
     }
 
     /**
-     * Clears the signal without reading the eventfd. Replaces {@link #consume} for a consumer that polls edge-triggered.
-     * The caller must check for new state afterwards.
+     * Clears the signal without reading the eventfd. Replaces {@link #consume} for a consumer that polls
+     * edge-triggered. The caller must check for new state afterwards.
      */
     void reset() {
         signalled.set(false);

@@ -5,7 +5,6 @@ import java.lang.foreign.ValueLayout;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.MessageHeaders;
 import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
@@ -17,6 +16,7 @@ final class Handshake implements Pollable {
      * queues has this size.
      */
     static final int MAX_MESSAGE_SIZE = 1024 * 1024;
+
     private static final int MIN_MESSAGE_SIZE = SetupMessages.RESPONSE_LENGTH;
 
     private final IpcServer server;
@@ -75,8 +75,8 @@ final class Handshake implements Pollable {
             close();
             return;
         }
-        MemorySegment.copy(buffers.request(), ValueLayout.JAVA_BYTE, 0, request, received, (int)count);
-        received += (int)count;
+        MemorySegment.copy(buffers.request(), ValueLayout.JAVA_BYTE, 0, request, received, (int) count);
+        received += (int) count;
         if (peer == null) {
             peer = buffers.peer();
             if (peer == null) {
@@ -107,8 +107,11 @@ final class Handshake implements Pollable {
         if (rejection == null) {
             connect(buffers, size);
         } else {
-            server.listener().failed(service.name(), peer.uid(),
-                "user " + Integer.toUnsignedString(peer.uid()) + ": " + rejection);
+            server.listener()
+                    .failed(
+                            service.name(),
+                            peer.uid(),
+                            "user " + Integer.toUnsignedString(peer.uid()) + ": " + rejection);
             reject(buffers, -Errno.EAGAIN);
         }
     }
@@ -117,11 +120,14 @@ final class Handshake implements Pollable {
         final IpcConnection connection;
         try {
             connection = server.transport() == Transport.SHM
-                ? ShmConnection.create(server, service, peer, size, socket, buffers.response())
-                : SocketConnection.create(server, service, peer, size, socket, buffers.response());
+                    ? ShmConnection.create(server, service, peer, size, socket, buffers.response())
+                    : SocketConnection.create(server, service, peer, size, socket, buffers.response());
         } catch (final IpcException e) {
-            server.listener().failed(service.name(), peer.uid(), "pid " + peer.pid() + ": " + e.getMessage()
-                + HostLimits.remedy(e.errno()));
+            server.listener()
+                    .failed(
+                            service.name(),
+                            peer.uid(),
+                            "pid " + peer.pid() + ": " + e.getMessage() + HostLimits.remedy(e.errno()));
             reject(buffers, -e.errno());
             return;
         }

@@ -16,12 +16,12 @@ final class HostLimits {
     private static final int RESERVED_DESCRIPTORS = 128;
     /** Number of memory mappings for a connection's three queues. */
     private static final int MAPPINGS = 9;
+
     private static final long MEMORY_SHARE = 4;
     private static final long KIB = 1024;
     private static final int READ_MAX = 4096;
 
-    private HostLimits() {
-    }
+    private HostLimits() {}
 
     /**
      * Returns the number of file descriptors available to clients. The JVM has already raised the soft limit to the
@@ -30,7 +30,7 @@ final class HostLimits {
     static int clientDescriptors() {
         final long descriptors = readNumber("/proc/self/limits", "Max open files +(\\d+)", 1024);
         final long mappings = readNumber("/proc/sys/vm/max_map_count", "(\\d+)", 65_530);
-        return (int)Math.min(descriptors - Math.min(RESERVED_DESCRIPTORS, descriptors / 2), mappings / 2 / MAPPINGS);
+        return (int) Math.min(descriptors - Math.min(RESERVED_DESCRIPTORS, descriptors / 2), mappings / 2 / MAPPINGS);
     }
 
     /**
@@ -38,8 +38,10 @@ final class HostLimits {
      * because its memory is locked and cannot be swapped.
      */
     static long eventMemory() {
-        return Math.min(readNumber("/proc/meminfo", "MemTotal: +(\\d+) kB", Long.MAX_VALUE / KIB) * KIB,
-            cgroupMemoryLimit(Path.of("/proc/self/cgroup"), Path.of("/sys/fs/cgroup"))) / MEMORY_SHARE;
+        return Math.min(
+                        readNumber("/proc/meminfo", "MemTotal: +(\\d+) kB", Long.MAX_VALUE / KIB) * KIB,
+                        cgroupMemoryLimit(Path.of("/proc/self/cgroup"), Path.of("/sys/fs/cgroup")))
+                / MEMORY_SHARE;
     }
 
     /**
@@ -56,7 +58,8 @@ final class HostLimits {
             for (final String line : Files.readAllLines(groups)) {
                 final String[] parts = line.split(":", 3);
                 if (parts[1].equals("memory")) {
-                    least = Math.min(least, lowestLimitInHierarchy(mounts.resolve("memory"), parts[2], "memory.limit_in_bytes"));
+                    least = Math.min(
+                            least, lowestLimitInHierarchy(mounts.resolve("memory"), parts[2], "memory.limit_in_bytes"));
                 } else if (parts[1].isEmpty()) {
                     least = Math.min(least, lowestLimitInHierarchy(mounts, parts[2], "memory.max"));
                 }
@@ -69,8 +72,9 @@ final class HostLimits {
 
     private static long lowestLimitInHierarchy(final Path top, final String group, final String file) {
         long least = Long.MAX_VALUE;
-        for (Path directory = top.resolve(group.substring(1)); directory.startsWith(top);
-            directory = directory.getParent()) {
+        for (Path directory = top.resolve(group.substring(1));
+                directory.startsWith(top);
+                directory = directory.getParent()) {
             least = Math.min(least, readNumber(directory.resolve(file).toString(), "(\\d+)", Long.MAX_VALUE));
         }
         return least;
@@ -80,8 +84,8 @@ final class HostLimits {
         try (InputStream in = new FileInputStream(file)) {
             // Use a single read: a second read of a /proc/sys file returns EOF.
             final byte[] bytes = new byte[READ_MAX];
-            final Matcher matcher = Pattern.compile(pattern).matcher(new String(bytes, 0, Math.max(0, in.read(bytes)),
-                StandardCharsets.US_ASCII));
+            final Matcher matcher = Pattern.compile(pattern)
+                    .matcher(new String(bytes, 0, Math.max(0, in.read(bytes)), StandardCharsets.US_ASCII));
             return matcher.find() ? Long.parseLong(matcher.group(1)) : defaultValue;
         } catch (final IOException | NumberFormatException e) {
             // /proc is not mounted, or the value is unlimited.

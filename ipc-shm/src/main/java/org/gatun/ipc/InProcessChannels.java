@@ -27,8 +27,13 @@ final class InProcessChannels implements ClientChannels {
     }
 
     @Override
-    public int send(final MemorySegment head, final long headOffset, final int headLength,
-        final MemorySegment body, final long bodyOffset, final int bodyLength) {
+    public int send(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         final int rc = link.requests.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
         if (rc == 0) {
             link.wakeServer();

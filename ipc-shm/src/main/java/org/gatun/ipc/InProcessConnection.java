@@ -8,8 +8,13 @@ final class InProcessConnection extends IpcConnection {
     private final InProcessEndpoint endpoint;
     private final InProcessLink link;
 
-    InProcessConnection(final IpcServer server, final IpcService service, final PeerCredentials peer, final int maxMessageSize,
-        final InProcessEndpoint endpoint, final InProcessLink link) {
+    InProcessConnection(
+            final IpcServer server,
+            final IpcService service,
+            final PeerCredentials peer,
+            final int maxMessageSize,
+            final InProcessEndpoint endpoint,
+            final InProcessLink link) {
         super(server, service, Transport.IN_PROCESS, peer, maxMessageSize);
         this.endpoint = endpoint;
         this.link = link;
@@ -59,8 +64,13 @@ final class InProcessConnection extends IpcConnection {
     }
 
     @Override
-    int sendEvent(final MemorySegment head, final long headOffset, final int headLength,
-        final MemorySegment body, final long bodyOffset, final int bodyLength) {
+    int sendEvent(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         if (headLength + bodyLength > maxMessageSize) {
             return -Errno.EMSGSIZE;
         }

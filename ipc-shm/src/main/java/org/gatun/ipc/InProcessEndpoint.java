@@ -16,7 +16,8 @@ import org.gatun.natives.linux.Processes;
  */
 public final class InProcessEndpoint implements ClientEndpoint {
     private final IpcServer server;
-    private final PeerCredentials self = new PeerCredentials(Processes.getpid(), Processes.geteuid(), Processes.getegid());
+    private final PeerCredentials self =
+            new PeerCredentials(Processes.getpid(), Processes.geteuid(), Processes.getegid());
     private final EventFdSignal wakeUp = new EventFdSignal();
     private final long pollData;
     private final Queue<ConnectRequest> connectRequests = new ConcurrentLinkedQueue<>();
@@ -24,12 +25,10 @@ public final class InProcessEndpoint implements ClientEndpoint {
     private volatile boolean isClosed;
 
     /** A pending connection request. */
-    private record ConnectRequest(String service, int maxMessageSize, CompletableFuture<ConnectResult> result) {
-    }
+    private record ConnectRequest(String service, int maxMessageSize, CompletableFuture<ConnectResult> result) {}
 
     /** The result of a connection request: either a link or a negative errno. */
-    private record ConnectResult(InProcessLink link, int error) {
-    }
+    private record ConnectResult(InProcessLink link, int error) {}
 
     InProcessEndpoint(final IpcServer server) throws IpcException {
         this.server = server;
@@ -99,7 +98,7 @@ public final class InProcessEndpoint implements ClientEndpoint {
             return new ConnectResult(null, -e.errno());
         }
         final InProcessConnection connection =
-            new InProcessConnection(server, service, self, request.maxMessageSize(), this, link);
+                new InProcessConnection(server, service, self, request.maxMessageSize(), this, link);
         connections.add(connection);
         server.connected(connection);
         return new ConnectResult(link, 0);

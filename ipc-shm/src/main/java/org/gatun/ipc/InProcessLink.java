@@ -21,6 +21,7 @@ final class InProcessLink implements ControlChannel {
     private final EventFdSignal server;
     /** The flow control value, written by the server. */
     private volatile int flowControl;
+
     private volatile boolean hasServerLeft;
     private volatile boolean hasClientLeft;
     /** The number of sides that may still use the queues. */
@@ -92,7 +93,7 @@ final class InProcessLink implements ControlChannel {
 
     @Override
     public int serverPid() {
-        return (int)ProcessHandle.current().pid();
+        return (int) ProcessHandle.current().pid();
     }
 
     @Override

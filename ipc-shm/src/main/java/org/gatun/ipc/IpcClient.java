@@ -35,9 +35,12 @@ public final class IpcClient implements AutoCloseable {
      * last to be released frees the channels.
      */
     private final AtomicInteger references = new AtomicInteger(3);
+
     private int flowControlMax = 1;
     private volatile boolean isBroken;
-    /** The response timeout during shutdown in milliseconds, or negative before {@link #setShutdownTimeout} is called. */
+    /**
+     * The response timeout during shutdown in milliseconds, or negative before {@link #setShutdownTimeout} is called.
+     */
     private volatile int shutdownTimeoutMs = -1;
 
     IpcClient(final ControlChannel controlChannel, final int maxMessageSize, final ClientChannels channels) {
@@ -112,8 +115,13 @@ public final class IpcClient implements AutoCloseable {
      *
      * @return 0; -EAGAIN if nothing was sent because of flow control or a full queue; -EMSGSIZE; or -ENOTCONN
      */
-    public int send(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    public int send(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         if (!requests.tryRetain()) {
             return -Errno.EBADF;
         }
@@ -129,9 +137,16 @@ public final class IpcClient implements AutoCloseable {
      *
      * @return the response length, at least 24, or an error from {@link #send} or {@link #receiveResponse}
      */
-    public int call(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength, final MemorySegment response, final long responseOffset,
-        final int responseCapacity) {
+    public int call(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength,
+            final MemorySegment response,
+            final long responseOffset,
+            final int responseCapacity) {
         if (!requests.tryRetain()) {
             return -Errno.EBADF;
         }
@@ -160,9 +175,14 @@ public final class IpcClient implements AutoCloseable {
         }
     }
 
-    private int trySend(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
-        final long length = (long)headLength + bodyLength;
+    private int trySend(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        final long length = (long) headLength + bodyLength;
         if (length > maxMessageSize || length < RequestHeader.LENGTH) {
             return -Errno.EMSGSIZE;
         }
@@ -179,8 +199,7 @@ public final class IpcClient implements AutoCloseable {
     private int awaitResponse(final MemorySegment response, final long offset, final int capacity) {
         while (true) {
             final int waitMs = shutdownTimeoutMs;
-            final int length =
-                channels.receiveResponse(response, offset, capacity, waitMs < 0 ? LIVENESS_MS : waitMs);
+            final int length = channels.receiveResponse(response, offset, capacity, waitMs < 0 ? LIVENESS_MS : waitMs);
             if (length >= 0) {
                 return length >= ResponseHeader.LENGTH ? length : checkBroken(-Errno.EBADMSG);
             }
@@ -240,8 +259,13 @@ public final class IpcClient implements AutoCloseable {
     private int checkBroken(final int result) {
         if (result < 0) {
             switch (-result) {
-                case Errno.EAGAIN, Errno.ETIMEDOUT, Errno.EINTR, Errno.EMSGSIZE, Errno.ENOMSG, Errno.EINVAL,
-                    Errno.ENOBUFS -> {
+                case Errno.EAGAIN,
+                        Errno.ETIMEDOUT,
+                        Errno.EINTR,
+                        Errno.EMSGSIZE,
+                        Errno.ENOMSG,
+                        Errno.EINVAL,
+                        Errno.ENOBUFS -> {
                     return result;
                 }
                 default -> {

@@ -13,8 +13,8 @@ import org.gatun.natives.linux.Errno;
  * the thread that drives the {@link IpcServer}.
  *
  * <p>Events are delivered in order. While the client does not read them, they are queued in memory up to the server's
- * limit. A client that exceeds the limit is disconnected and reported to {@link IpcServerListener}. Responses use a separate
- * channel.
+ * limit. A client that exceeds the limit is disconnected and reported to {@link IpcServerListener}. Responses use a
+ * separate channel.
  */
 public abstract class IpcConnection {
     private static final int PROC_NAME_MAX = 31;
@@ -46,8 +46,12 @@ public abstract class IpcConnection {
     private boolean inReady;
     private boolean inQueueing;
 
-    IpcConnection(final IpcServer server, final IpcService service, final Transport transport, final PeerCredentials peer,
-        final int maxMessageSize) {
+    IpcConnection(
+            final IpcServer server,
+            final IpcService service,
+            final Transport transport,
+            final PeerCredentials peer,
+            final int maxMessageSize) {
         this.server = server;
         this.service = service;
         this.transport = transport;
@@ -63,7 +67,7 @@ public abstract class IpcConnection {
     private static String procName(final int pid) {
         try {
             final String stat =
-                new String(Files.readAllBytes(Path.of("/proc/" + pid + "/stat")), StandardCharsets.UTF_8);
+                    new String(Files.readAllBytes(Path.of("/proc/" + pid + "/stat")), StandardCharsets.UTF_8);
             final int from = stat.indexOf('(') + 1;
             final int to = stat.lastIndexOf(')');
             return from > 0 && to >= from ? stat.substring(from, Math.min(to, from + PROC_NAME_MAX)) : "";
@@ -174,8 +178,13 @@ public abstract class IpcConnection {
     }
 
     /** Sends an event made of a head and a body. The body may be {@code null} with length 0. The bytes are copied. */
-    public final void event(final MemorySegment head, final long headOffset,
-        final int headLength, final MemorySegment body, final long bodyOffset, final int bodyLength) {
+    public final void event(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         if (closed || clientGone) {
             return;
         }
@@ -216,8 +225,13 @@ public abstract class IpcConnection {
      *
      * @return 0, -EAGAIN if the channel is full, or another error after closing the connection
      */
-    private int trySendEvent(final MemorySegment head, final long headOffset,
-        final int headLength, final MemorySegment body, final long bodyOffset, final int bodyLength) {
+    private int trySendEvent(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         final int rc;
         try {
             rc = sendEvent(head, headOffset, headLength, body, bodyOffset, bodyLength);
@@ -261,7 +275,7 @@ public abstract class IpcConnection {
         }
         inQueueing = false;
         if (!closed) {
-            server.listener().queueEmpty(this, queuedSinceEmpty, (int)statistics.sent);
+            server.listener().queueEmpty(this, queuedSinceEmpty, (int) statistics.sent);
         }
         return false;
     }
@@ -360,7 +374,8 @@ public abstract class IpcConnection {
 
     /** Returns whether the cycle budget is spent, so that the rest of the batch must wait for the next duty cycle. */
     final boolean isCycleBudgetSpent(final int served) {
-        return served % REQUESTS_PER_CLOCK_CHECK == REQUESTS_PER_CLOCK_CHECK - 1 && server.budget().isSpent();
+        return served % REQUESTS_PER_CLOCK_CHECK == REQUESTS_PER_CLOCK_CHECK - 1
+                && server.budget().isSpent();
     }
 
     /** Periodic maintenance: calls {@link #clearWakeUps} and schedules requests whose wake-up was lost. */
@@ -456,8 +471,8 @@ public abstract class IpcConnection {
      *
      * @return 0, -EAGAIN if the channel is full, or an error that closes the connection
      */
-    abstract int sendEvent(MemorySegment head, long headOffset, int headLength, MemorySegment body, long bodyOffset,
-        int bodyLength);
+    abstract int sendEvent(
+            MemorySegment head, long headOffset, int headLength, MemorySegment body, long bodyOffset, int bodyLength);
 
     abstract void publishFlowControl(int value);
 

@@ -30,7 +30,8 @@ public final class IpcEndpoint implements ClientEndpoint {
     /** The connect timeout in milliseconds, or -1 to wait indefinitely, as the C libraries do. */
     private final int connectTimeoutMs;
 
-    private IpcEndpoint(final Path socketDirectory, final String prefix, final String suffix, final int connectTimeoutMs) {
+    private IpcEndpoint(
+            final Path socketDirectory, final String prefix, final String suffix, final int connectTimeoutMs) {
         this.socketDirectory = socketDirectory;
         this.prefix = Objects.requireNonNull(prefix);
         this.suffix = Objects.requireNonNull(suffix);

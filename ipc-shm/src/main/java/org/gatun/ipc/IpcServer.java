@@ -76,8 +76,14 @@ public final class IpcServer implements AutoCloseable {
      *     but at most a quarter of the host's memory
      * @param closer deletes the files of closed connections, which is slow if the client has enlarged them
      */
-    public IpcServer(final int epollFd, final int group, final IpcEndpoint endpoint, final Transport transport,
-        final long queueLimit, final IpcServerListener listener, final Executor closer) {
+    public IpcServer(
+            final int epollFd,
+            final int group,
+            final IpcEndpoint endpoint,
+            final Transport transport,
+            final long queueLimit,
+            final IpcServerListener listener,
+            final Executor closer) {
         if (group < 1 || group > 0xffff) {
             throw new IllegalArgumentException("group out of range 1..65535: group=" + group);
         }
@@ -88,8 +94,8 @@ public final class IpcServer implements AutoCloseable {
         eventMemory = new EventChunkPool(Math.min(QUEUE_LIMITS * queueLimit, HostLimits.eventMemory()));
         sharedEvents = new SharedEvents(eventMemory);
         final File sharedMemory = new File(IpcEndpoint.SHARED_MEMORY);
-        quotas = new ConnectionQuotas(HostLimits.clientDescriptors(), sharedMemory::getTotalSpace,
-            sharedMemory::getUsableSpace);
+        quotas = new ConnectionQuotas(
+                HostLimits.clientDescriptors(), sharedMemory::getTotalSpace, sharedMemory::getUsableSpace);
         handshakes = new PendingHandshakes(quotas.descriptors());
         this.listener = Objects.requireNonNull(listener);
         this.closer = Objects.requireNonNull(closer);
@@ -176,8 +182,12 @@ public final class IpcServer implements AutoCloseable {
      * @return {@code nowNs} if work is pending, or {@link Long#MAX_VALUE} if nothing is scheduled
      */
     public long nextDeadlineNs(final long nowNs) {
-        if (!ready.isEmpty() || !wakes.isEmpty() || !closing.isEmpty() || !toRefresh.isEmpty() || eventMemory.hasSurplus()
-            || handshakes.isOverdue(nowNs)) {
+        if (!ready.isEmpty()
+                || !wakes.isEmpty()
+                || !closing.isEmpty()
+                || !toRefresh.isEmpty()
+                || eventMemory.hasSurplus()
+                || handshakes.isOverdue(nowNs)) {
             return nowNs;
         }
         if (!queueing.isEmpty()) {

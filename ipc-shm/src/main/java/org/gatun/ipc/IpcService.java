@@ -25,13 +25,14 @@ public final class IpcService implements AutoCloseable {
     private final Path socketFile;
     /** The listening socket, or -1 if only in-process clients may connect. */
     private final int socket;
+
     private final long pollData;
     private final ConnectionList<IpcConnection> connections = new ConnectionList<>();
     private IpcRate rate = IpcRate.NORMAL;
     private boolean isOpen = true;
 
     IpcService(final IpcServer server, final IpcEndpoint endpoint, final String name, final IpcHandler handler)
-        throws IpcException {
+            throws IpcException {
         this.server = server;
         this.name = name;
         this.handler = handler;
@@ -53,8 +54,9 @@ public final class IpcService implements AutoCloseable {
     }
 
     private int listen(final IpcEndpoint endpoint) throws IpcException {
-        final int fd = check("socket", Sockets.socket(Sockets.AF_UNIX,
-            Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0));
+        final int fd = check(
+                "socket",
+                Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0));
         try (Arena arena = Arena.ofConfined()) {
             // Must be set before a client can send: the kernel attaches credentials only to later messages.
             check("SO_PASSCRED", Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 1));
@@ -80,8 +82,8 @@ public final class IpcService implements AutoCloseable {
     }
 
     private static boolean isInUse(final MemorySegment address, final int length) {
-        final int fd = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK
-            | Sockets.SOCK_CLOEXEC, 0);
+        final int fd =
+                Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
         final int rc = fd < 0 ? fd : Sockets.connect(fd, address, length);
         if (fd >= 0) {
             Files.close(fd);

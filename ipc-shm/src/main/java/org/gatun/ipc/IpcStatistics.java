@@ -15,8 +15,7 @@ public final class IpcStatistics {
     long recvRetries;
     long flowControlCount;
 
-    IpcStatistics() {
-    }
+    IpcStatistics() {}
 
     /** Counts a request that the service rejected as invalid ({@code invalid_request}). */
     public void addInvalidRequest() {

@@ -8,8 +8,7 @@ package org.gatun.ipc;
 public final class MappedFaults {
     private static final Object NOTHING = new Object();
 
-    private MappedFaults() {
-    }
+    private MappedFaults() {}
 
     /**
      * Throws the pending error of an earlier shared-memory access, if any. Call this last in every {@code try} block

@@ -28,9 +28,10 @@ final class MappedFile {
 
     /** Creates and maps a zero-filled, fully allocated file with mode 0600, owned by the given user and group. */
     static MappedFile create(final String path, final long size, final boolean twice, final int uid, final int gid)
-        throws IpcException {
-        final int fd = check("open " + path,
-            Files.open(path, Files.O_RDWR | Files.O_CREAT | Files.O_EXCL | Files.O_TRUNC | Files.O_CLOEXEC, MODE));
+            throws IpcException {
+        final int fd = check(
+                "open " + path,
+                Files.open(path, Files.O_RDWR | Files.O_CREAT | Files.O_EXCL | Files.O_TRUNC | Files.O_CLOEXEC, MODE));
         try {
             resize(path, fd, size);
             // Use the descriptor, because the path may have been replaced. EPERM: an unprivileged engine serves only
@@ -71,13 +72,14 @@ final class MappedFile {
     }
 
     private static MappedFile map(final String path, final int fd, final long size, final boolean twice)
-        throws IpcException {
+            throws IpcException {
         if (!twice) {
             final long address = check("mmap " + path, Memory.mmap(0, size, READ_WRITE, SHARED, fd, 0));
             return new MappedFile(path, size, Memory.segment(address, size));
         }
-        final long address = check("mmap " + path,
-            Memory.mmap(0, 2 * size, Memory.PROT_NONE, Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0));
+        final long address = check(
+                "mmap " + path,
+                Memory.mmap(0, 2 * size, Memory.PROT_NONE, Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0));
         try {
             check("mmap " + path, Memory.mmap(address, size, READ_WRITE, SHARED | Memory.MAP_FIXED, fd, 0));
             check("mmap " + path, Memory.mmap(address + size, size, READ_WRITE, SHARED | Memory.MAP_FIXED, fd, 0));
@@ -89,12 +91,12 @@ final class MappedFile {
     }
 
     private static int check(final String what, final int result) throws IpcException {
-        return (int)check(what, (long)result);
+        return (int) check(what, (long) result);
     }
 
     private static long check(final String what, final long result) throws IpcException {
         if (result < 0) {
-            throw new IpcException(what, (int)result);
+            throw new IpcException(what, (int) result);
         }
         return result;
     }

@@ -24,6 +24,7 @@ final class MessageQueue {
     private static final int REWIND_THRESHOLD = 32 * 1024;
     /** Indexes of the counters, spaced apart to avoid false sharing. */
     private static final int WRITTEN = 16;
+
     private static final int READ = 32;
     private static final int COUNTERS = 48;
 
@@ -37,11 +38,12 @@ final class MessageQueue {
      * Offset of the peeked record. This field and the next, the bytes that the record occupies, belong to the consumer.
      */
     private int peeked;
+
     private int peekedSize;
 
     private MessageQueue(final MemorySegment bytes) {
         this.bytes = bytes;
-        capacity = (int)bytes.byteSize();
+        capacity = (int) bytes.byteSize();
     }
 
     /**
@@ -53,13 +55,13 @@ final class MessageQueue {
     @SuppressWarnings("restricted")
     static MessageQueue create(final int lengthMax) throws IpcException {
         final int size = 2 * (HEADER + padded(lengthMax));
-        final long address = Memory.mmap(0, size, Memory.PROT_READ | Memory.PROT_WRITE,
-            Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0);
+        final long address = Memory.mmap(
+                0, size, Memory.PROT_READ | Memory.PROT_WRITE, Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0);
         if (address < 0) {
-            throw new IpcException("mmap", (int)address);
+            throw new IpcException("mmap", (int) address);
         }
-        return new MessageQueue(Memory.segment(address, size).reinterpret(Arena.ofAuto(),
-            memory -> Memory.munmap(memory.address(), size)));
+        return new MessageQueue(Memory.segment(address, size)
+                .reinterpret(Arena.ofAuto(), memory -> Memory.munmap(memory.address(), size)));
     }
 
     /**
@@ -67,8 +69,13 @@ final class MessageQueue {
      * zeros, but no longer counts as committed memory.
      */
     void freeMemory() {
-        Memory.mmap(bytes.address(), capacity, Memory.PROT_READ,
-            Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS | Memory.MAP_FIXED, -1, 0);
+        Memory.mmap(
+                bytes.address(),
+                capacity,
+                Memory.PROT_READ,
+                Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS | Memory.MAP_FIXED,
+                -1,
+                0);
         // Otherwise the cleaner could unmap the queue first, and the fixed mapping could overwrite unrelated memory.
         Reference.reachabilityFence(bytes);
     }
@@ -82,12 +89,17 @@ final class MessageQueue {
      *
      * @return 0, or -EAGAIN if the queue is full
      */
-    int write(final MemorySegment head, final long headOffset, final int headLength,
-        final MemorySegment body, final long bodyOffset, final int bodyLength) {
+    int write(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         final int length = headLength + bodyLength;
         final int size = HEADER + padded(length);
         final long written = counters.getPlain(WRITTEN);
-        int at = (int)(written % capacity);
+        int at = (int) (written % capacity);
         if (at >= REWIND_THRESHOLD || written + 2L * size - cachedRead > capacity) {
             cachedRead = counters.getAcquire(READ);
         }
@@ -103,7 +115,7 @@ final class MessageQueue {
         bytes.set(ValueLayout.JAVA_INT, at, length);
         MemorySegment.copy(head, headOffset, bytes, at + HEADER, headLength);
         if (bodyLength > 0) {
-            MemorySegment.copy(body, bodyOffset, bytes, (long)at + HEADER + headLength, bodyLength);
+            MemorySegment.copy(body, bodyOffset, bytes, (long) at + HEADER + headLength, bodyLength);
         }
         // A volatile write, paired with the read in peek: the caller's check for a waiting consumer must not move
         // before it.
@@ -123,7 +135,7 @@ final class MessageQueue {
         if (isEmpty()) {
             return -Errno.EAGAIN;
         }
-        final int at = (int)(counters.getPlain(READ) % capacity);
+        final int at = (int) (counters.getPlain(READ) % capacity);
         final int length = bytes.get(ValueLayout.JAVA_INT, at);
         if (length == SKIP) {
             peeked = 0;

@@ -57,8 +57,13 @@ final class OverflowQueue {
      * @return 0; -ENOBUFS if this client's limit is exceeded; -ENOMEM if the global limit is exceeded or the system is
      *     out of memory
      */
-    int append(final MemorySegment start, final long startOffset, final int startLength, final MemorySegment rest,
-        final long restOffset, final int restLength) {
+    int append(
+            final MemorySegment start,
+            final long startOffset,
+            final int startLength,
+            final MemorySegment rest,
+            final long restOffset,
+            final int restLength) {
         final int length = startLength + restLength;
         if (length > SharedEvents.BLOCK) {
             return -Errno.ENOBUFS;
@@ -72,7 +77,7 @@ final class OverflowQueue {
         if (isShared) {
             final long handle = shared.add(start, startOffset, startLength, rest, restOffset, restLength);
             if (handle < 0) {
-                return (int)handle;
+                return (int) handle;
             }
             bytes.set(ValueLayout.JAVA_LONG, tail, -length);
             bytes.set(ValueLayout.JAVA_LONG, tail + HEADER, handle);
@@ -99,9 +104,10 @@ final class OverflowQueue {
             return 0;
         }
         // Grow by doubling, so that many slightly slow clients use little memory.
-        final int size =
-            Integer.highestOneBit(Math.clamp(held - (long)blocks.size() * SharedEvents.BLOCK,
-            EventChunkPool.MIN_CHUNK_SIZE, EventChunkPool.MAX_CHUNK_SIZE));
+        final int size = Integer.highestOneBit(Math.clamp(
+                held - (long) blocks.size() * SharedEvents.BLOCK,
+                EventChunkPool.MIN_CHUNK_SIZE,
+                EventChunkPool.MAX_CHUNK_SIZE));
         if (held + size > limit) {
             return -Errno.ENOBUFS;
         }
@@ -157,7 +163,7 @@ final class OverflowQueue {
 
     /** Returns the length of the oldest message. */
     int length() {
-        return (int)Math.abs(entry());
+        return (int) Math.abs(entry());
     }
 
     /** Removes the oldest message. */

@@ -27,7 +27,7 @@ final class PollTable {
 
     PollTable(final int epollFd, final int group) {
         this.epollFd = epollFd;
-        this.group = (long)group << GROUP_SHIFT;
+        this.group = (long) group << GROUP_SHIFT;
     }
 
     boolean owns(final long data) {
@@ -47,12 +47,12 @@ final class PollTable {
             slot = free.removeLast();
             slots.set(slot, pollable);
         }
-        return group | (long)(generations[slot] & SLOT_MASK) << SLOT_BITS | slot;
+        return group | (long) (generations[slot] & SLOT_MASK) << SLOT_BITS | slot;
     }
 
     /** Frees a slot. Later events with this {@code data} are ignored. */
     void freeSlot(final long data) {
-        final int slot = (int)data & SLOT_MASK;
+        final int slot = (int) data & SLOT_MASK;
         if (find(data) != null) {
             slots.set(slot, null);
             generations[slot]++;
@@ -61,9 +61,10 @@ final class PollTable {
     }
 
     Pollable find(final long data) {
-        final int slot = (int)data & SLOT_MASK;
+        final int slot = (int) data & SLOT_MASK;
         return slot < slots.size() && (data >>> SLOT_BITS & SLOT_MASK) == (generations[slot] & SLOT_MASK)
-            ? slots.get(slot) : null;
+                ? slots.get(slot)
+                : null;
     }
 
     int add(final int fd, final int events, final long data) {

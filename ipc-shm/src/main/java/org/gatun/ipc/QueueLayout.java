@@ -49,8 +49,7 @@ final class QueueLayout {
 
     static final VarHandle INT = ValueLayout.JAVA_INT.varHandle().withInvokeExactBehavior();
 
-    private QueueLayout() {
-    }
+    private QueueLayout() {}
 
     /** Returns the data file size in bytes for a negotiated message size. Both sides compute it independently. */
     static long dataSize(final int maxMessageSize) {

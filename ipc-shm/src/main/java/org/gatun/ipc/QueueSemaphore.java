@@ -32,8 +32,7 @@ final class QueueSemaphore {
     private static final long VALUE_MASK = 0xffff_ffffL;
     private static final VarHandle LONG = ValueLayout.JAVA_LONG.varHandle().withInvokeExactBehavior();
 
-    private QueueSemaphore() {
-    }
+    private QueueSemaphore() {}
 
     /** Initializes 32 zeroed bytes as a semaphore with value 0. */
     static void initialise(final MemorySegment segment, final long offset) {
@@ -41,11 +40,11 @@ final class QueueSemaphore {
     }
 
     static int value(final MemorySegment segment, final long offset) {
-        return (int)((long)LONG.getVolatile(segment, offset) & VALUE_MASK);
+        return (int) ((long) LONG.getVolatile(segment, offset) & VALUE_MASK);
     }
 
     static void post(final MemorySegment segment, final long offset) {
-        final long before = (long)LONG.getAndAdd(segment, offset, 1L);
+        final long before = (long) LONG.getAndAdd(segment, offset, 1L);
         if (before >>> 32 != 0) {
             Futex.wake(segment.address() + offset, 1);
         }
@@ -59,10 +58,10 @@ final class QueueSemaphore {
         if (value(segment, offset) == 0) {
             return false;
         }
-        if (((long)LONG.getAndAdd(segment, offset, -1L) & VALUE_MASK) != 0) {
+        if (((long) LONG.getAndAdd(segment, offset, -1L) & VALUE_MASK) != 0) {
             return true;
         }
-        final long ignored = (long)LONG.getAndAdd(segment, offset, 1L);
+        final long ignored = (long) LONG.getAndAdd(segment, offset, 1L);
         return false;
     }
 
@@ -73,7 +72,8 @@ final class QueueSemaphore {
      * @param timespec a 16-byte scratch buffer for the deadline
      * @return 0, -ETIMEDOUT (-EAGAIN if {@code timeoutMs} is 0), or another error from the futex call
      */
-    static int acquire(final MemorySegment segment, final long offset, final int timeoutMs, final MemorySegment timespec) {
+    static int acquire(
+            final MemorySegment segment, final long offset, final int timeoutMs, final MemorySegment timespec) {
         if (tryAcquire(segment, offset)) {
             return 0;
         }
@@ -86,7 +86,7 @@ final class QueueSemaphore {
             Clock.setTimespec(timespec, 0, Clock.nanos(timespec, 0) + timeoutMs * 1_000_000L);
             deadline = timespec;
         }
-        long word = (long)LONG.getAndAdd(segment, offset, ONE_WAITER) + ONE_WAITER;
+        long word = (long) LONG.getAndAdd(segment, offset, ONE_WAITER) + ONE_WAITER;
         while (true) {
             if ((word & VALUE_MASK) != 0) {
                 if (LONG.compareAndSet(segment, offset, word, word - 1 - ONE_WAITER)) {
@@ -95,11 +95,11 @@ final class QueueSemaphore {
             } else {
                 final int rc = Futex.waitUntil(segment.address() + offset, 0, deadline);
                 if (rc < 0 && rc != -Errno.EAGAIN && rc != -Errno.EINTR) {
-                    final long ignored = (long)LONG.getAndAdd(segment, offset, -ONE_WAITER);
+                    final long ignored = (long) LONG.getAndAdd(segment, offset, -ONE_WAITER);
                     return rc;
                 }
             }
-            word = (long)LONG.getVolatile(segment, offset);
+            word = (long) LONG.getVolatile(segment, offset);
         }
     }
 }

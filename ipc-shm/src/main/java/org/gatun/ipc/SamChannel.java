@@ -31,6 +31,7 @@ public final class SamChannel implements AutoCloseable {
      * Guards the socket against being closed while in use. Senders do not hold it, because they may block on the peer.
      */
     private final Object closeLock = new Object();
+
     private volatile boolean isClosed;
 
     private SamChannel(final int socket, final int peerPid) {
@@ -54,7 +55,8 @@ public final class SamChannel implements AutoCloseable {
 
     /** Connects to the supervisor at an abstract name. */
     public static SamChannel connect(final String name) throws IpcException {
-        return of(createSocket(name, (socket, address) -> Sockets.connect(socket, address, SocketAddresses.SOCKADDR_UN_SIZE)));
+        return of(createSocket(
+                name, (socket, address) -> Sockets.connect(socket, address, SocketAddresses.SOCKADDR_UN_SIZE)));
     }
 
     /** A setup operation on a new socket and an address. Returns a non-negative value, or a negative errno. */
@@ -100,13 +102,14 @@ public final class SamChannel implements AutoCloseable {
      * @return false if the connection is closed
      */
     public synchronized boolean send(final MemorySegment message) {
-        for (long sent = 0; sent < message.byteSize();) {
+        for (long sent = 0; sent < message.byteSize(); ) {
             final long length = Math.min(message.byteSize() - sent, BUFFER_SIZE);
             MemorySegment.copy(message, sent, output, 0, length);
             long done = 0;
             while (done < length) {
-                final long rc =
-                    isClosed ? -Errno.EPIPE : Sockets.send(socket, output, done, length - done, Sockets.MSG_NOSIGNAL);
+                final long rc = isClosed
+                        ? -Errno.EPIPE
+                        : Sockets.send(socket, output, done, length - done, Sockets.MSG_NOSIGNAL);
                 if (rc < 0 && rc != -Errno.EINTR) {
                     return false;
                 }
@@ -136,7 +139,7 @@ public final class SamChannel implements AutoCloseable {
     }
 
     private boolean readFully(final MemorySegment message, final int start) {
-        for (long at = start; at < message.byteSize();) {
+        for (long at = start; at < message.byteSize(); ) {
             final long length = Math.min(message.byteSize() - at, BUFFER_SIZE);
             final long rc = isClosed ? 0 : Sockets.recv(socket, input, 0, length, 0);
             if (rc == 0 || rc < 0 && rc != -Errno.EINTR) {

@@ -43,12 +43,18 @@ final class SetupBuffers {
 
     /** Returns the credentials attached to the last received data, or {@code null} if there were none. */
     PeerCredentials peer() {
-        final long at =
-            MessageHeaders.findControl(control, MessageHeaders.controlLength(message, 0), SocketOptions.SOL_SOCKET,
-            MessageHeaders.SCM_CREDENTIALS, MessageHeaders.UCRED_SIZE);
+        final long at = MessageHeaders.findControl(
+                control,
+                MessageHeaders.controlLength(message, 0),
+                SocketOptions.SOL_SOCKET,
+                MessageHeaders.SCM_CREDENTIALS,
+                MessageHeaders.UCRED_SIZE);
         return at < 0
-            ? null : new PeerCredentials(control.get(ValueLayout.JAVA_INT, at), control.get(ValueLayout.JAVA_INT, at + 4),
-            control.get(ValueLayout.JAVA_INT, at + 8));
+                ? null
+                : new PeerCredentials(
+                        control.get(ValueLayout.JAVA_INT, at),
+                        control.get(ValueLayout.JAVA_INT, at + 4),
+                        control.get(ValueLayout.JAVA_INT, at + 8));
     }
 
     /** Returns the buffer in which the connection response is built. */
@@ -62,7 +68,8 @@ final class SetupBuffers {
      * @return false if that was not possible
      */
     boolean sendResponse(final int socket) {
-        return Sockets.send(socket, response, 0, SetupMessages.RESPONSE_LENGTH,
-            Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL) == SetupMessages.RESPONSE_LENGTH;
+        return Sockets.send(
+                        socket, response, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL)
+                == SetupMessages.RESPONSE_LENGTH;
     }
 }

@@ -41,8 +41,7 @@ final class SetupMessages {
     private static final int EVENT_NAME = 8232;
     private static final int NAME_CAPACITY = 4096;
 
-    private SetupMessages() {
-    }
+    private SetupMessages() {}
 
     static void putRequest(final MemorySegment segment, final int maxMessageSize) {
         RequestHeader.put(segment, 0, AUTHENTICATE, REQUEST_LENGTH);
@@ -54,13 +53,19 @@ final class SetupMessages {
     }
 
     static void putRejection(final MemorySegment segment, final int error) {
-        segment.fill((byte)0);
+        segment.fill((byte) 0);
         ResponseHeader.putRaw(segment, 0, AUTHENTICATE, RESPONSE_LENGTH, error);
     }
 
-    static void putResponse(final MemorySegment segment, final Transport transport, final int maxMessageSize,
-        final long connection, final String request, final String response, final String event) {
-        segment.fill((byte)0);
+    static void putResponse(
+            final MemorySegment segment,
+            final Transport transport,
+            final int maxMessageSize,
+            final long connection,
+            final String request,
+            final String response,
+            final String event) {
+        segment.fill((byte) 0);
         ResponseHeader.putRaw(segment, 0, AUTHENTICATE, RESPONSE_LENGTH, 0);
         Marshal.putInt(segment, CONNECTION_TYPE, transport.number());
         Marshal.putInt(segment, AGREED_SIZE, maxMessageSize);

@@ -28,51 +28,56 @@ final class SetupSocket implements ControlChannel {
     }
 
     /** Connects to a service; see {@link ClientEndpoint#connect}. */
-    static IpcClient connect(final IpcEndpoint endpoint, final String service, final int maxMessageSize,
-        final int connectTimeoutMs) throws IpcException {
-        final int socket = Sockets.socket(Sockets.AF_UNIX,
-            Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
+    static IpcClient connect(
+            final IpcEndpoint endpoint, final String service, final int maxMessageSize, final int connectTimeoutMs)
+            throws IpcException {
+        final int socket =
+                Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
         if (socket < 0) {
             throw new IpcException("socket", socket);
         }
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
-            check("connect to service " + service,
-                Sockets.connect(socket, address, endpoint.address(address, service)));
+            check(
+                    "connect to service " + service,
+                    Sockets.connect(socket, address, endpoint.address(address, service)));
             final MemorySegment request = arena.allocate(SetupMessages.REQUEST_LENGTH, 8);
             SetupMessages.putRequest(request, Math.max(maxMessageSize, SetupMessages.RESPONSE_LENGTH));
-            check("send to service " + service,
-                (int)Sockets.send(socket, request, 0, SetupMessages.REQUEST_LENGTH, Sockets.MSG_NOSIGNAL));
+            check("send to service " + service, (int)
+                    Sockets.send(socket, request, 0, SetupMessages.REQUEST_LENGTH, Sockets.MSG_NOSIGNAL));
             final MemorySegment response = arena.allocate(SetupMessages.RESPONSE_LENGTH, 8);
             receiveResponse(socket, service, response, connectTimeoutMs);
             check("connection to service " + service, ResponseHeader.error(response, 0));
             final MemorySegment credentials = arena.allocate(MessageHeaders.UCRED_SIZE, 4);
             check("SO_PEERCRED", Sockets.peerCredentials(socket, credentials));
-            return new IpcClient(new SetupSocket(socket, credentials.get(ValueLayout.JAVA_INT, 0)),
-                SetupMessages.agreedSize(response), openChannels(socket, response));
+            return new IpcClient(
+                    new SetupSocket(socket, credentials.get(ValueLayout.JAVA_INT, 0)),
+                    SetupMessages.agreedSize(response),
+                    openChannels(socket, response));
         } catch (final IpcException e) {
             Files.close(socket);
             throw e;
         }
     }
 
-    private static void receiveResponse(final int socket, final String service, final MemorySegment response,
-        final int timeoutMs) throws IpcException {
+    private static void receiveResponse(
+            final int socket, final String service, final MemorySegment response, final int timeoutMs)
+            throws IpcException {
         final PollFd poll = new PollFd(socket);
         int received = 0;
         while (received < SetupMessages.RESPONSE_LENGTH) {
             if (poll.poll(Files.POLLIN, timeoutMs) == 0) {
                 throw new IpcException("response from service " + service, -Errno.ETIMEDOUT);
             }
-            final long count = Sockets.recv(socket, response, received, SetupMessages.RESPONSE_LENGTH - received,
-                Sockets.MSG_DONTWAIT);
+            final long count = Sockets.recv(
+                    socket, response, received, SetupMessages.RESPONSE_LENGTH - received, Sockets.MSG_DONTWAIT);
             if (count == 0 || count == -Errno.ECONNRESET) {
                 throw new IpcException("response from service " + service, -Errno.ENOTCONN);
             }
             if (count < 0 && count != -Errno.EAGAIN && count != -Errno.EINTR) {
-                throw new IpcException("response from service " + service, (int)count);
+                throw new IpcException("response from service " + service, (int) count);
             }
-            received += (int)Math.max(0, count);
+            received += (int) Math.max(0, count);
         }
     }
 

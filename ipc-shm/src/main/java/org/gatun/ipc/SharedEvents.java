@@ -14,6 +14,7 @@ final class SharedEvents {
     static final int LENGTH_MIN = 4096;
     /** Size of a block in bytes. A block is retained while any client has an event queued in it. */
     static final int BLOCK = EventChunkPool.MAX_CHUNK_SIZE;
+
     private static final int ALIGNMENT = 8;
 
     private final EventChunkPool memory;
@@ -45,8 +46,13 @@ final class SharedEvents {
      *
      * @return a handle for {@link #block}, {@link #segment} and {@link #offset}, or -ENOMEM
      */
-    long add(final MemorySegment start, final long startOffset, final int startLength,
-        final MemorySegment rest, final long restOffset, final int restLength) {
+    long add(
+            final MemorySegment start,
+            final long startOffset,
+            final int startLength,
+            final MemorySegment rest,
+            final long restOffset,
+            final int restLength) {
         final int length = startLength + restLength;
         if (!equalsLastEvent(start, startOffset, startLength, rest, restOffset, restLength)) {
             if ((current == null || BLOCK - tail < length) && !startBlock()) {
@@ -61,19 +67,26 @@ final class SharedEvents {
             lastLength = length;
             tail += length + ALIGNMENT - 1 & -ALIGNMENT;
         }
-        return (long)current.index << Integer.SIZE | lastOffset;
+        return (long) current.index << Integer.SIZE | lastOffset;
     }
 
-    private boolean equalsLastEvent(final MemorySegment start, final long startOffset,
-        final int startLength, final MemorySegment rest, final long restOffset, final int restLength) {
+    private boolean equalsLastEvent(
+            final MemorySegment start,
+            final long startOffset,
+            final int startLength,
+            final MemorySegment rest,
+            final long restOffset,
+            final int restLength) {
         if (current == null || lastLength != startLength + restLength) {
             return false;
         }
         final MemorySegment bytes = current.chunk.bytes();
-        final long middle = (long)lastOffset + startLength;
+        final long middle = (long) lastOffset + startLength;
         return MemorySegment.mismatch(start, startOffset, startOffset + startLength, bytes, lastOffset, middle) < 0
-            && (restLength == 0 || MemorySegment.mismatch(rest, restOffset, restOffset + restLength, bytes,
-            middle, middle + restLength) < 0);
+                && (restLength == 0
+                        || MemorySegment.mismatch(
+                                        rest, restOffset, restOffset + restLength, bytes, middle, middle + restLength)
+                                < 0);
     }
 
     private boolean startBlock() {
@@ -103,12 +116,12 @@ final class SharedEvents {
     }
 
     static int offset(final long handle) {
-        return (int)handle;
+        return (int) handle;
     }
 
     /** Returns the index of the block that holds an event. */
     static int block(final long handle) {
-        return (int)(handle >>> Integer.SIZE);
+        return (int) (handle >>> Integer.SIZE);
     }
 
     /** Increments a block's reference count. */

@@ -33,7 +33,7 @@ final class SharedQueue {
         this.dataFile = dataFile;
         header = headerFile.segment();
         data = dataFile.segment();
-        words = (int)(dataFile.size() / 4);
+        words = (int) (dataFile.size() / 4);
     }
 
     /**
@@ -43,11 +43,11 @@ final class SharedQueue {
      * @param maxMessageSize the negotiated maximum message size, which determines the queue size
      * @param userBytes the size of the user data after the header
      */
-    static SharedQueue create(final String base, final int maxMessageSize, final int userBytes,
-        final int uid, final int gid)
-        throws IpcException {
+    static SharedQueue create(
+            final String base, final int maxMessageSize, final int userBytes, final int uid, final int gid)
+            throws IpcException {
         final MappedFile headerFile =
-            MappedFile.create(base + HEADER_SUFFIX, QueueLayout.HEADER_SIZE + userBytes, false, uid, gid);
+                MappedFile.create(base + HEADER_SUFFIX, QueueLayout.HEADER_SIZE + userBytes, false, uid, gid);
         final MappedFile dataFile;
         try {
             dataFile = MappedFile.create(base + DATA_SUFFIX, QueueLayout.dataSize(maxMessageSize), true, uid, gid);
@@ -62,13 +62,13 @@ final class SharedQueue {
         putPath(header, QueueLayout.HDR_PATH, headerFile.path());
         putPath(header, QueueLayout.DATA_PATH, dataFile.path());
         QueueSemaphore.initialise(header, QueueLayout.SEMAPHORE);
-        INT.setRelease(header, (long)QueueLayout.REF_COUNT, 1);
+        INT.setRelease(header, (long) QueueLayout.REF_COUNT, 1);
         return queue;
     }
 
     /** Opens the files that the engine created and returns the client's end, as writer or reader. */
     static SharedQueue open(final String base, final int maxMessageSize, final int userBytes, final boolean writer)
-        throws IpcException {
+            throws IpcException {
         final String headerPath = base + HEADER_SUFFIX;
         final MappedFile headerFile = MappedFile.open(headerPath, QueueLayout.HEADER_SIZE + userBytes, false);
         final MappedFile dataFile;
@@ -84,12 +84,13 @@ final class SharedQueue {
             throw e;
         }
         final SharedQueue queue = new SharedQueue(headerFile, dataFile);
-        queue.position = (int)INT.getAcquire(queue.header, (long)(writer ? QueueLayout.WRITE_PT : QueueLayout.READ_PT));
+        queue.position =
+                (int) INT.getAcquire(queue.header, (long) (writer ? QueueLayout.WRITE_PT : QueueLayout.READ_PT));
         if (!queue.isIndex(queue.position)) {
             queue.unmap();
             throw new IpcException("position in the queue " + headerPath, -Errno.EBADMSG);
         }
-        final int ignored = (int)INT.getAndAdd(queue.header, (long)QueueLayout.REF_COUNT, 1);
+        final int ignored = (int) INT.getAndAdd(queue.header, (long) QueueLayout.REF_COUNT, 1);
         return queue;
     }
 
@@ -126,14 +127,19 @@ final class SharedQueue {
      *
      * @return 0, -EAGAIN if the queue is full, or -EBADMSG if the reader's position is invalid
      */
-    int write(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
-        final int read = (int)INT.getAcquire(header, (long)QueueLayout.READ_PT);
+    int write(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        final int read = (int) INT.getAcquire(header, (long) QueueLayout.READ_PT);
         if (!isIndex(read)) {
             return -Errno.EBADMSG;
         }
         final int length = headLength + bodyLength;
-        if (freeWords(read) * 4L < (long)length + QueueLayout.CHUNK_MARGIN) {
+        if (freeWords(read) * 4L < (long) length + QueueLayout.CHUNK_MARGIN) {
             return -Errno.EAGAIN;
         }
         final long chunk = position * 4L;
@@ -146,7 +152,7 @@ final class SharedQueue {
         }
         data.set(ValueLayout.JAVA_INT, chunk, length);
         position = next(length);
-        INT.setRelease(header, (long)QueueLayout.WRITE_PT, position);
+        INT.setRelease(header, (long) QueueLayout.WRITE_PT, position);
         INT.setRelease(data, chunk + 4, QueueLayout.MAGIC_COMMITTED);
         QueueSemaphore.post(header, QueueLayout.SEMAPHORE);
         return 0;
@@ -186,8 +192,8 @@ final class SharedQueue {
             return rc;
         }
         final long chunk = position * 4L;
-        if ((int)INT.getAcquire(data, chunk + 4) == QueueLayout.MAGIC_COMMITTED) {
-            final int length = (int)INT.getOpaque(data, chunk);
+        if ((int) INT.getAcquire(data, chunk + 4) == QueueLayout.MAGIC_COMMITTED) {
+            final int length = (int) INT.getOpaque(data, chunk);
             if (length >= 0 && length <= words * 4L - QueueLayout.CHUNK_HEADER) {
                 return length;
             }
@@ -220,20 +226,20 @@ final class SharedQueue {
         data.set(ValueLayout.JAVA_INT, chunk, 0);
         INT.setRelease(data, chunk + 4, QueueLayout.MAGIC_CONSUMED);
         position = next(length);
-        INT.setRelease(header, (long)QueueLayout.READ_PT, position);
+        INT.setRelease(header, (long) QueueLayout.READ_PT, position);
     }
 
     /** Returns the flow control value. Only request queues have one. */
     int flowControl() {
-        return (int)INT.getVolatile(header, (long)QueueLayout.FLOW_CONTROL);
+        return (int) INT.getVolatile(header, (long) QueueLayout.FLOW_CONTROL);
     }
 
     void setFlowControl(final int value) {
-        INT.setVolatile(header, (long)QueueLayout.FLOW_CONTROL, value);
+        INT.setVolatile(header, (long) QueueLayout.FLOW_CONTROL, value);
     }
 
     int refCount() {
-        return (int)INT.getVolatile(header, (long)QueueLayout.REF_COUNT);
+        return (int) INT.getVolatile(header, (long) QueueLayout.REF_COUNT);
     }
 
     /** Closes the client's end: drops the reference and unmaps the files without removing them. */
@@ -262,7 +268,7 @@ final class SharedQueue {
 
     private void dropReference(final int count) {
         try {
-            INT.setVolatile(header, (long)QueueLayout.REF_COUNT, count);
+            INT.setVolatile(header, (long) QueueLayout.REF_COUNT, count);
             MappedFaults.throwIfPending();
         } catch (final InternalError e) {
             // The peer has truncated the header file, so there is no count left to update.

@@ -17,6 +17,7 @@ final class ShmChannels implements ClientChannels {
     private static final int WAKE_BYTES = 256;
     /** Drain the socket after this many events. The server's socket buffer holds only about 270 one-byte messages. */
     private static final int DRAIN_AT = 64;
+
     private static final int SEND_RETRY_MS = 10;
 
     private final int socket;
@@ -30,6 +31,7 @@ final class ShmChannels implements ClientChannels {
      * unmapped.
      */
     private final MemorySegment eventData;
+
     private final PollFd sendPoll;
     private final PollFd eventPoll;
     private final MemorySegment wakeByte = Arena.ofAuto().allocate(1);
@@ -39,8 +41,12 @@ final class ShmChannels implements ClientChannels {
     private int undrainedBytes;
 
     @SuppressWarnings("restricted")
-    private ShmChannels(final int socket, final String directory, final SharedQueue requests,
-        final SharedQueue responses, final SharedQueue events) {
+    private ShmChannels(
+            final int socket,
+            final String directory,
+            final SharedQueue requests,
+            final SharedQueue responses,
+            final SharedQueue events) {
         this.socket = socket;
         this.directory = directory;
         this.requests = requests;
@@ -60,8 +66,8 @@ final class ShmChannels implements ClientChannels {
         try {
             responses = SharedQueue.open(SetupMessages.responseName(response), size, 0, false);
             final SharedQueue events = SharedQueue.open(SetupMessages.eventName(response), size, 0, false);
-            return new ShmChannels(socket, requestBase.substring(0, requestBase.lastIndexOf('/')),
-                requests, responses, events);
+            return new ShmChannels(
+                    socket, requestBase.substring(0, requestBase.lastIndexOf('/')), requests, responses, events);
         } catch (final IpcException e) {
             requests.close();
             if (responses != null) {
@@ -77,8 +83,13 @@ final class ShmChannels implements ClientChannels {
     }
 
     @Override
-    public int send(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    public int send(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         final int rc = requests.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
         return rc < 0 ? rc : sendWakeByte();
     }
@@ -137,11 +148,11 @@ final class ShmChannels implements ClientChannels {
     private void drain() {
         while (undrainedBytes > 0) {
             final long count =
-                Sockets.recv(socket, wakeBytes, 0, Math.min(undrainedBytes, WAKE_BYTES), Sockets.MSG_DONTWAIT);
+                    Sockets.recv(socket, wakeBytes, 0, Math.min(undrainedBytes, WAKE_BYTES), Sockets.MSG_DONTWAIT);
             if (count <= 0) {
                 return;
             }
-            undrainedBytes -= (int)count;
+            undrainedBytes -= (int) count;
         }
     }
 

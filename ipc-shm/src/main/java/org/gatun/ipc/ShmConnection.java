@@ -16,10 +16,12 @@ import org.gatun.natives.linux.Sockets;
 final class ShmConnection extends IpcConnection implements Pollable {
     /** The highest number of events per duty cycle that counts as light traffic. */
     private static final int LIGHT_TRAFFIC_EVENTS = 3;
+
     private static final int EPOLL_EVENTS = Epoll.EPOLLIN | Epoll.EPOLLRDHUP | Epoll.EPOLLET;
     private static final int HANG_UP_EVENTS = Epoll.EPOLLHUP | Epoll.EPOLLRDHUP | Epoll.EPOLLERR;
     /** Drain the socket after this many requests. The client's socket buffer holds only about 270 one-byte messages. */
     private static final int DRAIN_AT = 32;
+
     private static final int FLOW_CONTROL_BYTES = 4;
 
     private final int socket;
@@ -36,8 +38,14 @@ final class ShmConnection extends IpcConnection implements Pollable {
     private int eventsInPreviousCycle;
     private boolean backPressured;
 
-    private ShmConnection(final IpcServer server, final IpcService service, final PeerCredentials peer, final int maxMessageSize,
-        final int socket, final ChannelDirectory directory, final SharedQueue[] queues) {
+    private ShmConnection(
+            final IpcServer server,
+            final IpcService service,
+            final PeerCredentials peer,
+            final int maxMessageSize,
+            final int socket,
+            final ChannelDirectory directory,
+            final SharedQueue[] queues) {
         super(server, service, Transport.SHM, peer, maxMessageSize);
         this.socket = socket;
         this.directory = directory;
@@ -48,12 +56,20 @@ final class ShmConnection extends IpcConnection implements Pollable {
     }
 
     /** Creates the queues and writes the connection response. */
-    static ShmConnection create(final IpcServer server, final IpcService service,
-        final PeerCredentials peer, final int maxMessageSize, final int socket, final MemorySegment response) throws IpcException {
+    static ShmConnection create(
+            final IpcServer server,
+            final IpcService service,
+            final PeerCredentials peer,
+            final int maxMessageSize,
+            final int socket,
+            final MemorySegment response)
+            throws IpcException {
         final ChannelDirectory directory = ChannelDirectory.create(peer, socket);
-        final String[] bases =
-            {directory.path("qb-request-" + service.name()), directory.path("qb-response-" + service.name()),
-            directory.path("qb-event-" + service.name())};
+        final String[] bases = {
+            directory.path("qb-request-" + service.name()),
+            directory.path("qb-response-" + service.name()),
+            directory.path("qb-event-" + service.name())
+        };
         final SharedQueue[] queues = new SharedQueue[bases.length];
         try {
             for (int i = 0; i < queues.length; i++) {
@@ -70,9 +86,9 @@ final class ShmConnection extends IpcConnection implements Pollable {
             throw e;
         }
         final ShmConnection connection =
-            new ShmConnection(server, service, peer, maxMessageSize, socket, directory, queues);
-        SetupMessages.putResponse(response, Transport.SHM, maxMessageSize, connection.pollData,
-            bases[0], bases[1], bases[2]);
+                new ShmConnection(server, service, peer, maxMessageSize, socket, directory, queues);
+        SetupMessages.putResponse(
+                response, Transport.SHM, maxMessageSize, connection.pollData, bases[0], bases[1], bases[2]);
         return connection;
     }
 
@@ -151,7 +167,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
         final MemorySegment bytes = server.wakeBytes();
         final long count = Sockets.recv(socket, bytes, 0, bytes.byteSize(), Sockets.MSG_DONTWAIT);
         if (count > 0) {
-            servedBytes = (int)Math.max(0, servedBytes - count);
+            servedBytes = (int) Math.max(0, servedBytes - count);
         } else if (count != -Errno.EAGAIN && count != -Errno.EINTR) {
             onHangUp();
         }
@@ -167,8 +183,13 @@ final class ShmConnection extends IpcConnection implements Pollable {
     }
 
     @Override
-    int sendEvent(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    int sendEvent(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         if (headLength + bodyLength > events.capacity()) {
             return -Errno.EMSGSIZE;
         }
@@ -212,9 +233,13 @@ final class ShmConnection extends IpcConnection implements Pollable {
         final MemorySegment zeros = server.zeros();
         long sent = 1;
         while (pendingWakeUps > 0 && sent > 0) {
-            sent = Sockets.send(socket, zeros, 0, Math.min(pendingWakeUps, zeros.byteSize()),
-                Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
-            pendingWakeUps -= (int)Math.max(0, sent);
+            sent = Sockets.send(
+                    socket,
+                    zeros,
+                    0,
+                    Math.min(pendingWakeUps, zeros.byteSize()),
+                    Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
+            pendingWakeUps -= (int) Math.max(0, sent);
         }
         if (sent < 0 && sent != -Errno.EAGAIN && sent != -Errno.EINTR) {
             // The client has disconnected. The socket's hang-up event closes the connection after its last requests.

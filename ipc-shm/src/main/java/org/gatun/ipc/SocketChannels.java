@@ -19,10 +19,15 @@ final class SocketChannels implements ClientChannels {
      * call.
      */
     private final MemorySegment message;
+
     private int eventLength = -Errno.EAGAIN;
 
-    private SocketChannels(final int setupSocket, final int maxMessageSize, final ControlFile control,
-        final DatagramSocket requestSocket, final DatagramSocket eventSocket) {
+    private SocketChannels(
+            final int setupSocket,
+            final int maxMessageSize,
+            final ControlFile control,
+            final DatagramSocket requestSocket,
+            final DatagramSocket eventSocket) {
         this.control = control;
         this.requestSocket = requestSocket;
         this.eventSocket = eventSocket;
@@ -71,8 +76,13 @@ final class SocketChannels implements ClientChannels {
     }
 
     @Override
-    public int send(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    public int send(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         MemorySegment.copy(head, headOffset, message, 0, headLength);
         if (bodyLength > 0) {
             MemorySegment.copy(body, bodyOffset, message, headLength, bodyLength);
@@ -89,7 +99,7 @@ final class SocketChannels implements ClientChannels {
         if (responsePoll.poll(Files.POLLIN, timeoutMs) == 0) {
             return -Errno.ETIMEDOUT;
         }
-        final int length = requestSocket.receive(message, 0, (int)message.byteSize());
+        final int length = requestSocket.receive(message, 0, (int) message.byteSize());
         if (length == 0 || length == -Errno.ECONNREFUSED) {
             return -Errno.ENOTCONN;
         }
@@ -112,7 +122,7 @@ final class SocketChannels implements ClientChannels {
         long leftMs = timeoutMs;
         while (eventLength == -Errno.EAGAIN && leftMs != 0) {
             // A hang-up appears only on the setup socket, so check that once per second.
-            final int sliceMs = leftMs < 0 ? 1000 : (int)Math.min(leftMs, 1000);
+            final int sliceMs = leftMs < 0 ? 1000 : (int) Math.min(leftMs, 1000);
             final int bits = eventPoll.poll(Files.POLLIN, sliceMs);
             if (bits == 0) {
                 leftMs = leftMs < 0 ? leftMs : leftMs - sliceMs;
@@ -126,7 +136,7 @@ final class SocketChannels implements ClientChannels {
     }
 
     private int receiveEvent() {
-        final int length = eventSocket.receive(event, 0, (int)event.byteSize());
+        final int length = eventSocket.receive(event, 0, (int) event.byteSize());
         if (length > 0) {
             control.received(ControlFile.EVENTS);
         }

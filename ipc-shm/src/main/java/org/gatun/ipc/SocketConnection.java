@@ -27,9 +27,16 @@ final class SocketConnection extends IpcConnection implements Pollable {
     private final DatagramSocket eventSocket;
     private boolean mayHaveRequests;
 
-    private SocketConnection(final IpcServer server, final IpcService service,
-        final PeerCredentials peer, final int maxMessageSize, final int setupSocket, final ChannelDirectory directory,
-        final ControlFile control, final DatagramSocket requestSocket, final DatagramSocket eventSocket) {
+    private SocketConnection(
+            final IpcServer server,
+            final IpcService service,
+            final PeerCredentials peer,
+            final int maxMessageSize,
+            final int setupSocket,
+            final ChannelDirectory directory,
+            final ControlFile control,
+            final DatagramSocket requestSocket,
+            final DatagramSocket eventSocket) {
         super(server, service, Transport.SOCKET, peer, maxMessageSize);
         this.setupSocket = setupSocket;
         this.directory = directory;
@@ -41,8 +48,14 @@ final class SocketConnection extends IpcConnection implements Pollable {
     }
 
     /** Creates the sockets and the control file, and writes the connection response. */
-    static SocketConnection create(final IpcServer server, final IpcService service,
-        final PeerCredentials peer, final int maxMessageSize, final int socket, final MemorySegment response) throws IpcException {
+    static SocketConnection create(
+            final IpcServer server,
+            final IpcService service,
+            final PeerCredentials peer,
+            final int maxMessageSize,
+            final int socket,
+            final MemorySegment response)
+            throws IpcException {
         final ChannelDirectory directory = ChannelDirectory.create(peer, socket);
         final String base = directory.path("qb-" + service.name());
         ControlFile control = null;
@@ -53,13 +66,12 @@ final class SocketConnection extends IpcConnection implements Pollable {
             // Reject passed descriptors, as on the listening socket.
             Sockets.setsockopt(requestSocket.fd(), SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSRIGHTS, 0);
             final DatagramSocket eventSocket =
-                DatagramSocket.open(base + "-event-tx", base + "-event", false, maxMessageSize);
+                    DatagramSocket.open(base + "-event-tx", base + "-event", false, maxMessageSize);
             directory.transferOwnership();
-            final SocketConnection connection =
-                new SocketConnection(server, service, peer, maxMessageSize, socket, directory, control,
-                requestSocket, eventSocket);
-            SetupMessages.putResponse(response, Transport.SOCKET, maxMessageSize,
-                connection.setupData, control.path(), base, "");
+            final SocketConnection connection = new SocketConnection(
+                    server, service, peer, maxMessageSize, socket, directory, control, requestSocket, eventSocket);
+            SetupMessages.putResponse(
+                    response, Transport.SOCKET, maxMessageSize, connection.setupData, control.path(), base, "");
             return connection;
         } catch (final IpcException e) {
             if (requestSocket != null) {
@@ -134,8 +146,13 @@ final class SocketConnection extends IpcConnection implements Pollable {
     }
 
     @Override
-    int sendEvent(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    int sendEvent(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         final int rc = eventSocket.send(head, headOffset, headLength, body, bodyOffset, bodyLength);
         if (rc == 0) {
             control.sent(ControlFile.EVENTS);

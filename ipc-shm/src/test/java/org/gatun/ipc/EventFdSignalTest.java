@@ -34,7 +34,8 @@ class EventFdSignalTest {
     }
 
     /** Another thread signals repeatedly. This thread checks for updates, and waits only when there are none. */
-    private void consumeAll(final Runnable consumer, final BooleanSupplier isSignalledInTime) throws InterruptedException {
+    private void consumeAll(final Runnable consumer, final BooleanSupplier isSignalledInTime)
+            throws InterruptedException {
         final AtomicLong published = new AtomicLong();
         final Thread producer = Thread.ofPlatform().start(() -> {
             for (int i = 0; i < ROUNDS; i++) {
@@ -67,8 +68,7 @@ class EventFdSignalTest {
     void shouldWakeEdgeTriggeredConsumerAfterEachReset() throws InterruptedException {
         final int epollFd = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
         final MemorySegment events = Epoll.allocateEvents(Arena.ofAuto(), 1);
-        assertEquals(0,
-            Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, eventFd.fd(), Epoll.EPOLLIN | Epoll.EPOLLET, 0));
+        assertEquals(0, Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, eventFd.fd(), Epoll.EPOLLIN | Epoll.EPOLLET, 0));
         consumeAll(eventFd::reset, () -> Epoll.epollWait(epollFd, events, TIMEOUT_MS) == 1);
         eventFd.close();
         Files.close(epollFd);

@@ -23,8 +23,7 @@ final class HostLimitsTest {
         5:memory:/system.slice/corosync.service;0::/    | memory/system.slice/memory.limit_in_bytes   | 1000
         5:cpu,cpuacct:/system.slice;1:name=systemd:/a   | memory/system.slice/memory.limit_in_bytes   | 9223372036854775807
         """, delimiter = '|')
-    void shouldReadCgroupMemoryLimit(final String groups, final String file, final long expected)
-    throws IOException {
+    void shouldReadCgroupMemoryLimit(final String groups, final String file, final long expected) throws IOException {
         final Path limit = directory.resolve(file);
         Files.createDirectories(limit.getParent());
         Files.writeString(limit, "1000\n");

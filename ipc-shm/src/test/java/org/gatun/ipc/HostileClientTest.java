@@ -55,7 +55,9 @@ class HostileClientTest {
     private static Path file(final Path directory, final String part) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(f -> f.getFileName().toString().startsWith("qb-" + part.replaceAll("-.*", "-"))
-                && f.toString().endsWith(part.replaceAll(".*-", "-"))).findFirst().orElseThrow();
+                            && f.toString().endsWith(part.replaceAll(".*-", "-")))
+                    .findFirst()
+                    .orElseThrow();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -101,8 +103,15 @@ class HostileClientTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"event-data", "event-header", "response-data", "response-header", "request-data",
-        "request-header"})
+    @ValueSource(
+            strings = {
+                "event-data",
+                "event-header",
+                "response-data",
+                "response-header",
+                "request-data",
+                "request-header"
+            })
     void shouldDisconnectOnlyClientThatTruncatesFile(final String part) throws Exception {
         try (TestServer server = new TestServer(Transport.SHM)) {
             warmUp(server);
@@ -128,7 +137,8 @@ class HostileClientTest {
                 sendWakeUp(client, request);
             }
             TestServer.await("disconnected", () -> server.disconnects == 2);
-            assertTrue(server.reports.getFirst().startsWith("shared memory file was truncated"), server.reports::toString);
+            assertTrue(
+                    server.reports.getFirst().startsWith("shared memory file was truncated"), server.reports::toString);
             Sockets.shutdown(client.fd(), Sockets.SHUT_RDWR);
             assertServes(server);
         }
@@ -147,9 +157,15 @@ class HostileClientTest {
                 // files.
                 for (final String name : new String[] {"event", "response", "request"}) {
                     final Path header = file(directory, name + "-header");
-                    write(file(directory, name + "-data"), 0, garbage(random),
-                        random.nextInt(4) == 0 ? garbage(random) : QueueLayout.MAGIC_COMMITTED,
-                        garbage(random), garbage(random), garbage(random), garbage(random));
+                    write(
+                            file(directory, name + "-data"),
+                            0,
+                            garbage(random),
+                            random.nextInt(4) == 0 ? garbage(random) : QueueLayout.MAGIC_COMMITTED,
+                            garbage(random),
+                            garbage(random),
+                            garbage(random),
+                            garbage(random));
                     write(header, QueueLayout.WRITE_PT, garbage(random), garbage(random), garbage(random));
                     write(header, QueueLayout.REF_COUNT, garbage(random));
                     write(header, QueueLayout.SEMAPHORE, random.nextInt(3), 0);
@@ -186,12 +202,19 @@ class HostileClientTest {
             final Set<Path> known = new HashSet<>();
             for (final int count : new int[] {Integer.MIN_VALUE, -1, 1, Integer.MAX_VALUE}) {
                 clients.add(server.connect());
-                final Path directory = TestServer.directories().stream().filter(known::add).findFirst().orElseThrow();
+                final Path directory = TestServer.directories().stream()
+                        .filter(known::add)
+                        .findFirst()
+                        .orElseThrow();
                 write(file(directory, "request-header"), QueueLayout.SEMAPHORE, count);
             }
             TestServer.await("disconnected", () -> server.disconnects == clients.size());
-            assertEquals(clients.size(), server.reports.stream().filter(report -> report.startsWith("request: "))
-                .count(), server.reports::toString);
+            assertEquals(
+                    clients.size(),
+                    server.reports.stream()
+                            .filter(report -> report.startsWith("request: "))
+                            .count(),
+                    server.reports::toString);
             for (final IpcClient client : clients) {
                 assertTrue(client.peekEvent(0) < 0);
                 client.close();
@@ -216,13 +239,15 @@ class HostileClientTest {
                 client.close();
                 RequestHeader.put(request, 0, TestServer.ECHO, 100);
                 assertEquals(108, other.call(request, 0, 100, null, 0, 0, response, 0, 8192));
-                assertTrue(transport == Transport.SOCKET || server.oneWayRequests < 100,
-                    "others wait for all of its requests");
+                assertTrue(
+                        transport == Transport.SOCKET || server.oneWayRequests < 100,
+                        "others wait for all of its requests");
             }
             TestServer.await("disconnected", () -> server.disconnects == 2);
             assertTrue(server.oneWayRequests > 0);
-            assertTrue(transport == Transport.SOCKET || server.oneWayRequests < sent / 2,
-                "all of its requests were served");
+            assertTrue(
+                    transport == Transport.SOCKET || server.oneWayRequests < sent / 2,
+                    "all of its requests were served");
         }
     }
 
@@ -240,8 +265,9 @@ class HostileClientTest {
                 assertEquals(junk.byteSize(), Sockets.send(fd, junk, 0, junk.byteSize(), Sockets.MSG_NOSIGNAL));
             });
             final MemorySegment setupResponse = arena.allocate(SetupMessages.RESPONSE_LENGTH, 8);
-            assertEquals(SetupMessages.RESPONSE_LENGTH,
-                Sockets.recv(fd, setupResponse, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
+            assertEquals(
+                    SetupMessages.RESPONSE_LENGTH,
+                    Sockets.recv(fd, setupResponse, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
             assertEquals(-Errno.EACCES, setupResponse.get(ValueLayout.JAVA_INT, 16));
             // The server shuts down and then closes the socket: EOF first, then a reset because of the unread data.
             assertTrue(Sockets.recv(fd, setupResponse, 0, 1, 0) <= 0);
@@ -257,8 +283,8 @@ class HostileClientTest {
     @Test
     void shouldEvictLargestBacklogWhenGlobalLimitIsReached() throws Exception {
         final int limit = 16 << 20;
-        try (TestServer server = new TestServer(Transport.SHM, IpcEndpoint.abstractNames().withNames("", "-m"),
-            limit)) {
+        try (TestServer server =
+                new TestServer(Transport.SHM, IpcEndpoint.abstractNames().withNames("", "-m"), limit)) {
             final List<IpcClient> clients = new ArrayList<>();
             for (int i = 0; i < 9; i++) {
                 clients.add(server.connect());
@@ -287,7 +313,8 @@ class HostileClientTest {
 
     @Test
     void shouldIgnoreSpuriousWakeUpBytes() throws Exception {
-        try (TestServer server = new TestServer(Transport.SHM); IpcClient client = server.connect()) {
+        try (TestServer server = new TestServer(Transport.SHM);
+                IpcClient client = server.connect()) {
             for (int i = 0; i < 2000; i++) {
                 sendWakeUp(client, request);
             }
@@ -302,20 +329,23 @@ class HostileClientTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 15, -1, Integer.MAX_VALUE, Integer.MIN_VALUE, 101})
     void shouldDisconnectOnInvalidHeaderSize(final int size) throws Exception {
-        try (TestServer server = new TestServer(Transport.SHM); IpcClient client = server.connect()) {
+        try (TestServer server = new TestServer(Transport.SHM);
+                IpcClient client = server.connect()) {
             RequestHeader.put(request, 0, TestServer.ECHO, size);
             final int sent = client.send(request, 0, 100, null, 0, 0);
-            assertTrue(sent == 0 || sent == -Errno.ENOTCONN,
-                "the server may see the request before it is told: " + sent);
+            assertTrue(
+                    sent == 0 || sent == -Errno.ENOTCONN, "the server may see the request before it is told: " + sent);
             TestServer.await("disconnected", () -> server.disconnects == 1);
-            assertTrue(server.reports.getFirst().startsWith("invalid size in request header"), server.reports::toString);
+            assertTrue(
+                    server.reports.getFirst().startsWith("invalid size in request header"), server.reports::toString);
             assertServes(server);
         }
     }
 
     @Test
     void shouldCloseConnectionOnDisconnectRequest() throws Exception {
-        try (TestServer server = new TestServer(Transport.SHM); IpcClient client = server.connect()) {
+        try (TestServer server = new TestServer(Transport.SHM);
+                IpcClient client = server.connect()) {
             RequestHeader.put(request, 0, SetupMessages.DISCONNECT, 16);
             assertEquals(0, client.send(request, 0, 16, null, 0, 0));
             TestServer.await("disconnected", () -> server.disconnects == 1);
@@ -331,7 +361,7 @@ class HostileClientTest {
             for (int sent = 0; sent <= SetupMessages.REQUEST_LENGTH; sent += 3) {
                 final int fd = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM, 0);
                 assertEquals(0, Sockets.connect(fd, address, length));
-                request.fill((byte)0);
+                request.fill((byte) 0);
                 if (sent > 0) {
                     assertEquals(sent, Sockets.send(fd, request, 0, sent, 0));
                 }
@@ -355,11 +385,12 @@ class HostileClientTest {
             SetupMessages.putRequest(request, 0);
             for (int i = 0; i < SetupMessages.REQUEST_LENGTH; i++) {
                 assertEquals(1, Sockets.send(fd, request, i, 1, 0));
-                server.run(() -> { });
+                server.run(() -> {});
             }
             final MemorySegment setupResponse = arena.allocate(SetupMessages.RESPONSE_LENGTH, 8);
-            assertEquals(SetupMessages.RESPONSE_LENGTH,
-                Sockets.recv(fd, setupResponse, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
+            assertEquals(
+                    SetupMessages.RESPONSE_LENGTH,
+                    Sockets.recv(fd, setupResponse, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
             assertEquals(SetupMessages.RESPONSE_LENGTH, setupResponse.get(ValueLayout.JAVA_INT, 8));
             assertEquals(0, setupResponse.get(ValueLayout.JAVA_INT, 16));
             assertEquals(SetupMessages.RESPONSE_LENGTH, SetupMessages.agreedSize(setupResponse));

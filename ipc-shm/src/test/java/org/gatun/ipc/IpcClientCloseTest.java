@@ -39,20 +39,23 @@ class IpcClientCloseTest {
     }
 
     private static MemorySegment request(final int id, final int length) {
-        final MemorySegment request = MemorySegment.ofArray(new long[length / 8 + 1]).asSlice(0, length);
+        final MemorySegment request =
+                MemorySegment.ofArray(new long[length / 8 + 1]).asSlice(0, length);
         RequestHeader.put(request, 0, id, length);
         return request;
     }
 
     /** Repeats a call on another thread until it fails, and completes with that error. */
     private CompletableFuture<Integer> untilItFails(final IntSupplier call) {
-        return CompletableFuture.supplyAsync(() -> {
-            int rc = 0;
-            while (rc >= 0 || rc == -Errno.EAGAIN) {
-                rc = call.getAsInt();
-            }
-            return rc;
-        }, threads);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    int rc = 0;
+                    while (rc >= 0 || rc == -Errno.EAGAIN) {
+                        rc = call.getAsInt();
+                    }
+                    return rc;
+                },
+                threads);
     }
 
     private static int takeEvent(final IpcClient client, final AtomicInteger taken) {
@@ -77,8 +80,8 @@ class IpcClientCloseTest {
                 Marshal.putInt(request, 20, BODY);
                 final MemorySegment response = MemorySegment.ofArray(new long[ResponseHeader.LENGTH / 8]);
                 final AtomicInteger taken = new AtomicInteger();
-                final CompletableFuture<Integer> requester = untilItFails(
-                    () -> client.call(request, 0, 24, null, 0, 0, response, 0, ResponseHeader.LENGTH));
+                final CompletableFuture<Integer> requester =
+                        untilItFails(() -> client.call(request, 0, 24, null, 0, 0, response, 0, ResponseHeader.LENGTH));
                 final CompletableFuture<Integer> eventReader = untilItFails(() -> takeEvent(client, taken));
                 final int enough = round;
                 TestServer.await("events", () -> taken.get() > enough);
@@ -97,17 +100,17 @@ class IpcClientCloseTest {
         try (TestServer server = new TestServer(transport)) {
             final IpcClient client = server.connect();
             final MemorySegment response = MemorySegment.ofArray(new long[ResponseHeader.LENGTH / 8]);
-            final CompletableFuture<Integer> requester = untilItFails(
-                () -> client.call(request(TestServer.NO_RESPONSE, 16), 0, 16, null, 0, 0,
-                response, 0, ResponseHeader.LENGTH));
+            final CompletableFuture<Integer> requester = untilItFails(() -> client.call(
+                    request(TestServer.NO_RESPONSE, 16), 0, 16, null, 0, 0, response, 0, ResponseHeader.LENGTH));
             final CompletableFuture<Integer> eventReader = untilItFails(() -> client.peekEvent(-1));
             TestServer.await("asked", () -> server.oneWayRequests == 1);
             final long startNs = System.nanoTime();
             client.close(TestServer.ECHO);
             assertEquals(-Errno.EBADF, requester.get());
             assertEquals(-Errno.EBADF, eventReader.get());
-            assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(900),
-                "nobody waits for the next look at the engine");
+            assertTrue(
+                    System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(900),
+                    "nobody waits for the next look at the engine");
             TestServer.await("disconnected", () -> server.disconnects == 1);
         }
     }
@@ -131,12 +134,23 @@ class IpcClientCloseTest {
 
     @Test
     void shouldTimeOutOnUnresponsiveEngineDuringShutdown() throws IpcException {
-        try (TestServer server = new TestServer(Transport.SHM); IpcClient client = server.connect()) {
+        try (TestServer server = new TestServer(Transport.SHM);
+                IpcClient client = server.connect()) {
             client.setShutdownTimeout(1);
             final MemorySegment response = MemorySegment.ofArray(new long[ResponseHeader.LENGTH / 8]);
             final long startNs = System.nanoTime();
-            assertEquals(-Errno.ENOTCONN, client.call(request(TestServer.NO_RESPONSE, 16), 0, 16, null, 0, 0,
-                response, 0, ResponseHeader.LENGTH));
+            assertEquals(
+                    -Errno.ENOTCONN,
+                    client.call(
+                            request(TestServer.NO_RESPONSE, 16),
+                            0,
+                            16,
+                            null,
+                            0,
+                            0,
+                            response,
+                            0,
+                            ResponseHeader.LENGTH));
             assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(1500));
         }
     }
@@ -155,15 +169,17 @@ class IpcClientCloseTest {
     @ParameterizedTest
     @EnumSource(Transport.class)
     void shouldSendHeapSegments(final Transport transport) throws IpcException {
-        try (TestServer server = new TestServer(transport); IpcClient client = server.connect();
-            Arena arena = Arena.ofConfined()) {
+        try (TestServer server = new TestServer(transport);
+                IpcClient client = server.connect();
+                Arena arena = Arena.ofConfined()) {
             final MemorySegment head = arena.allocate(RequestHeader.LENGTH, 8);
             RequestHeader.put(head, 0, TestServer.ECHO, RequestHeader.LENGTH + 3);
             final MemorySegment response = MemorySegment.ofArray(new byte[100]);
             final MemorySegment body = MemorySegment.ofArray(new byte[] {0, 7, 8, 9});
             assertThrows(IndexOutOfBoundsException.class, () -> client.send(head, 0, RequestHeader.LENGTH, body, 2, 3));
-            assertEquals(ResponseHeader.LENGTH + 3,
-                client.call(head, 0, RequestHeader.LENGTH, body, 1, 3, response, 0, 100));
+            assertEquals(
+                    ResponseHeader.LENGTH + 3,
+                    client.call(head, 0, RequestHeader.LENGTH, body, 1, 3, response, 0, 100));
             assertEquals(-1, response.asSlice(ResponseHeader.LENGTH, 3).mismatch(body.asSlice(1)));
         }
     }

@@ -31,9 +31,17 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
     private static final int ROUNDS_MAX = 20_000;
     private static final int BODY_MAX = 20_000;
     private static final String[] FILES = {"-header", "-data"};
-    private static final int[] FIELDS =
-        {QueueLayout.WRITE_PT, QueueLayout.READ_PT, QueueLayout.WORD_SIZE, QueueLayout.HDR_PATH, QueueLayout.DATA_PATH,
-        QueueLayout.REF_COUNT, QueueLayout.SEMAPHORE, QueueLayout.SEMAPHORE + 4, QueueLayout.FLOW_CONTROL};
+    private static final int[] FIELDS = {
+        QueueLayout.WRITE_PT,
+        QueueLayout.READ_PT,
+        QueueLayout.WORD_SIZE,
+        QueueLayout.HDR_PATH,
+        QueueLayout.DATA_PATH,
+        QueueLayout.REF_COUNT,
+        QueueLayout.SEMAPHORE,
+        QueueLayout.SEMAPHORE + 4,
+        QueueLayout.FLOW_CONTROL
+    };
     private static final IpcEndpoint ENDPOINT = IpcEndpoint.abstractNames().withNames("gatun-fuzz-", "");
     private static final String NAME = "f" + ProcessHandle.current().pid();
 
@@ -50,8 +58,8 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
         connection = null;
         queues = new String[0];
         try (Arena arena = Arena.ofConfined();
-            IpcServer opened = new IpcServer(epollFd, GROUP, ENDPOINT, Transport.SHM, IpcServer.DEFAULT_QUEUE_LIMIT,
-                this, Runnable::run)) {
+                IpcServer opened = new IpcServer(
+                        epollFd, GROUP, ENDPOINT, Transport.SHM, IpcServer.DEFAULT_QUEUE_LIMIT, this, Runnable::run)) {
             server = opened;
             events = Epoll.allocateEvents(arena, 16);
             message = arena.allocate(1 << 16, 8);
@@ -88,8 +96,11 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
         assertTrue(received <= 0 || received == SetupMessages.RESPONSE_LENGTH);
         assertTrue(connection == null || received > 0);
         if (connection != null) {
-            queues = new String[] {SetupMessages.requestName(response), SetupMessages.responseName(response),
-                SetupMessages.eventName(response)};
+            queues = new String[] {
+                SetupMessages.requestName(response),
+                SetupMessages.responseName(response),
+                SetupMessages.eventName(response)
+            };
         }
     }
 
@@ -120,18 +131,18 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
 
     /** Writes a request chunk at an arbitrary position with arbitrary lengths, and wakes the server. */
     private void offer(final int fd, final int word, final int chunkLength, final int id, final int size)
-        throws IOException {
+            throws IOException {
         if (queues.length > 0) {
             write(0, "-data", 4L * word, chunkLength, QueueLayout.MAGIC_COMMITTED, id, 0, size, 0);
             write(0, "-header", QueueLayout.SEMAPHORE, 1, 0);
-            message.set(ValueLayout.JAVA_BYTE, 0, (byte)0);
+            message.set(ValueLayout.JAVA_BYTE, 0, (byte) 0);
             send(fd, 1);
             pump();
         }
     }
 
     private void write(final FuzzedDataProvider input, final String file, final long offset, final int value)
-        throws IOException {
+            throws IOException {
         if (queues.length > 0) {
             write(input.consumeInt(0, queues.length - 1), file, offset, value);
         }

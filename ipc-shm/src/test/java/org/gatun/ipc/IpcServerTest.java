@@ -35,14 +35,16 @@ class IpcServerTest {
 
     private int echo(final IpcClient client, final int bodyLength, final int value) {
         RequestHeader.put(request, 0, TestServer.ECHO, RequestHeader.LENGTH + bodyLength);
-        request.asSlice(RequestHeader.LENGTH, bodyLength).fill((byte)value);
-        final int length =
-            client.call(request, 0, RequestHeader.LENGTH, request, RequestHeader.LENGTH, bodyLength, response,
-            0, (int)response.byteSize());
+        request.asSlice(RequestHeader.LENGTH, bodyLength).fill((byte) value);
+        final int length = client.call(
+                request, 0, RequestHeader.LENGTH, request, RequestHeader.LENGTH, bodyLength, response, 0, (int)
+                        response.byteSize());
         if (length >= 0) {
             assertEquals(ResponseHeader.LENGTH + bodyLength, length);
-            assertEquals(-1, response.asSlice(ResponseHeader.LENGTH, bodyLength)
-                .mismatch(request.asSlice(RequestHeader.LENGTH, bodyLength)));
+            assertEquals(
+                    -1,
+                    response.asSlice(ResponseHeader.LENGTH, bodyLength)
+                            .mismatch(request.asSlice(RequestHeader.LENGTH, bodyLength)));
         }
         return length;
     }
@@ -51,8 +53,8 @@ class IpcServerTest {
         RequestHeader.put(request, 0, TestServer.SEND_EVENTS, 24);
         Marshal.putInt(request, 16, count);
         Marshal.putInt(request, 20, bodyLength);
-        assertEquals(ResponseHeader.LENGTH,
-            client.call(request, 0, 24, null, 0, 0, response, 0, (int)response.byteSize()));
+        assertEquals(
+                ResponseHeader.LENGTH, client.call(request, 0, 24, null, 0, 0, response, 0, (int) response.byteSize()));
     }
 
     private static void takeEvents(final IpcClient client, final int count, final int bodyLength) {
@@ -60,8 +62,8 @@ class IpcServerTest {
             assertEquals(32 + bodyLength, client.peekEvent(10_000));
             assertEquals(i, Marshal.getInt(client.eventSegment(), client.eventOffset() + 24));
             if (bodyLength > 0) {
-                assertEquals(i & 0xff,
-                    Marshal.getU8(client.eventSegment(), client.eventOffset() + 32 + bodyLength - 1));
+                assertEquals(
+                        i & 0xff, Marshal.getU8(client.eventSegment(), client.eventOffset() + 32 + bodyLength - 1));
             }
             client.releaseEvent();
         }
@@ -71,7 +73,8 @@ class IpcServerTest {
     @ParameterizedTest
     @EnumSource(Transport.class)
     void shouldRespondToRequestsOfAnyLength(final Transport transport) throws IpcException {
-        try (TestServer server = new TestServer(transport); IpcClient client = server.connect()) {
+        try (TestServer server = new TestServer(transport);
+                IpcClient client = server.connect()) {
             assertEquals(ProcessHandle.current().pid(), client.serverPid());
             for (int i = 0; i < 2000; i++) {
                 echo(client, i * 37 % 4096, i);
@@ -90,7 +93,8 @@ class IpcServerTest {
     @ParameterizedTest
     @EnumSource(Transport.class)
     void shouldDeliverEventsInOrderWhenTheReaderIsSlow(final Transport transport) throws IpcException {
-        try (TestServer server = new TestServer(transport); IpcClient client = server.connect()) {
+        try (TestServer server = new TestServer(transport);
+                IpcClient client = server.connect()) {
             requestEvents(client, 80, 100_000);
             final IpcConnection connection = server.connections.getFirst();
             assertTrue(server.call(connection::isQueueing));
@@ -110,7 +114,8 @@ class IpcServerTest {
     @EnumSource(Transport.class)
     void shouldDisconnectSlowClientThatExceedsQueueLimit(final Transport transport) throws IpcException {
         final IpcEndpoint endpoint = IpcEndpoint.abstractNames().withNames("", "-x");
-        try (TestServer server = new TestServer(transport, endpoint, 1_000_000); IpcClient client = server.connect()) {
+        try (TestServer server = new TestServer(transport, endpoint, 1_000_000);
+                IpcClient client = server.connect()) {
             RequestHeader.put(request, 0, TestServer.SEND_EVENTS, 24);
             Marshal.putInt(request, 16, 60);
             Marshal.putInt(request, 20, 100_000);
@@ -124,7 +129,8 @@ class IpcServerTest {
     @ParameterizedTest
     @EnumSource(Transport.class)
     void shouldHoldRequestsWhileTheServiceIsOff(final Transport transport) throws Exception {
-        try (TestServer server = new TestServer(transport); IpcClient client = server.connect()) {
+        try (TestServer server = new TestServer(transport);
+                IpcClient client = server.connect()) {
             echo(client, 1, 1);
             RequestHeader.put(request, 0, TestServer.NO_RESPONSE, 16);
             server.run(() -> server.opened().setRate(IpcRate.OFF));
@@ -137,13 +143,15 @@ class IpcServerTest {
                 assertEquals(0, client.send(request, 0, 16, null, 0, 0));
             }
             // A duty cycle must not read the pending requests.
-            server.run(() -> { });
-            server.run(() -> { });
+            server.run(() -> {});
+            server.run(() -> {});
             assertEquals(0, server.oneWayRequests);
             assertEquals(2, server.connections.getFirst().flowControl());
             server.run(() -> server.opened().setRate(IpcRate.SLOW));
             TestServer.await("requests are read", () -> server.oneWayRequests == 8);
-            assertEquals(3, server.call(() -> server.connections.getFirst().statistics().flowControlCount()));
+            assertEquals(
+                    3,
+                    server.call(() -> server.connections.getFirst().statistics().flowControlCount()));
             try (IpcClient late = lateClient(server)) {
                 assertTrue(echo(late, 1, 1) > 0);
             }
@@ -160,22 +168,31 @@ class IpcServerTest {
     void shouldReportRejectionsAndMissingServices() throws IpcException {
         try (TestServer server = new TestServer(Transport.SHM)) {
             server.acceptResult = -Errno.EACCES;
-            assertEquals(CsError.ACCESS, assertThrows(IpcException.class, server::connect).error());
+            assertEquals(
+                    CsError.ACCESS,
+                    assertThrows(IpcException.class, server::connect).error());
             server.acceptResult = -Errno.EAGAIN;
-            assertEquals(CsError.TRY_AGAIN, assertThrows(IpcException.class, server::connect).error());
+            assertEquals(
+                    CsError.TRY_AGAIN,
+                    assertThrows(IpcException.class, server::connect).error());
             server.acceptResult = 0;
-            assertEquals(CsError.LIBRARY,
-                assertThrows(IpcException.class, () -> IpcClient.connect(server.endpoint, "none")).error());
+            assertEquals(
+                    CsError.LIBRARY,
+                    assertThrows(IpcException.class, () -> IpcClient.connect(server.endpoint, "none"))
+                            .error());
             assertEquals(0, server.disconnects);
             server.run(server.opened()::close);
-            assertEquals(Errno.ECONNREFUSED, assertThrows(IpcException.class, server::connect).errno());
+            assertEquals(
+                    Errno.ECONNREFUSED,
+                    assertThrows(IpcException.class, server::connect).errno());
         }
     }
 
     @ParameterizedTest
     @EnumSource(Transport.class)
     void shouldDisconnectClientsWhenServiceCloses(final Transport transport) throws IpcException {
-        try (TestServer server = new TestServer(transport); IpcClient client = server.connect()) {
+        try (TestServer server = new TestServer(transport);
+                IpcClient client = server.connect()) {
             requestEvents(client, 1, 8);
             server.run(server.opened()::close);
             TestServer.await("disconnected", () -> server.disconnects == 1);
@@ -225,7 +242,9 @@ class IpcServerTest {
             }
             server.run(server.opened()::close);
             assertFalse(Files.exists(dir.resolve(server.service)));
-            assertEquals(CsError.NOT_EXIST, assertThrows(IpcException.class, server::connect).error());
+            assertEquals(
+                    CsError.NOT_EXIST,
+                    assertThrows(IpcException.class, server::connect).error());
         }
     }
 }

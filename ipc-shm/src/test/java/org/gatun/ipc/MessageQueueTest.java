@@ -15,12 +15,11 @@ class MessageQueueTest {
 
     private final MessageQueue queue = MessageQueue.create(LENGTH_MAX);
 
-    MessageQueueTest() throws IpcException {
-    }
+    MessageQueueTest() throws IpcException {}
 
     /** Writes a two-part message filled with the seed's low byte. */
     private int write(final MemorySegment message, final int length, final int seed) {
-        message.asSlice(0, length).fill((byte)seed);
+        message.asSlice(0, length).fill((byte) seed);
         final int head = length / 3;
         return queue.write(message, 0, head, message, head, length - head);
     }
@@ -29,8 +28,8 @@ class MessageQueueTest {
         assertEquals(length, queue.peek());
         assertEquals(0, queue.offset() % 8);
         if (length > 0) {
-            assertEquals((byte)seed, queue.segment().get(ValueLayout.JAVA_BYTE, queue.offset()));
-            assertEquals((byte)seed, queue.segment().get(ValueLayout.JAVA_BYTE, queue.offset() + length - 1L));
+            assertEquals((byte) seed, queue.segment().get(ValueLayout.JAVA_BYTE, queue.offset()));
+            assertEquals((byte) seed, queue.segment().get(ValueLayout.JAVA_BYTE, queue.offset() + length - 1L));
         }
         queue.release();
     }

@@ -29,7 +29,7 @@ final class OverflowQueueTest {
     }
 
     private int append(final OverflowQueue queue, final int number, final int length) {
-        message.asSlice(0, length).fill((byte)number);
+        message.asSlice(0, length).fill((byte) number);
         return queue.append(message, 0, length / 3, message, length / 3, length - length / 3);
     }
 
@@ -49,8 +49,8 @@ final class OverflowQueueTest {
             } else {
                 final int length = lengths.remove();
                 assertEquals(length, queue.length());
-                assertEquals((byte)oldest, queue.segment().get(ValueLayout.JAVA_BYTE, queue.offset()));
-                assertEquals((byte)oldest++, queue.segment().get(ValueLayout.JAVA_BYTE, queue.offset() + length - 1));
+                assertEquals((byte) oldest, queue.segment().get(ValueLayout.JAVA_BYTE, queue.offset()));
+                assertEquals((byte) oldest++, queue.segment().get(ValueLayout.JAVA_BYTE, queue.offset() + length - 1));
                 queue.remove();
             }
             assertEquals(lengths.size(), queue.count());
@@ -65,8 +65,9 @@ final class OverflowQueueTest {
      */
     @Test
     void shouldStoreSharedEventsOnlyOnce() {
-        final List<OverflowQueue> queues =
-            Stream.generate(() -> new OverflowQueue(memory, shared, 64 * MIB)).limit(12).toList();
+        final List<OverflowQueue> queues = Stream.generate(() -> new OverflowQueue(memory, shared, 64 * MIB))
+                .limit(12)
+                .toList();
         for (int i = 0; i < 420; i++) {
             for (final OverflowQueue queue : queues) {
                 assertEquals(0, append(queue, i, 60_000));
@@ -77,8 +78,9 @@ final class OverflowQueueTest {
         for (final OverflowQueue queue : queues.subList(1, 6)) {
             for (int i = 0; i < 840; i++) {
                 assertEquals(i % 2 == 0 ? 60_000 : 10, queue.length());
-                assertEquals((byte)(i / 2),
-                    queue.segment().get(ValueLayout.JAVA_BYTE, queue.offset() + queue.length() - 1L));
+                assertEquals(
+                        (byte) (i / 2),
+                        queue.segment().get(ValueLayout.JAVA_BYTE, queue.offset() + queue.length() - 1L));
                 queue.remove();
             }
             assertEquals(0, queue.held());

@@ -21,7 +21,9 @@ final class QbClient implements AutoCloseable {
     QbClient(final String... arguments) throws IOException {
         final List<String> command = new ArrayList<>(List.of(program().toString()));
         command.addAll(List.of(arguments));
-        process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         output = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     }
 
@@ -34,14 +36,15 @@ final class QbClient implements AutoCloseable {
             try (InputStream in = QbClient.class.getResourceAsStream("qbclient.c")) {
                 Files.copy(in, source);
             }
-            final Process gcc =
-                new ProcessBuilder("gcc", "-O1", "-Wall", "-Werror", "-o", binary.toString(), source.toString(), "-lqb")
-                .redirectErrorStream(true).start();
+            final Process gcc = new ProcessBuilder(
+                            "gcc", "-O1", "-Wall", "-Werror", "-o", binary.toString(), source.toString(), "-lqb")
+                    .redirectErrorStream(true)
+                    .start();
             final String text = new String(gcc.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             try {
                 if (gcc.waitFor() != 0) {
                     throw new IOException(
-                        "this test needs a C compiler and libqb's headers: apt install gcc libqb-dev\n" + text);
+                            "this test needs a C compiler and libqb's headers: apt install gcc libqb-dev\n" + text);
                 }
             } catch (final InterruptedException e) {
                 throw new AssertionError(e);

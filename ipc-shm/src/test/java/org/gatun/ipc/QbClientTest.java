@@ -27,10 +27,12 @@ class QbClientTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = Transport.class, names = {"SOCKET", "SHM"})
+    @EnumSource(
+            value = Transport.class,
+            names = {"SOCKET", "SHM"})
     void shouldServeRequests(final Transport transport) throws Exception {
         try (TestServer server = server(transport);
-            QbClient client = new QbClient(server.service, "echo", "3000", "777")) {
+                QbClient client = new QbClient(server.service, "echo", "3000", "777")) {
             assertEquals("connected 1048576", client.line());
             assertEquals("echo 3000", client.line());
             TestServer.await("disconnected", () -> server.disconnects == 1);
@@ -40,17 +42,19 @@ class QbClientTest {
     @Test
     void shouldServeRequestsOfTheLargestSize() throws Exception {
         try (TestServer server = server(Transport.SHM);
-            QbClient client = new QbClient(server.service, "echo", "50", "1048552")) {
+                QbClient client = new QbClient(server.service, "echo", "50", "1048552")) {
             assertEquals("connected 1048576", client.line());
             assertEquals("echo 50", client.line());
         }
     }
 
     @ParameterizedTest
-    @EnumSource(value = Transport.class, names = {"SOCKET", "SHM"})
+    @EnumSource(
+            value = Transport.class,
+            names = {"SOCKET", "SHM"})
     void shouldSendEvents(final Transport transport) throws Exception {
-        try (TestServer server = server(transport); QbClient client = new QbClient(server.service, "events", "2000",
-            "100")) {
+        try (TestServer server = server(transport);
+                QbClient client = new QbClient(server.service, "events", "2000", "100")) {
             assertEquals("connected 1048576", client.line());
             assertEquals("asked 24", client.line());
             assertEquals("events 2000", client.line());
@@ -58,20 +62,24 @@ class QbClientTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = Transport.class, names = {"SOCKET", "SHM"})
+    @EnumSource(
+            value = Transport.class,
+            names = {"SOCKET", "SHM"})
     void shouldSignalEventsBeforeFollowingResponse(final Transport transport) throws Exception {
-        try (TestServer server = server(transport); QbClient client = new QbClient(server.service, "prompt", "200",
-            "3")) {
+        try (TestServer server = server(transport);
+                QbClient client = new QbClient(server.service, "prompt", "200", "3")) {
             assertEquals("connected 1048576", client.line());
             assertEquals("prompt 3", client.line());
         }
     }
 
     @ParameterizedTest
-    @EnumSource(value = Transport.class, names = {"SOCKET", "SHM"})
+    @EnumSource(
+            value = Transport.class,
+            names = {"SOCKET", "SHM"})
     void shouldKeepTheOrderOfEventsForAClientThatDoesNotRead(final Transport transport) throws Exception {
         try (TestServer server = server(transport);
-            QbClient client = new QbClient(server.service, "slow", "60", "300000")) {
+                QbClient client = new QbClient(server.service, "slow", "60", "300000")) {
             assertEquals("connected 1048576", client.line());
             assertEquals("asked 24", client.line());
             final IpcConnection connection = server.connections.getFirst();
@@ -84,9 +92,12 @@ class QbClientTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = Transport.class, names = {"SOCKET", "SHM"})
+    @EnumSource(
+            value = Transport.class,
+            names = {"SOCKET", "SHM"})
     void shouldPublishFlowControl(final Transport transport) throws Exception {
-        try (TestServer server = server(transport); QbClient client = new QbClient(server.service, "limit")) {
+        try (TestServer server = server(transport);
+                QbClient client = new QbClient(server.service, "limit")) {
             assertEquals("connected 1048576", client.line());
             TestServer.await("connected", () -> server.connections.size() == 1);
             server.run(() -> server.opened().setRate(IpcRate.OFF_2));
@@ -108,7 +119,8 @@ class QbClientTest {
 
     @Test
     void shouldDisconnectClientsWhenServiceCloses() throws Exception {
-        try (TestServer server = server(Transport.SHM); QbClient client = new QbClient(server.service, "wait")) {
+        try (TestServer server = server(Transport.SHM);
+                QbClient client = new QbClient(server.service, "wait")) {
             assertEquals("connected 1048576", client.line());
             TestServer.await("connected", () -> server.connections.size() == 1);
             server.run(server.opened()::close);
@@ -117,7 +129,9 @@ class QbClientTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = Transport.class, names = {"SOCKET", "SHM"})
+    @EnumSource(
+            value = Transport.class,
+            names = {"SOCKET", "SHM"})
     void shouldRemoveFilesWhenClientIsKilledWhileSending(final Transport transport) throws Exception {
         try (TestServer server = server(transport)) {
             for (int i = 1; i <= 5; i++) {
@@ -129,36 +143,47 @@ class QbClientTest {
                 }
                 final int killed = i;
                 TestServer.await("disconnected", () -> server.disconnects == killed);
-                TestServer.await("its files are removed", () -> TestServer.directories().isEmpty());
+                TestServer.await(
+                        "its files are removed", () -> TestServer.directories().isEmpty());
             }
         }
     }
 
     @Test
     void shouldCreateSameFilesAsLibqb() throws Exception {
-        try (TestServer server = server(Transport.SHM); QbClient client = new QbClient(server.service, "wait")) {
+        try (TestServer server = server(Transport.SHM);
+                QbClient client = new QbClient(server.service, "wait")) {
             assertEquals("connected 1048576", client.line());
             final Path directory = TestServer.directories().getFirst();
-            assertTrue(directory.getFileName().toString().matches(
-                "qb-" + ProcessHandle.current().pid() + "-" + client.pid() + "-[0-9]+-[A-Za-z0-9]{6}"),
-                directory::toString);
+            assertTrue(
+                    directory
+                            .getFileName()
+                            .toString()
+                            .matches("qb-" + ProcessHandle.current().pid() + "-" + client.pid()
+                                    + "-[0-9]+-[A-Za-z0-9]{6}"),
+                    directory::toString);
             assertEquals("rwxrwx---", PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)));
             final List<String> files;
             try (Stream<Path> all = Files.list(directory)) {
                 files = all.sorted().map(QbClientTest::describe).toList();
             }
             final String name = server.service;
-            assertEquals(List.of("qb-event-" + name + "-data 1052672 rw-------",
-                "qb-event-" + name + "-header 8248 rw-------", "qb-request-" + name + "-data 1052672 rw-------",
-                "qb-request-" + name + "-header 8252 rw-------", "qb-response-" + name + "-data 1052672 rw-------",
-                "qb-response-" + name + "-header 8248 rw-------"), files);
+            assertEquals(
+                    List.of(
+                            "qb-event-" + name + "-data 1052672 rw-------",
+                            "qb-event-" + name + "-header 8248 rw-------",
+                            "qb-request-" + name + "-data 1052672 rw-------",
+                            "qb-request-" + name + "-header 8252 rw-------",
+                            "qb-response-" + name + "-data 1052672 rw-------",
+                            "qb-response-" + name + "-header 8248 rw-------"),
+                    files);
         }
     }
 
     private static String describe(final Path file) {
         try {
             return file.getFileName() + " " + Files.size(file) + " "
-                + PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+                    + PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
         } catch (final IOException e) {
             throw new java.io.UncheckedIOException(e);
         }

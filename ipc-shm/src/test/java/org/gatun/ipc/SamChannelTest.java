@@ -24,8 +24,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SamChannelTest {
-    private static final int[] LENGTHS = {16, 17, 24, 4096, 65_535, 65_536, 65_537, 1_000_000,
-        ResponseHeader.LENGTH + SamMessages.DATA_MAX};
+    private static final int[] LENGTHS = {
+        16, 17, 24, 4096, 65_535, 65_536, 65_537, 1_000_000, ResponseHeader.LENGTH + SamMessages.DATA_MAX
+    };
 
     private final String name = "gatun-test-" + Processes.getpid() + "-" + System.nanoTime();
     private int listener;
@@ -57,9 +58,11 @@ class SamChannelTest {
     @Test
     void shouldTransferMessagesInBothDirectionsConcurrently() {
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            final List<Future<?>> ends =
-                List.of(threads.submit(() -> sendAll(program, 1)), threads.submit(() -> sendAll(supervisor, -1)),
-                threads.submit(() -> expectAll(supervisor, 1)), threads.submit(() -> expectAll(program, -1)));
+            final List<Future<?>> ends = List.of(
+                    threads.submit(() -> sendAll(program, 1)),
+                    threads.submit(() -> sendAll(supervisor, -1)),
+                    threads.submit(() -> expectAll(supervisor, 1)),
+                    threads.submit(() -> expectAll(program, -1)));
             assertAll(ends.stream().map(end -> end::get));
         }
     }
@@ -111,8 +114,8 @@ class SamChannelTest {
 
     @Test
     void shouldRejectInvalidMessageLengths() throws IpcException {
-        for (final int length : new int[] {Integer.MIN_VALUE, -1, 0, 15, ResponseHeader.LENGTH + SamMessages.DATA_MAX
-            + 1}) {
+        for (final int length :
+                new int[] {Integer.MIN_VALUE, -1, 0, 15, ResponseHeader.LENGTH + SamMessages.DATA_MAX + 1}) {
             final SamChannel client = SamChannel.connect(name);
             final SamChannel server = SamChannel.accept(listener);
             final MemorySegment header = message(1, RequestHeader.LENGTH);

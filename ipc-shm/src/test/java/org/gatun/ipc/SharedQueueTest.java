@@ -29,6 +29,7 @@ class SharedQueueTest {
 
     @TempDir
     Path dir;
+
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment message = arena.allocate(SIZE, 8);
     private final MemorySegment timespec = arena.allocate(16, 8);
@@ -65,7 +66,12 @@ class SharedQueueTest {
 
     private void overwrite(final String suffix, final long offset, final int value) throws IOException {
         try (FileChannel file = FileChannel.open(Path.of(base() + suffix), java.nio.file.StandardOpenOption.WRITE)) {
-            file.write(ByteBuffer.allocate(4).order(ByteOrder.nativeOrder()).putInt(value).flip(), offset);
+            file.write(
+                    ByteBuffer.allocate(4)
+                            .order(ByteOrder.nativeOrder())
+                            .putInt(value)
+                            .flip(),
+                    offset);
         }
     }
 
@@ -82,11 +88,13 @@ class SharedQueueTest {
         assertEquals(8252, Files.size(Path.of(base() + "-header")));
         assertEquals("00 00 00 00 00 00 00 00 00 04 04 00", hex("-header", 0, 12));
         final byte[] header = (base() + "-header\0").getBytes(StandardCharsets.UTF_8);
-        assertEquals(new String(header, StandardCharsets.UTF_8),
-            new String(bytes("-header", 12, header.length), StandardCharsets.UTF_8));
+        assertEquals(
+                new String(header, StandardCharsets.UTF_8),
+                new String(bytes("-header", 12, header.length), StandardCharsets.UTF_8));
         final byte[] data = (base() + "-data\0").getBytes(StandardCharsets.UTF_8);
-        assertEquals(new String(data, StandardCharsets.UTF_8),
-            new String(bytes("-header", 4108, data.length), StandardCharsets.UTF_8));
+        assertEquals(
+                new String(data, StandardCharsets.UTF_8),
+                new String(bytes("-header", 4108, data.length), StandardCharsets.UTF_8));
         assertEquals("02 00 00 00", hex("-header", 8204, 4));
         assertEquals("00 00 00 00 00 00 00 00 80 00 00 00 00 00 00 00", hex("-header", 8208, 16));
         assertEquals("00 00 00 00", hex("-header", 8240, 4));
@@ -132,8 +140,10 @@ class SharedQueueTest {
             MemorySegment.copy(sent, 0, message, ValueLayout.JAVA_BYTE, 0, first + second);
             assertEquals(0, client.write(message, 0, first, message, first, second));
             assertEquals(first + second, engine.peek(0, MemorySegment.NULL));
-            assertEquals(-1, message.asSlice(0, first + second)
-                .mismatch(engine.data().asSlice(engine.payloadOffset(), first + second)));
+            assertEquals(
+                    -1,
+                    message.asSlice(0, first + second)
+                            .mismatch(engine.data().asSlice(engine.payloadOffset(), first + second)));
             engine.reclaim(first + second);
         }
         client.close();
@@ -247,7 +257,9 @@ class SharedQueueTest {
     @Test
     void shouldNotOverwriteExistingFile() throws Exception {
         Files.writeString(Path.of(base() + "-data"), "precious");
-        assertEquals(Errno.EEXIST, assertThrows(IpcException.class, () -> create(4000)).errno());
+        assertEquals(
+                Errno.EEXIST,
+                assertThrows(IpcException.class, () -> create(4000)).errno());
         assertEquals("precious", Files.readString(Path.of(base() + "-data")));
         assertFalse(Files.exists(Path.of(base() + "-header")));
     }

@@ -39,6 +39,7 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
     volatile int acceptResult;
     /** Simulated processing time of a request without a response, in nanoseconds. */
     volatile long workNs;
+
     volatile int oneWayRequests;
     volatile int disconnects;
     private final Queue<FutureTask<?>> tasks = new ConcurrentLinkedQueue<>();
@@ -74,8 +75,8 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
             while (!isStopped) {
                 final long now = System.nanoTime();
                 final long deadline = server.nextDeadlineNs(now);
-                final int timeout = deadline == Long.MAX_VALUE
-                    ? -1 : (int)((Math.max(0, deadline - now) + 999_999) / 1_000_000);
+                final int timeout =
+                        deadline == Long.MAX_VALUE ? -1 : (int) ((Math.max(0, deadline - now) + 999_999) / 1_000_000);
                 final int count = Epoll.epollWait(epollFd, events, timeout);
                 for (int i = 0; i < count; i++) {
                     final long data = Epoll.data(events, i);
@@ -139,8 +140,8 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
     }
 
     @Override
-    public void request(final IpcConnection connection, final MemorySegment request, final long offset,
-        final int length) {
+    public void request(
+            final IpcConnection connection, final MemorySegment request, final long offset, final int length) {
         switch (RequestHeader.id(request, offset)) {
             case ECHO -> {
                 final int bodyLength = length - RequestHeader.LENGTH;
@@ -216,8 +217,10 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
     /** Returns the connection directories of all servers in this process. */
     static List<Path> directories() {
         try (Stream<Path> all = Files.list(Path.of("/dev/shm"))) {
-            return all.filter(p -> p.getFileName().toString().startsWith("qb-" + ProcessHandle.current().pid() + "-"))
-                .toList();
+            return all.filter(p -> p.getFileName()
+                            .toString()
+                            .startsWith("qb-" + ProcessHandle.current().pid() + "-"))
+                    .toList();
         } catch (final java.io.IOException e) {
             throw new java.io.UncheckedIOException(e);
         }

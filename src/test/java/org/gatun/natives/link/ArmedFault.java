@@ -13,8 +13,12 @@ record ArmedFault(String function, String site, int errno, int delayMs, AtomicIn
     /** Parses {@code arm FUNCTION SITE ERRNO DELAY_MS TIMES}. */
     static ArmedFault parse(final String line) {
         final String[] words = line.split(" ");
-        return new ArmedFault(words[1], words[2], Integer.parseInt(words[3]), Integer.parseInt(words[4]),
-            new AtomicInteger(Integer.parseInt(words[5])));
+        return new ArmedFault(
+                words[1],
+                words[2],
+                Integer.parseInt(words[3]),
+                Integer.parseInt(words[4]),
+                new AtomicInteger(Integer.parseInt(words[5])));
     }
 
     boolean tryTrigger(final String calledFunction, final String callingSite) {

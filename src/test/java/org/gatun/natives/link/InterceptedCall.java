@@ -21,14 +21,14 @@ import java.util.stream.Stream;
 final class InterceptedCall {
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
     private static final long ERRNO =
-        Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
+            Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
     private static final StackWalker WALKER = StackWalker.getInstance();
     private static final Pattern CALLERS = Pattern.compile("org\\.gatun\\.(?!natives\\.)");
     /** Number of stack frames that identify a call site. */
     private static final int FRAMES = 2;
     /** Failure results of the functions that do not return -1 or NULL. -3 is EAI_AGAIN. */
     private static final Map<String, Integer> FAILURES =
-        Map.of("mkdtemp", 0, "if_nametoindex", 0, "getaddrinfo", -3, "getnameinfo", -3);
+            Map.of("mkdtemp", 0, "if_nametoindex", 0, "getaddrinfo", -3, "getnameinfo", -3);
     /** The function that returns its error number instead of setting errno. */
     private static final String RETURNS_ERRNO = "posix_fallocate";
     /** The function that is still called when it fails, because Linux closes the descriptor regardless. */
@@ -38,6 +38,7 @@ final class InterceptedCall {
     private final String function;
     /** The errno of the last fault injected on this thread. The test may have armed another fault since. */
     private final ThreadLocal<Integer> errno = ThreadLocal.withInitial(() -> 0);
+
     private final Set<String> sites = ConcurrentHashMap.newKeySet();
 
     InterceptedCall(final FaultInjector injector, final String function) {
@@ -62,16 +63,19 @@ final class InterceptedCall {
             final MethodHandle number = LOOKUP.bind(this, "errno", MethodType.methodType(int.class));
             return MethodHandles.dropArguments(number.asType(MethodType.methodType(result)), 0, type.parameterList());
         }
-        final MethodHandle constant = result == void.class ? MethodHandles.zero(void.class)
-            : result == MemorySegment.class ? MethodHandles.constant(result, MemorySegment.NULL)
-            : MethodHandles.constant(result, FAILURES.getOrDefault(function, -1));
-        final MethodHandle fail =
-            MethodHandles.foldArguments(MethodHandles.dropArguments(constant, 0, MemorySegment.class),
-            LOOKUP.bind(this, "setErrno", MethodType.methodType(void.class, MemorySegment.class)));
+        final MethodHandle constant = result == void.class
+                ? MethodHandles.zero(void.class)
+                : result == MemorySegment.class
+                        ? MethodHandles.constant(result, MemorySegment.NULL)
+                        : MethodHandles.constant(result, FAILURES.getOrDefault(function, -1));
+        final MethodHandle fail = MethodHandles.foldArguments(
+                MethodHandles.dropArguments(constant, 0, MemorySegment.class),
+                LOOKUP.bind(this, "setErrno", MethodType.methodType(void.class, MemorySegment.class)));
         final MethodHandle all =
-            MethodHandles.dropArguments(fail, 1, type.parameterList().subList(1, type.parameterCount()));
+                MethodHandles.dropArguments(fail, 1, type.parameterList().subList(1, type.parameterCount()));
         return function.equals(CLOSE)
-            ? MethodHandles.foldArguments(all, handle.asType(type.changeReturnType(void.class))) : all;
+                ? MethodHandles.foldArguments(all, handle.asType(type.changeReturnType(void.class)))
+                : all;
     }
 
     /** Applies any injected delay, and returns whether the call should fail. */
@@ -110,8 +114,9 @@ final class InterceptedCall {
     }
 
     private static String site(final Stream<StackFrame> frames) {
-        return frames.filter(frame -> CALLERS.matcher(frame.getClassName()).lookingAt()).limit(FRAMES)
-            .map(frame -> frame.getClassName().replaceAll(".*\\.", "") + "." + frame.getMethodName())
-            .collect(Collectors.joining("<"));
+        return frames.filter(frame -> CALLERS.matcher(frame.getClassName()).lookingAt())
+                .limit(FRAMES)
+                .map(frame -> frame.getClassName().replaceAll(".*\\.", "") + "." + frame.getMethodName())
+                .collect(Collectors.joining("<"));
     }
 }

@@ -39,34 +39,70 @@ import org.junit.jupiter.api.Test;
 @Tag("interop")
 class ApiCoverageTest {
     /** The function name prefix of each C header. */
-    private static final Map<String, String> HEADERS =
-        Map.of("cfg", "corosync_cfg", "cmap", "cmap", "cpg", "cpg", "quorum", "quorum", "sam", "sam",
-        "votequorum", "votequorum");
-    private static final List<Class<?>> JAVA =
-        List.of(Cfg.class, Cmap.class, CmapTrack.class, Cpg.class, CpgBuffer.class, Quorum.class,
-        Sam.class, VoteQuorum.class);
-    private static final List<Class<?>> JAVA_CALLS =
-        List.of(LibraryCalls.class, CfgCalls.class, CmapCalls.class, CpgCalls.class, QuorumCalls.class,
-        SamCalls.class, VoteQuorumCalls.class);
+    private static final Map<String, String> HEADERS = Map.of(
+            "cfg",
+            "corosync_cfg",
+            "cmap",
+            "cmap",
+            "cpg",
+            "cpg",
+            "quorum",
+            "quorum",
+            "sam",
+            "sam",
+            "votequorum",
+            "votequorum");
+
+    private static final List<Class<?>> JAVA = List.of(
+            Cfg.class,
+            Cmap.class,
+            CmapTrack.class,
+            Cpg.class,
+            CpgBuffer.class,
+            Quorum.class,
+            Sam.class,
+            VoteQuorum.class);
+    private static final List<Class<?>> JAVA_CALLS = List.of(
+            LibraryCalls.class,
+            CfgCalls.class,
+            CmapCalls.class,
+            CpgCalls.class,
+            QuorumCalls.class,
+            SamCalls.class,
+            VoteQuorumCalls.class);
     /**
      * C functions without a Java equivalent. A Java listener holds its own context, and libcpg always reports the same
      * flow control state.
      */
-    private static final Set<String> WITHOUT_COUNTERPART =
-        Set.of("cmap_context_get", "cmap_context_set", "cpg_context_get", "cpg_context_set",
-        "cpg_flow_control_state_get", "quorum_context_get", "quorum_context_set",
-        "votequorum_context_get", "votequorum_context_set");
+    private static final Set<String> WITHOUT_COUNTERPART = Set.of(
+            "cmap_context_get",
+            "cmap_context_set",
+            "cpg_context_get",
+            "cpg_context_set",
+            "cpg_flow_control_state_get",
+            "quorum_context_get",
+            "quorum_context_set",
+            "votequorum_context_get",
+            "votequorum_context_set");
 
     @BeforeEach
     void require() {
-        Requirement.require(Requirement.C_COMPILER, Requirement.LIBCFG, Requirement.LIBCMAP,
-            Requirement.LIBCPG, Requirement.LIBQUORUM, Requirement.LIBSAM, Requirement.LIBVOTEQUORUM);
+        Requirement.require(
+                Requirement.C_COMPILER,
+                Requirement.LIBCFG,
+                Requirement.LIBCMAP,
+                Requirement.LIBCPG,
+                Requirement.LIBQUORUM,
+                Requirement.LIBSAM,
+                Requirement.LIBVOTEQUORUM);
     }
 
     private static Stream<ApiScript.Step> steps(final Library library) {
-        return ApiScript.FILES.stream().flatMap(file -> ApiScript.read(file).stream())
-            .flatMap(script -> script.steps().stream())
-            .filter(step -> step.kind() != ApiScript.Kind.ACTION && (step.only() == null || step.only() == library));
+        return ApiScript.FILES.stream()
+                .flatMap(file -> ApiScript.read(file).stream())
+                .flatMap(script -> script.steps().stream())
+                .filter(step ->
+                        step.kind() != ApiScript.Kind.ACTION && (step.only() == null || step.only() == library));
     }
 
     /** Returns the calls that the scripts make with a library. */
@@ -146,7 +182,7 @@ class ApiCoverageTest {
             ClassFile.of().parse(in.readAllBytes()).constantPool().forEach(entry -> {
                 if (entry instanceof final MemberRefEntry member) {
                     names.add(member.owner().name().stringValue().replaceFirst(".*/", "") + "."
-                        + member.name().stringValue());
+                            + member.name().stringValue());
                 }
             });
         } catch (final IOException e) {

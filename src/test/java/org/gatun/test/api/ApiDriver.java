@@ -26,8 +26,8 @@ final class ApiDriver {
 
     private ApiDriver(final SamCalls sam) {
         this.sam = sam;
-        libraries = List.of(new CfgCalls(), new CmapCalls(), new CpgCalls(), new QuorumCalls(),
-            sam, new VoteQuorumCalls());
+        libraries =
+                List.of(new CfgCalls(), new CmapCalls(), new CpgCalls(), new QuorumCalls(), sam, new VoteQuorumCalls());
         libraries.forEach(library -> calls.putAll(library.calls));
     }
 
@@ -37,8 +37,8 @@ final class ApiDriver {
      * @param arguments for a SAM-supervised program, the file in which it records its registration
      */
     public static void main(final String[] arguments) throws IOException {
-        System.setOut(new PrintStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)),
-            false, StandardCharsets.UTF_8));
+        System.setOut(new PrintStream(
+                new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)), false, StandardCharsets.UTF_8));
         final ApiDriver driver = new ApiDriver(new SamCalls(arguments.length > 0 ? Path.of(arguments[0]) : null));
         if (driver.sam.isRestarted()) {
             driver.respond(driver.sam::reregister);

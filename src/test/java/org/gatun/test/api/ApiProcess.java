@@ -45,8 +45,9 @@ final class ApiProcess implements AutoCloseable {
         try {
             // The libraries print to standard error while they wait.
             process = new ProcessBuilder(engine.host().onHost(command(library, isSupervised)))
-                .redirectError(ProcessBuilder.Redirect.appendTo(Layout.work("api").resolve(library + ".log").toFile()))
-                .start();
+                    .redirectError(ProcessBuilder.Redirect.appendTo(
+                            Layout.work("api").resolve(library + ".log").toFile()))
+                    .start();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -64,8 +65,9 @@ final class ApiProcess implements AutoCloseable {
         }
         command.addAll(JavaPrograms.command(ApiDriver.class));
         if (isSupervised) {
-            command.add(Layout.work("api").resolve("registration-" + ProcessHandle.current().pid() + "-"
-                + NEXT.incrementAndGet()).toString());
+            command.add(Layout.work("api")
+                    .resolve("registration-" + ProcessHandle.current().pid() + "-" + NEXT.incrementAndGet())
+                    .toString());
         }
         return command;
     }
@@ -130,8 +132,8 @@ final class ApiProcess implements AutoCloseable {
                     return all;
                 }
                 if (line == null || EXITED.equals(line)) {
-                    throw new AssertionError((line == null ? "no answer" : line) + ": " + what
-                        + "\n" + String.join("\n", all));
+                    throw new AssertionError(
+                            (line == null ? "no answer" : line) + ": " + what + "\n" + String.join("\n", all));
                 }
                 all.add(line);
             } catch (final InterruptedException e) {

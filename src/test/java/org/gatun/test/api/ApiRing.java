@@ -17,9 +17,9 @@ import org.gatun.test.api.ApiScript.Step;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.CorosyncTools;
 
 /** A ring of one C and one Gatun engine, with drivers for both client libraries on its nodes. Not thread-safe. */
 final class ApiRing implements AutoCloseable {
@@ -29,8 +29,7 @@ final class ApiRing implements AutoCloseable {
     private static final Pattern CODE = Pattern.compile("^(\\d+)(?= |$)");
 
     /** A line of a transcript. */
-    record Line(Library only, String text) {
-    }
+    record Line(Library only, String text) {}
 
     private final Cluster cluster;
     private final Map<String, ApiProcess> processes = new LinkedHashMap<>();
@@ -41,8 +40,10 @@ final class ApiRing implements AutoCloseable {
     }
 
     private ApiProcess process(final Library library, final String name) {
-        return processes.computeIfAbsent(library + name,
-            key -> new ApiProcess(library, cluster.engine(Integer.parseInt(name.substring(0, 1))), name.contains("s")));
+        return processes.computeIfAbsent(
+                library + name,
+                key -> new ApiProcess(
+                        library, cluster.engine(Integer.parseInt(name.substring(0, 1))), name.contains("s")));
     }
 
     /** Runs a script with one of the libraries. Returns the transcript, with values that vary between runs masked. */
@@ -86,8 +87,12 @@ final class ApiRing implements AutoCloseable {
             }
         }
         for (final Engine engine : cluster.engines()) {
-            Await.until("no group", TIMEOUT, () -> Optional.of(new CorosyncTools(engine).groups())
-                .filter(groups -> groups.chars().anyMatch(Character::isDigit)), cluster::diagnosis);
+            Await.until(
+                    "no group",
+                    TIMEOUT,
+                    () -> Optional.of(new CorosyncTools(engine).groups())
+                            .filter(groups -> groups.chars().anyMatch(Character::isDigit)),
+                    cluster::diagnosis);
         }
         return transcript;
     }
@@ -111,20 +116,27 @@ final class ApiRing implements AutoCloseable {
     }
 
     private String withPids(final Library library, final String text) {
-        return PID.matcher(text).replaceAll(match -> Long.toString(process(library, match.group(1)).pid()));
+        return PID.matcher(text)
+                .replaceAll(
+                        match -> Long.toString(process(library, match.group(1)).pid()));
     }
 
     private List<String> call(final ApiProcess process, final Step step, final String command) {
         final List<String> response = new ArrayList<>();
-        Await.until(command + " ~ " + step.until(), TIMEOUT, () -> {
-            process.send(command);
-            response.clear();
-            response.addAll(process.readResponse(command));
-            final boolean isTryAgain = step.kind() != Kind.REFUSED_CALL && !response.isEmpty()
-                && response.getFirst().equals(Integer.toString(CsError.TRY_AGAIN.code()));
-            final String text = String.join("\n", response);
-            return isTryAgain || !step.isSatisfiedBy(text) ? Optional.of(text) : Optional.empty();
-        }, cluster::diagnosis);
+        Await.until(
+                command + " ~ " + step.until(),
+                TIMEOUT,
+                () -> {
+                    process.send(command);
+                    response.clear();
+                    response.addAll(process.readResponse(command));
+                    final boolean isTryAgain = step.kind() != Kind.REFUSED_CALL
+                            && !response.isEmpty()
+                            && response.getFirst().equals(Integer.toString(CsError.TRY_AGAIN.code()));
+                    final String text = String.join("\n", response);
+                    return isTryAgain || !step.isSatisfiedBy(text) ? Optional.of(text) : Optional.empty();
+                },
+                cluster::diagnosis);
         return response;
     }
 
@@ -132,8 +144,9 @@ final class ApiRing implements AutoCloseable {
         String masked = RING.matcher(line).replaceAll("$1.N");
         for (final Map.Entry<String, ApiProcess> process : processes.entrySet()) {
             if (process.getKey().startsWith(library.name())) {
-                masked = masked.replaceAll("(?<=[/.])" + process.getValue().pid() + "(?=[/., ]|$)",
-                    "pid" + process.getKey().substring(library.name().length()));
+                masked = masked.replaceAll(
+                        "(?<=[/.])" + process.getValue().pid() + "(?=[/., ]|$)",
+                        "pid" + process.getKey().substring(library.name().length()));
             }
         }
         final Matcher code = CODE.matcher(masked);
@@ -151,8 +164,9 @@ final class ApiRing implements AutoCloseable {
         final String[] words = action.split(" ");
         final boolean isNode = words.length > 1 && words[1].chars().allMatch(Character::isDigit);
         switch (words[0]) {
-            case "ring" -> cluster.awaitRing(Arrays.stream(words).skip(1).map(Integer::valueOf).toList(),
-                Cluster.FORMATION);
+            case "ring" ->
+                cluster.awaitRing(
+                        Arrays.stream(words).skip(1).map(Integer::valueOf).toList(), Cluster.FORMATION);
             case "part" -> cluster.network().partition(List.of(List.of(1), List.of(2)));
             case "heal" -> cluster.network().heal();
             case "kill" -> {
@@ -165,11 +179,14 @@ final class ApiRing implements AutoCloseable {
             case "start" -> cluster.engine(Integer.parseInt(words[1])).start();
             case "ended" -> {
                 final Engine engine = cluster.engine(Integer.parseInt(words[1]));
-                Await.until(action, TIMEOUT, () -> engine.isRunning() ? Optional.of("runs: " + engine)
-                    : Optional.empty(), cluster::diagnosis);
+                Await.until(
+                        action,
+                        TIMEOUT,
+                        () -> engine.isRunning() ? Optional.of("runs: " + engine) : Optional.empty(),
+                        cluster::diagnosis);
                 if (engine.exitStatus() != (words.length > 2 ? Integer.parseInt(words[2]) : 0)) {
-                    throw new AssertionError(engine + " ended with status " + engine.exitStatus()
-                        + "\n" + cluster.diagnosis());
+                    throw new AssertionError(
+                            engine + " ended with status " + engine.exitStatus() + "\n" + cluster.diagnosis());
                 }
             }
             default -> throw new IllegalArgumentException("action=" + action);

@@ -29,14 +29,20 @@ import org.gatun.test.api.ApiProcess.Library;
 record ApiScript(String file, String name, List<Step> steps) {
     /** The kind of a script line. */
     enum Kind {
-        CALL, REFUSED_CALL, BEGIN, END, EXIT, ACTION
+        CALL,
+        REFUSED_CALL,
+        BEGIN,
+        END,
+        EXIT,
+        ACTION
     }
 
     /** One script line. {@code only} is {@code null} if it applies to both libraries. */
     record Step(Library only, Kind kind, String process, String text, String until) {
         boolean isSatisfiedBy(final String response) {
             return until.endsWith("$")
-                ? response.endsWith(until.substring(0, until.length() - 1)) : response.contains(until);
+                    ? response.endsWith(until.substring(0, until.length() - 1))
+                    : response.contains(until);
         }
     }
 
@@ -49,7 +55,9 @@ record ApiScript(String file, String name, List<Step> steps) {
     static List<ApiScript> read(final String file) {
         final List<ApiScript> scripts = new ArrayList<>();
         try (InputStream in = ApiScript.class.getResourceAsStream(file + ".txt")) {
-            for (final String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
+            for (final String line : new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList()) {
                 if (line.startsWith(SECTION)) {
                     scripts.add(new ApiScript(file, line.substring(SECTION.length()), new ArrayList<>()));
                 } else if (!line.isBlank() && !line.startsWith("#")) {

@@ -33,8 +33,9 @@ class ApiTest {
 
     static Stream<ApiScript> scripts() {
         final String only = System.getProperty("gatun.api", "");
-        return ApiScript.FILES.stream().flatMap(file -> ApiScript.read(file).stream())
-            .filter(script -> script.toString().contains(only));
+        return ApiScript.FILES.stream()
+                .flatMap(file -> ApiScript.read(file).stream())
+                .filter(script -> script.toString().contains(only));
     }
 
     @BeforeEach
@@ -58,7 +59,8 @@ class ApiTest {
 
     @ParameterizedTest
     @MethodSource("scripts")
-    void shouldBehaveIdenticallyForBothLibrariesAndEngines(final ApiScript script) throws ExecutionException, InterruptedException {
+    void shouldBehaveIdenticallyForBothLibrariesAndEngines(final ApiScript script)
+            throws ExecutionException, InterruptedException {
         final Future<Transcripts> ofC;
         final Future<Transcripts> ofGatun;
         // The rings are independent, so run them in parallel. Closing the executor waits for both.
@@ -69,7 +71,10 @@ class ApiTest {
         final Transcripts reference = ofC.get();
         final Transcripts actual = ofGatun.get();
         assertEquals(text(reference.c), text(actual.c), "the C library, with the C engine and with Gatun");
-        assertEquals(common(reference.c), common(reference.java), "the C engine, with the C library and with the Java client");
+        assertEquals(
+                common(reference.c),
+                common(reference.java),
+                "the C engine, with the C library and with the Java client");
         assertEquals(text(reference.java), text(actual.java), "the Java client, with the C engine and with Gatun");
     }
 

@@ -20,16 +20,16 @@ import org.gatun.test.hosts.Layout;
 final class CSources {
     private static final Pattern COMMENT = Pattern.compile("/\\*.*?\\*/", Pattern.DOTALL);
     private static final Pattern TOKEN =
-        Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*\"|'(?:[^'\\\\]|\\\\.)*'|[A-Za-z_]\\w*|\\S");
+            Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*\"|'(?:[^'\\\\]|\\\\.)*'|[A-Za-z_]\\w*|\\S");
 
-    private CSources() {
-    }
+    private CSources() {}
 
     /** Returns the functions with this prefix that an installed header declares. */
     static Set<String> declared(final String header, final String prefix) {
         final Set<String> functions = new TreeSet<>();
-        final Matcher matcher = Pattern.compile("\\b(" + prefix + "_\\w+)\\s*\\(").matcher(
-            COMMENT.matcher(text(Path.of("/usr/include/corosync", header + ".h"))).replaceAll(" "));
+        final Matcher matcher = Pattern.compile("\\b(" + prefix + "_\\w+)\\s*\\(")
+                .matcher(COMMENT.matcher(text(Path.of("/usr/include/corosync", header + ".h")))
+                        .replaceAll(" "));
         while (matcher.find()) {
             functions.add(matcher.group(1));
         }
@@ -43,8 +43,13 @@ final class CSources {
      * @param name the file name without extension
      */
     static Map<String, Set<String>> calls(final String name) {
-        final String text = Commands.run("gcc", "-E", "-P", Layout.cSources().resolve("api/" + name + ".c").toString())
-            .orThrow().output();
+        final String text = Commands.run(
+                        "gcc",
+                        "-E",
+                        "-P",
+                        Layout.cSources().resolve("api/" + name + ".c").toString())
+                .orThrow()
+                .output();
         final Map<String, Set<String>> bodies = new HashMap<>();
         final Map<String, String> table = new TreeMap<>();
         Set<String> body = null;

@@ -25,25 +25,36 @@ final class CmapCalls extends LibraryCalls<Cmap> {
         calls.put("cmap_initialize", command -> open(command, CmapMap.ICMAP));
         calls.put("cmap_initialize_map", command -> open(command, CmapMap.values()[command.integer(2)]));
         calls.put("cmap_finalize", this::close);
-        calls.put("cmap_fd_get", command -> printResult(descriptor(handle(command).fd())));
+        calls.put(
+                "cmap_fd_get", command -> printResult(descriptor(handle(command).fd())));
         calls.put("cmap_dispatch", command -> dispatch(handle(command)::dispatch, command.integer(2)));
         calls.put("cmap_wait", command -> await(handle(command)::dispatch, command.integer(2)));
         calls.put("cmap_set", command -> set(command, CmapValue.ofBinary(command.bytes(4))));
         calls.put("cmap_set_string", command -> set(command, CmapValue.ofString(command.text(3))));
         calls.put("cmap_set_float", command -> set(command, CmapValue.ofFloat(Float.parseFloat(command.text(3)))));
         calls.put("cmap_set_double", command -> set(command, CmapValue.ofDouble(Double.parseDouble(command.text(3)))));
-        calls.put("cmap_get_float", command -> printResult(decimal(handle(command).get(command.text(2), CmapType.FLOAT))));
-        calls.put("cmap_get_double", command -> printResult(decimal(handle(command).get(command.text(2), CmapType.DOUBLE))));
+        calls.put(
+                "cmap_get_float",
+                command -> printResult(decimal(handle(command).get(command.text(2), CmapType.FLOAT))));
+        calls.put(
+                "cmap_get_double",
+                command -> printResult(decimal(handle(command).get(command.text(2), CmapType.DOUBLE))));
         for (final CmapType type : CmapType.values()) {
             if (type.isInteger()) {
                 final String name = type.name().toLowerCase(Locale.ROOT);
                 calls.put("cmap_set_" + name, command -> set(command, CmapValue.ofInteger(type, command.number(3))));
-                calls.put("cmap_get_" + name, command -> printResult(handle(command).get(command.text(2), type).toString()));
+                calls.put(
+                        "cmap_get_" + name,
+                        command -> printResult(
+                                handle(command).get(command.text(2), type).toString()));
             }
         }
-        calls.put("cmap_get_string",
-            command -> printResult(words(handle(command).get(command.text(2), CmapType.STRING).toString()
-            .getBytes(StandardCharsets.UTF_8))));
+        calls.put(
+                "cmap_get_string",
+                command -> printResult(words(handle(command)
+                        .get(command.text(2), CmapType.STRING)
+                        .toString()
+                        .getBytes(StandardCharsets.UTF_8))));
         calls.put("cmap_get", command -> printResult(words(handle(command).get(command.text(2)))));
         calls.put("cmap_get_length", command -> {
             final CmapValue value = handle(command).get(command.text(2));
@@ -56,11 +67,17 @@ final class CmapCalls extends LibraryCalls<Cmap> {
             final var keys = handle(command).list(command.text(2));
             printResult(CsError.OK);
             keys.forEach(key -> System.out.println("  " + words(key.name().getBytes(StandardCharsets.UTF_8)) + " type="
-                + key.type().number() + " length=" + key.length()));
+                    + key.type().number() + " length=" + key.length()));
         });
-        calls.put("cmap_keys", command -> printResult(String.join(",", handle(command).keys(command.text(2)))));
-        calls.put("cmap_find",
-            command -> printResult(handle(command).find(command.text(2)).map(CmapCalls::words).orElse("none")));
+        calls.put(
+                "cmap_keys",
+                command -> printResult(String.join(",", handle(command).keys(command.text(2)))));
+        calls.put(
+                "cmap_find",
+                command -> printResult(handle(command)
+                        .find(command.text(2))
+                        .map(CmapCalls::words)
+                        .orElse("none")));
         calls.put("cmap_track_add", this::track);
         calls.put("cmap_track_delete", command -> {
             handle(command);
@@ -83,16 +100,18 @@ final class CmapCalls extends LibraryCalls<Cmap> {
     }
 
     private static String words(final CmapValue value) {
-        return value == null ? "0:0:%" : value.type().number() + ":" + value.bytes().length
-            + ":" + words(value.bytes());
+        return value == null
+                ? "0:0:%"
+                : value.type().number() + ":" + value.bytes().length + ":" + words(value.bytes());
     }
 
     private void track(final Command command) throws CsException {
         final String handle = command.text(1);
         final String track = command.text(2);
-        final CmapListener listener = (change, key, newValue, oldValue) ->
-            event(handle, track + " event=" + number(change) + " key=" + key
-            + " new=" + words(newValue) + " old=" + words(oldValue));
+        final CmapListener listener = (change, key, newValue, oldValue) -> event(
+                handle,
+                track + " event=" + number(change) + " key=" + key + " new=" + words(newValue) + " old="
+                        + words(oldValue));
         final int flags = command.integer(4);
         final EnumSet<Cmap.Event> events = EnumSet.noneOf(Cmap.Event.class);
         for (final Cmap.Event event : Cmap.Event.values()) {
@@ -100,8 +119,11 @@ final class CmapCalls extends LibraryCalls<Cmap> {
                 events.add(event);
             }
         }
-        tracks.put(track, (flags & PREFIX) != 0 ? handle(command).trackPrefix(command.text(3), events, listener)
-            : handle(command).track(command.text(3), events, listener));
+        tracks.put(
+                track,
+                (flags & PREFIX) != 0
+                        ? handle(command).trackPrefix(command.text(3), events, listener)
+                        : handle(command).track(command.text(3), events, listener));
         printResult(CsError.OK);
     }
 

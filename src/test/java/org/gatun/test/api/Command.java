@@ -28,7 +28,7 @@ final class Command {
         if (word.startsWith("@")) {
             final byte[] pattern = new byte[Integer.parseInt(word.substring(1))];
             for (int i = 0; i < pattern.length; i++) {
-                pattern[i] = (byte)(i * 167 + (i >> 8) * 13);
+                pattern[i] = (byte) (i * 167 + (i >> 8) * 13);
             }
             return pattern;
         }
@@ -77,6 +77,6 @@ final class Command {
     }
 
     int integer(final int index) {
-        return (int)number(index);
+        return (int) number(index);
     }
 }

@@ -34,8 +34,11 @@ final class CpgCalls extends LibraryCalls<Cpg> {
         calls.put("cpg_initialize", command -> open(command, false, false));
         calls.put("cpg_model_initialize", command -> open(command, true, command.number(3) != 0));
         calls.put("cpg_finalize", this::close);
-        calls.put("cpg_fd_get", command -> printResult(descriptor(handle(command).fd())));
-        calls.put("cpg_connected", command -> printResult("connected=" + (handle(command).isConnected() ? 1 : 0)));
+        calls.put(
+                "cpg_fd_get", command -> printResult(descriptor(handle(command).fd())));
+        calls.put(
+                "cpg_connected",
+                command -> printResult("connected=" + (handle(command).isConnected() ? 1 : 0)));
         calls.put("cpg_hurry", command -> {
             handle(command).shortenTimeout(2000);
             printResult(CsError.OK);
@@ -47,14 +50,21 @@ final class CpgCalls extends LibraryCalls<Cpg> {
         calls.put("cpg_leave", command -> printResult(handle(command).leave()));
         calls.put("cpg_mcast_joined", this::multicast);
         calls.put("cpg_flood", this::flood);
-        calls.put("cpg_membership_get",
-            command -> printResult("members=" + members(handle(command).membership(command.bytes(2)), false)));
-        calls.put("cpg_local_get", command -> printResult("node=" + Integer.toUnsignedString(handle(command).localNodeId())));
+        calls.put(
+                "cpg_membership_get",
+                command -> printResult("members=" + members(handle(command).membership(command.bytes(2)), false)));
+        calls.put(
+                "cpg_local_get",
+                command -> printResult(
+                        "node=" + Integer.toUnsignedString(handle(command).localNodeId())));
         calls.put("cpg_zcb_alloc", command -> {
             buffers.put(command.text(2), handle(command).allocate(command.integer(3)));
             printResult(CsError.OK);
         });
-        calls.put("cpg_zcb_capacity", command -> printResult("capacity=" + buffers.get(command.text(2)).capacity()));
+        calls.put(
+                "cpg_zcb_capacity",
+                command ->
+                        printResult("capacity=" + buffers.get(command.text(2)).capacity()));
         calls.put("cpg_zcb_mcast_joined", this::multicastBuffer);
         calls.put("cpg_zcb_free", command -> {
             buffers.get(command.text(2)).close();
@@ -78,45 +88,54 @@ final class CpgCalls extends LibraryCalls<Cpg> {
         }
 
         @Override
-        public void deliver(final int nodeId, final int pid, final MemorySegment message, final long offset,
-            final int length) {
+        public void deliver(
+                final int nodeId, final int pid, final MemorySegment message, final long offset, final int length) {
             if (isFlooded) {
                 awaited--;
                 return;
             }
             final byte[] bytes = new byte[length];
             MemorySegment.copy(message, ValueLayout.JAVA_BYTE, offset, bytes, 0, length);
-            event(name, "deliver group=" + group() + " from=" + Integer.toUnsignedString(nodeId) + "/" + pid
-                + " message="
-                + words(bytes));
+            event(
+                    name,
+                    "deliver group=" + group() + " from=" + Integer.toUnsignedString(nodeId) + "/" + pid
+                            + " message="
+                            + words(bytes));
         }
 
         @Override
-        public void configurationChange(final List<CpgMember> members, final List<CpgMember> left,
-            final List<CpgMember> joined) {
-            event(name, "change group=" + group() + " members=" + members(members, true) + " left="
-                + members(left, true) + " joined="
-                + members(joined, true));
+        public void configurationChange(
+                final List<CpgMember> members, final List<CpgMember> left, final List<CpgMember> joined) {
+            event(
+                    name,
+                    "change group=" + group() + " members=" + members(members, true) + " left="
+                            + members(left, true) + " joined="
+                            + members(joined, true));
         }
 
         @Override
         public void totemConfigurationChange(final int ringNodeId, final long ringSequence, final int[] nodeIds) {
             if (reportsRings) {
-                event(name, "ring=" + Integer.toUnsignedString(ringNodeId) + "."
-                    + Long.toUnsignedString(ringSequence) + " members="
-                    + list(nodeIds));
+                event(
+                        name,
+                        "ring=" + Integer.toUnsignedString(ringNodeId) + "."
+                                + Long.toUnsignedString(ringSequence) + " members="
+                                + list(nodeIds));
             }
         }
     }
 
     private static String members(final List<CpgMember> members, final boolean withReasons) {
-        return members.stream().map(member -> Integer.toUnsignedString(member.nodeId()) + "/" + member.pid()
-            + (withReasons ? "/" + member.reason().number() : "")).collect(Collectors.joining(","));
+        return members.stream()
+                .map(member -> Integer.toUnsignedString(member.nodeId()) + "/" + member.pid()
+                        + (withReasons ? "/" + member.reason().number() : ""))
+                .collect(Collectors.joining(","));
     }
 
     private void open(final Command command, final boolean reportsRings, final boolean initialRing) throws CsException {
-        opened(command,
-            Cpg.open(IpcEndpoint.abstractNames(), new Listener(command.text(1), reportsRings), initialRing));
+        opened(
+                command,
+                Cpg.open(IpcEndpoint.abstractNames(), new Listener(command.text(1), reportsRings), initialRing));
         printResult(CsError.OK);
     }
 
@@ -137,8 +156,10 @@ final class CpgCalls extends LibraryCalls<Cpg> {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment message = arena.allocate(Math.max(1, pieces.size()), 8);
             MemorySegment.copy(pieces.toByteArray(), 0, message, ValueLayout.JAVA_BYTE, 0, pieces.size());
-            printResult(command.integer(2) == CpgMessages.GUARANTEE_SAFE ? cpg.multicastSafe(message, 0, pieces.size())
-                : cpg.multicast(message, 0, pieces.size()));
+            printResult(
+                    command.integer(2) == CpgMessages.GUARANTEE_SAFE
+                            ? cpg.multicastSafe(message, 0, pieces.size())
+                            : cpg.multicast(message, 0, pieces.size()));
         }
     }
 
@@ -157,7 +178,7 @@ final class CpgCalls extends LibraryCalls<Cpg> {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment message = arena.allocate(command.number(2), 8);
             for (int i = 0; i < FLOOD_MAX && error == CsError.OK; i++) {
-                error = cpg.multicast(message, 0, (int)message.byteSize());
+                error = cpg.multicast(message, 0, (int) message.byteSize());
                 awaited += error == CsError.OK ? 1 : 0;
             }
         }
@@ -177,7 +198,7 @@ final class CpgCalls extends LibraryCalls<Cpg> {
         };
         printResult(CsError.OK);
         found.forEach(process -> System.out.println("  group=" + words(process.group()) + " member="
-            + Integer.toUnsignedString(process.nodeId()) + "/" + process.pid()));
+                + Integer.toUnsignedString(process.nodeId()) + "/" + process.pid()));
     }
 
     @Override

@@ -124,7 +124,7 @@ abstract class LibraryCalls<H extends AutoCloseable> {
         for (final byte b : bytes) {
             checksum = (checksum ^ b & 0xff) * FNV_PRIME;
             if (bytes.length <= SHORT_MAX) {
-                text.append(b > ' ' && b < 127 && b != '%' ? "" + (char)b : String.format("%%%02x", b));
+                text.append(b > ' ' && b < 127 && b != '%' ? "" + (char) b : String.format("%%%02x", b));
             }
         }
         return bytes.length > SHORT_MAX ? String.format("%d:%08x", bytes.length, checksum) : text.toString();

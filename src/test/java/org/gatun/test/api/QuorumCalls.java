@@ -6,7 +6,6 @@ import org.gatun.client.QuorumListener;
 import org.gatun.client.QuorumModel;
 import org.gatun.client.Tracking;
 import org.gatun.ipc.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RingId;
 
 /** The API driver's commands for libquorum. */
@@ -15,11 +14,16 @@ final class QuorumCalls extends LibraryCalls<Quorum> {
         calls.put("quorum_initialize", command -> open(command, QuorumModel.V0));
         calls.put("quorum_model_initialize", command -> open(command, QuorumModel.values()[command.integer(2)]));
         calls.put("quorum_finalize", this::close);
-        calls.put("quorum_fd_get", command -> printResult(descriptor(handle(command).fd())));
+        calls.put(
+                "quorum_fd_get",
+                command -> printResult(descriptor(handle(command).fd())));
         calls.put("quorum_dispatch", command -> dispatch(handle(command)::dispatch, command.integer(2)));
         calls.put("quorum_wait", command -> await(handle(command)::dispatch, command.integer(2)));
-        calls.put("quorum_getquorate", command -> printResult("quorate=" + (handle(command).isQuorate() ? 1 : 0)));
-        calls.put("quorum_trackstart", command -> printResult(handle(command).trackStart(tracking(command.integer(2)))));
+        calls.put(
+                "quorum_getquorate",
+                command -> printResult("quorate=" + (handle(command).isQuorate() ? 1 : 0)));
+        calls.put(
+                "quorum_trackstart", command -> printResult(handle(command).trackStart(tracking(command.integer(2)))));
         calls.put("quorum_trackstop", command -> printResult(handle(command).trackStop()));
     }
 
@@ -47,9 +51,11 @@ final class QuorumCalls extends LibraryCalls<Quorum> {
 
             @Override
             public void nodeList(final RingId ringId, final int[] members, final int[] joined, final int[] left) {
-                event(name, "nodelist ring=" + words(ringId) + " members=" + list(members)
-                    + " joined=" + list(joined) + " left="
-                    + list(left));
+                event(
+                        name,
+                        "nodelist ring=" + words(ringId) + " members=" + list(members)
+                                + " joined=" + list(joined) + " left="
+                                + list(left));
             }
         });
         opened(command, quorum);

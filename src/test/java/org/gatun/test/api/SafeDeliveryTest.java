@@ -51,26 +51,35 @@ class SafeDeliveryTest {
 
     private static long retransmitCount(final Cluster cluster) {
         return cluster.engines().stream()
-            .mapToLong(engine ->
-            Long.parseLong(engine.run("corosync-cmapctl", "-m", "stats", "-g", "stats.srp.mcast_retx")
-            .orThrow().output().replaceFirst(".* = ", "").strip())).sum();
+                .mapToLong(engine ->
+                        Long.parseLong(engine.run("corosync-cmapctl", "-m", "stats", "-g", "stats.srp.mcast_retx")
+                                .orThrow()
+                                .output()
+                                .replaceFirst(".* = ", "")
+                                .strip()))
+                .sum();
     }
 
     private static void awaitRetransmits(final Cluster cluster, final long before) {
-        Await.until("node 3 asks for it", STEP, () -> retransmitCount(cluster) - before < MIN_RETRANSMITS
-            ? Optional.of("not yet") : Optional.empty(), cluster::diagnosis);
+        Await.until(
+                "node 3 asks for it",
+                STEP,
+                () -> retransmitCount(cluster) - before < MIN_RETRANSMITS ? Optional.of("not yet") : Optional.empty(),
+                cluster::diagnosis);
     }
 
     private static String key(final Engine engine) {
-        return engine.run("corosync-cmapctl", "-g", "runtime.safe_delivery").output().strip();
+        return engine.run("corosync-cmapctl", "-g", "runtime.safe_delivery")
+                .output()
+                .strip();
     }
 
     @ParameterizedTest
     @CsvSource({"GGG, true", "DGD, true", "GCG, false"})
     void shouldDelaySafeDeliveryOnlyWhenAllNodesRunGatun(final String mix, final boolean safe) {
         try (Cluster cluster = new Cluster(new Mix(mix), SETTINGS, 84).start();
-            ApiProcess one = new ApiProcess(Library.C, cluster.engine(1), false);
-            ApiProcess two = new ApiProcess(Library.C, cluster.engine(2), false)) {
+                ApiProcess one = new ApiProcess(Library.C, cluster.engine(1), false);
+                ApiProcess two = new ApiProcess(Library.C, cluster.engine(2), false)) {
             assertEquals("runtime.safe_delivery (u8) = " + (safe ? 1 : 0), key(cluster.engine(1)));
             assertEquals(key(cluster.engine(1)), key(cluster.engine(3)));
             join(one);
@@ -83,8 +92,10 @@ class SafeDeliveryTest {
             awaitRetransmits(cluster, before);
             for (final ApiProcess process : List.of(one, two)) {
                 final List<String> response = call(process, "cpg_dispatch a 4");
-                assertEquals(safe ? CsError.TRY_AGAIN : CsError.OK,
-                    CsError.of(Integer.parseInt(response.getLast().replaceFirst(" .*", ""))), response::toString);
+                assertEquals(
+                        safe ? CsError.TRY_AGAIN : CsError.OK,
+                        CsError.of(Integer.parseInt(response.getLast().replaceFirst(" .*", ""))),
+                        response::toString);
             }
             cluster.network().heal();
             if (safe) {
@@ -100,11 +111,13 @@ class SafeDeliveryTest {
     void shouldDelaySafeDeliveryThroughJavaApi() {
         final List<Integer> lengths = Collections.synchronizedList(new ArrayList<>());
         try (Cluster cluster = new Cluster(new Mix("GGG"), SETTINGS, 85).start();
-            HostThread host = new HostThread(cluster.engine(1).host())) {
+                HostThread host = new HostThread(cluster.engine(1).host())) {
             host.call(() -> {
-                try (Gatun gatun = Gatun.builder().endpoint(IpcEndpoint.abstractNames()).connect();
-                    Group group = gatun.join("group", DeliveryGuarantee.SAFE, (from, message) ->
-                        lengths.add(message.remaining()))) {
+                try (Gatun gatun = Gatun.builder()
+                                .endpoint(IpcEndpoint.abstractNames())
+                                .connect();
+                        Group group = gatun.join(
+                                "group", DeliveryGuarantee.SAFE, (from, message) -> lengths.add(message.remaining()))) {
                     assertEquals(DeliveryGuarantee.SAFE, group.deliveryGuarantee());
                     cluster.network().setFaults(1, 3, faults -> faults.withMtu(MTU));
                     cluster.network().setFaults(2, 3, faults -> faults.withMtu(MTU));
@@ -113,8 +126,11 @@ class SafeDeliveryTest {
                     awaitRetransmits(cluster, before);
                     assertEquals(List.of(), lengths);
                     cluster.network().heal();
-                    Await.until("the message", STEP, () -> lengths.isEmpty()
-                        ? Optional.of("not yet") : Optional.empty(), cluster::diagnosis);
+                    Await.until(
+                            "the message",
+                            STEP,
+                            () -> lengths.isEmpty() ? Optional.of("not yet") : Optional.empty(),
+                            cluster::diagnosis);
                 }
                 return host;
             });

@@ -43,10 +43,12 @@ final class SamCalls extends LibraryCalls<Sam> {
         calls.put("sam_start", command -> done(sam()::start));
         calls.put("sam_stop", command -> done(sam()::stop));
         calls.put("sam_hc_send", command -> done(sam()::sendHealth));
-        calls.put("sam_hc_callback_register", command -> done(() -> sam().onHealthCheck(() -> {
-            healthChecks.countDown();
-            return !isUnhealthy;
-        })));
+        calls.put(
+                "sam_hc_callback_register",
+                command -> done(() -> sam().onHealthCheck(() -> {
+                    healthChecks.countDown();
+                    return !isUnhealthy;
+                })));
         calls.put("sam_asked", command -> awaitHealthChecks());
         // Only libsam leaves responses unread.
         calls.put("sam_answered", command -> printResult(CsError.OK));
@@ -63,8 +65,9 @@ final class SamCalls extends LibraryCalls<Sam> {
         });
         calls.put("sam_warn_signal_set", command -> done(() -> sam().setWarnSignal(command.integer(1))));
         calls.put("sam_data_getsize", command -> printResult("size=" + sam().dataSize()));
-        calls.put("sam_data_store",
-            command -> done(() -> sam().store(command.count() > 1 ? command.bytes(1) : new byte[0])));
+        calls.put(
+                "sam_data_store",
+                command -> done(() -> sam().store(command.count() > 1 ? command.bytes(1) : new byte[0])));
         calls.put("sam_data_restore", command -> printResult("data=" + words(sam().restore())));
         // The process may exit before it can report success, so print nothing.
         calls.put("sam_mark_failed", command -> sam().markFailed());

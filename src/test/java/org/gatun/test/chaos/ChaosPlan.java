@@ -20,11 +20,22 @@ import org.gatun.test.engines.Transport;
  * @param largest the maximum message size in bytes
  * @param steps the number of faults, injected in sequence
  */
-record ChaosPlan(long seed, Mix mix, Transport transport, boolean crypto, Set<Integer> smallHeaps, int rate,
-    int largest, int steps) {
-    private static final List<Transport> TRANSPORTS =
-        List.of(Transport.UDPU_IPV4, Transport.UDPU_IPV4, Transport.UDPU_IPV6, Transport.KNET_IPV4,
-        Transport.KNET_IPV4, Transport.KNET_TWO_LINKS);
+record ChaosPlan(
+        long seed,
+        Mix mix,
+        Transport transport,
+        boolean crypto,
+        Set<Integer> smallHeaps,
+        int rate,
+        int largest,
+        int steps) {
+    private static final List<Transport> TRANSPORTS = List.of(
+            Transport.UDPU_IPV4,
+            Transport.UDPU_IPV4,
+            Transport.UDPU_IPV6,
+            Transport.KNET_IPV4,
+            Transport.KNET_IPV4,
+            Transport.KNET_TWO_LINKS);
     private static final List<Integer> RATES = List.of(20, 100, 300);
     private static final List<Integer> LARGEST = List.of(100, 1_400, 20_000);
 
@@ -48,8 +59,15 @@ record ChaosPlan(long seed, Mix mix, Transport transport, boolean crypto, Set<In
                 smallHeaps.add(id);
             }
         }
-        return new ChaosPlan(seed, new Mix(letters.toString()), transport, crypto, smallHeaps,
-            RATES.get(random.nextInt(RATES.size())), LARGEST.get(random.nextInt(LARGEST.size())), steps);
+        return new ChaosPlan(
+                seed,
+                new Mix(letters.toString()),
+                transport,
+                crypto,
+                smallHeaps,
+                RATES.get(random.nextInt(RATES.size())),
+                LARGEST.get(random.nextInt(LARGEST.size())),
+                steps);
     }
 
     /** Returns the command that reproduces this run. */
@@ -58,14 +76,15 @@ record ChaosPlan(long seed, Mix mix, Transport transport, boolean crypto, Set<In
     }
 
     ClusterSettings settings(final boolean debug) {
-        final ClusterSettings settings = ClusterSettings.QUICK.withTransport(transport).withDebug(debug);
+        final ClusterSettings settings =
+                ClusterSettings.QUICK.withTransport(transport).withDebug(debug);
         return crypto ? settings.with(ClusterSettings.crypto("openssl", "aes256", "sha256")) : settings;
     }
 
     @Override
     public String toString() {
         return "seed=" + seed + " mix=" + mix + " transport=" + transport + (crypto ? "+crypto" : "") + " smallHeaps="
-            + smallHeaps + " rate=" + rate
-            + " largest=" + largest + " steps=" + steps;
+                + smallHeaps + " rate=" + rate
+                + " largest=" + largest + " steps=" + steps;
     }
 }

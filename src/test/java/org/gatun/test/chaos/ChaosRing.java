@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.gatun.test.engines.Await;
-import org.gatun.test.engines.KnownCorosyncCrash;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.EngineKind;
-import org.gatun.test.engines.PrematureRecoveries;
+import org.gatun.test.engines.KnownCorosyncCrash;
 import org.gatun.test.engines.Observer;
+import org.gatun.test.engines.PrematureRecoveries;
 import org.gatun.test.engines.UnreportedDepartures;
 import org.gatun.test.evs.EngineExemptions;
 import org.gatun.test.hosts.SmallDisk;
@@ -47,6 +47,7 @@ final class ChaosRing implements AutoCloseable {
     private final List<Observer> observers = new ArrayList<>();
     /** The engine incarnation in which each observer was started. */
     private final Map<Observer, Integer> observerIncarnations = new HashMap<>();
+
     private final Map<Integer, Integer> exitCounts = new HashMap<>();
     private final List<Process> busy = new ArrayList<>();
     private final Set<Integer> down = new TreeSet<>();
@@ -66,7 +67,8 @@ final class ChaosRing implements AutoCloseable {
                 states.add(new SmallDisk(directory.resolve("state"), STATE_KIB));
                 engine.setSharedMemory(memories.getLast().directory());
                 if (engine.kind() == EngineKind.COROSYNC) {
-                    engine.editConfiguration(text -> text.replace(PrematureRecoveries.DEBUG_OFF, PrematureRecoveries.TOTEM_DEBUG_ON));
+                    engine.editConfiguration(
+                            text -> text.replace(PrematureRecoveries.DEBUG_OFF, PrematureRecoveries.TOTEM_DEBUG_ON));
                 }
                 engine.setJvmOptions(plan.smallHeaps().contains(engine.nodeId()) ? SMALL_HEAP : "");
             }
@@ -167,9 +169,16 @@ final class ChaosRing implements AutoCloseable {
     void starve(final int node, final int loops, final int seconds) {
         for (int i = 0; i < loops; i++) {
             try {
-                busy.add(new ProcessBuilder(cluster.engine(node).onHost(
-                    List.of("timeout", "-s", "KILL", Integer.toString(seconds), "sh", "-c", "while :; do :; done")))
-                    .start());
+                busy.add(new ProcessBuilder(cluster.engine(node)
+                                .onHost(List.of(
+                                        "timeout",
+                                        "-s",
+                                        "KILL",
+                                        Integer.toString(seconds),
+                                        "sh",
+                                        "-c",
+                                        "while :; do :; done")))
+                        .start());
             } catch (final IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -179,16 +188,18 @@ final class ChaosRing implements AutoCloseable {
     /** Fails if an engine has exited without a known reason, or a client has exited while its engine is running. */
     void check() {
         for (final Observer observer : observers) {
-            observer.exitReport().filter(lastLine -> !isExcused(observer, lastLine)).ifPresent(lastLine -> {
-                throw new AssertionError(observer + ": " + lastLine + "\n" + cluster.diagnosis());
-            });
+            observer.exitReport()
+                    .filter(lastLine -> !isExcused(observer, lastLine))
+                    .ifPresent(lastLine -> {
+                        throw new AssertionError(observer + ": " + lastLine + "\n" + cluster.diagnosis());
+                    });
         }
         for (final Engine engine : cluster.engines()) {
             final int node = engine.nodeId();
             if (isUp(node) && !engine.isRunning()) {
-                summary.recordExit(exitReason(engine).orElseThrow(
-                    () -> new AssertionError(engine + " ended by itself, status " + engine.exitStatus()
-                    + "\n" + cluster.diagnosis())));
+                summary.recordExit(exitReason(engine)
+                        .orElseThrow(() -> new AssertionError(engine + " ended by itself, status " + engine.exitStatus()
+                                + "\n" + cluster.diagnosis())));
                 engine.kill();
                 recordExit(node);
             }
@@ -197,7 +208,7 @@ final class ChaosRing implements AutoCloseable {
 
     private Optional<String> exitReason(final Engine engine) {
         if (stateDiskFull.contains(engine.nodeId())
-            && engine.logOfLastRun().stream().anyMatch(line -> line.contains(NO_RING_ID))) {
+                && engine.logOfLastRun().stream().anyMatch(line -> line.contains(NO_RING_ID))) {
             return Optional.of(engine.kind() + " without room for its ring id");
         }
         return KnownCorosyncCrash.thatCrashed(engine).map(bug -> engine.kind() + " by " + bug);
@@ -210,7 +221,9 @@ final class ChaosRing implements AutoCloseable {
     private boolean isExcused(final Observer observer, final String lastLine) {
         final int node = observer.engine().nodeId();
         return lastLine.startsWith("gone ")
-            && (lastLine.contains("_initialize ") || !observerIncarnations.get(observer).equals(incarnation(node)) || exitsSoon(node));
+                && (lastLine.contains("_initialize ")
+                        || !observerIncarnations.get(observer).equals(incarnation(node))
+                        || exitsSoon(node));
     }
 
     /** Returns whether the engine is down or exits shortly, since a client may notice the exit first. */
@@ -229,24 +242,35 @@ final class ChaosRing implements AutoCloseable {
         memories.forEach(SmallDisk::empty);
         states.forEach(SmallDisk::empty);
         live().forEach(Observer::resume);
-        Await.until("one ring of all nodes", Cluster.FORMATION, () -> {
-            check();
-            Set.copyOf(down).forEach(this::start);
-            return cluster.ringProblem(plan.mix().nodeIds());
-        }, cluster::diagnosis);
-        Await.until("observers everywhere, and nothing under way", SETTLE_TIMEOUT, () -> {
-            check();
-            replaceEnded();
-            return problem(0);
-        }, cluster::diagnosis);
+        Await.until(
+                "one ring of all nodes",
+                Cluster.FORMATION,
+                () -> {
+                    check();
+                    Set.copyOf(down).forEach(this::start);
+                    return cluster.ringProblem(plan.mix().nodeIds());
+                },
+                cluster::diagnosis);
+        Await.until(
+                "observers everywhere, and nothing under way",
+                SETTLE_TIMEOUT,
+                () -> {
+                    check();
+                    replaceEnded();
+                    return problem(0);
+                },
+                cluster::diagnosis);
         // A new view makes all observers count messages from the same point.
         observe(plan.mix().size());
         Await.until("one more observer", SETTLE_TIMEOUT, () -> problem(0), cluster::diagnosis);
         live().forEach(observer -> observer.command("load 0 12 12"));
         Await.until("nothing under way", SETTLE_TIMEOUT, () -> problem(0), cluster::diagnosis);
         live().forEach(observer -> observer.command("burst " + LAST_MESSAGES + " 12 " + plan.largest()));
-        Await.until("the last messages everywhere", SETTLE_TIMEOUT, () -> problem((long) LAST_MESSAGES * live().size()),
-            cluster::diagnosis);
+        Await.until(
+                "the last messages everywhere",
+                SETTLE_TIMEOUT,
+                () -> problem((long) LAST_MESSAGES * live().size()),
+                cluster::diagnosis);
         check();
         live().forEach(Observer::settle);
         cluster.awaitRing(plan.mix().nodeIds(), Duration.ofSeconds(1));

@@ -9,10 +9,16 @@ import picocli.CommandLine.Option;
  * Implements {@code bin/chaos}: runs {@link HostChaos} once for a given seed, or with consecutive seeds for a number of
  * minutes.
  */
-@Command(name = "chaos", description = "Injects faults into rings of C corosync and Gatun on test hosts; needs root.",
-    mixinStandardHelpOptions = true, subcommands = CompareCommand.class)
+@Command(
+        name = "chaos",
+        description = "Injects faults into rings of C corosync and Gatun on test hosts; needs root.",
+        mixinStandardHelpOptions = true,
+        subcommands = CompareCommand.class)
 public final class ChaosRuns implements Runnable {
-    @Option(names = "--minutes", paramLabel = "N", description = "run consecutive seeds for N minutes; by default a single run")
+    @Option(
+            names = "--minutes",
+            paramLabel = "N",
+            description = "run consecutive seeds for N minutes; by default a single run")
     private int minutes;
 
     @Option(names = "--seed", paramLabel = "N", description = "the first seed; by default derived from the clock")

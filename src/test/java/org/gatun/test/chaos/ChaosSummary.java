@@ -64,13 +64,23 @@ final class ChaosSummary {
     @Override
     public String toString() {
         return ("%sfaults: %s%nengines that ended by themselves: %s%nrings with departures that a C corosync did not tell its clients of: %d%n"
-            + "rings that a C corosync installed before it had all messages: %d%n%d runs, %d failed%s%n")
-            .formatted(report, list(faults), list(exits), unreported, incomplete, runs, failed.size(),
-            failed.stream().map(plan -> "\n  " + plan.command()).collect(Collectors.joining()));
+                        + "rings that a C corosync installed before it had all messages: %d%n%d runs, %d failed%s%n")
+                .formatted(
+                        report,
+                        list(faults),
+                        list(exits),
+                        unreported,
+                        incomplete,
+                        runs,
+                        failed.size(),
+                        failed.stream().map(plan -> "\n  " + plan.command()).collect(Collectors.joining()));
     }
 
     private static String list(final Map<?, Integer> counts) {
-        return counts.isEmpty() ? "none" : counts.entrySet().stream().map(e -> e.getKey() + " " + e.getValue())
-            .collect(Collectors.joining(", "));
+        return counts.isEmpty()
+                ? "none"
+                : counts.entrySet().stream()
+                        .map(e -> e.getKey() + " " + e.getValue())
+                        .collect(Collectors.joining(", "));
     }
 }

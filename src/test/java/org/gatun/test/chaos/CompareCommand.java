@@ -15,9 +15,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code bin/chaos compare}: runs a {@link Comparison} for each of a range of seeds. */
-@Command(name = "compare", mixinStandardHelpOptions = true,
-    description = "Runs generated faults on a C, a Gatun and a mixed ring, and fails if one of the latter is"
-        + " reproducibly worse than C; needs root.")
+@Command(
+        name = "compare",
+        mixinStandardHelpOptions = true,
+        description = "Runs generated faults on a C, a Gatun and a mixed ring, and fails if one of the latter is"
+                + " reproducibly worse than C; needs root.")
 final class CompareCommand implements Callable<Integer> {
     /** Engines per job: the three rings of the largest configuration, which use about half a CPU. */
     private static final int ENGINES_PER_JOB = 15;
@@ -28,13 +30,20 @@ final class CompareCommand implements Callable<Integer> {
     @Option(names = "--seeds", paramLabel = "K", description = "the number of seeds: ${DEFAULT-VALUE}")
     private int seeds = 1;
 
-    @Option(names = "--jobs", paramLabel = "J", description = "run J times " + ENGINES_PER_JOB
-        + " engines at a time, at most one job for each CPU: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--jobs",
+            paramLabel = "J",
+            description = "run J times " + ENGINES_PER_JOB
+                    + " engines at a time, at most one job for each CPU: ${DEFAULT-VALUE}")
     private int jobs = 1;
 
-    @Option(names = "--episodes", paramLabel = "E", split = ",", description = "only these episodes, of 1 to "
-        + ComparePlan.EPISODES)
-    private List<Integer> episodes = IntStream.rangeClosed(1, ComparePlan.EPISODES).boxed().toList();
+    @Option(
+            names = "--episodes",
+            paramLabel = "E",
+            split = ",",
+            description = "only these episodes, of 1 to " + ComparePlan.EPISODES)
+    private List<Integer> episodes =
+            IntStream.rangeClosed(1, ComparePlan.EPISODES).boxed().toList();
 
     @Option(names = "--verbose", description = "print the measurements of every episode")
     private boolean verbose;
@@ -52,21 +61,33 @@ final class CompareCommand implements Callable<Integer> {
                 pool.execute(() -> compare(plan.only(episode -> episodes.contains(episode.number())), engines));
             }
         }
-        final long failed = results.stream().filter(result -> !result.reproducible().isEmpty()).count();
-        System.out.printf("%nEpisodes of Gatun and mixed rings that differed from C:%n%-16s %8s %8s %13s%n", "",
-            "better", "worse", "reproducibly");
+        final long failed = results.stream()
+                .filter(result -> !result.reproducible().isEmpty())
+                .count();
+        System.out.printf(
+                "%nEpisodes of Gatun and mixed rings that differed from C:%n%-16s %8s %8s %13s%n",
+                "", "better", "worse", "reproducibly");
         for (final Metric metric : Metric.values()) {
             final long reproducible = count(Result::reproducible, metric);
-            System.out.printf("%-16s %8d %8d %13d%n", metric, count(Result::better, metric),
-                count(Result::byChance, metric) + reproducible, reproducible);
+            System.out.printf(
+                    "%-16s %8d %8d %13d%n",
+                    metric,
+                    count(Result::better, metric),
+                    count(Result::byChance, metric) + reproducible,
+                    reproducible);
         }
-        System.out.printf("%d schedules: %d ok, %d reproducibly worse than C, %d not judged%n", seeds,
-            results.size() - failed, failed, seeds - results.size());
+        System.out.printf(
+                "%d schedules: %d ok, %d reproducibly worse than C, %d not judged%n",
+                seeds, results.size() - failed, failed, seeds - results.size());
         return results.size() - failed == seeds ? 0 : 1;
     }
 
     private long count(final Function<Result, List<Difference>> part, final Metric metric) {
-        return results.stream().map(part).flatMap(List::stream).filter(one -> one.metric() == metric).count();
+        return results.stream()
+                .map(part)
+                .flatMap(List::stream)
+                .filter(one -> one.metric() == metric)
+                .count();
     }
 
     private void compare(final ComparePlan plan, final Semaphore engines) {
@@ -86,8 +107,8 @@ final class CompareCommand implements Callable<Integer> {
                 System.out.print(comparison.report(result) + (verbose ? comparison.measurements(result.seed()) : ""));
             }
         } catch (final RuntimeException e) {
-            System.out.println("seeds " + plan.episodes().getFirst().seed() + " to " + plan.episodes().getLast().seed()
-                + " (" + plan + ") NOT JUDGED: " + e.getMessage());
+            System.out.println("seeds " + plan.episodes().getFirst().seed() + " to "
+                    + plan.episodes().getLast().seed() + " (" + plan + ") NOT JUDGED: " + e.getMessage());
         }
     }
 }

@@ -27,8 +27,16 @@ import org.gatun.test.engines.Transport;
  * @param votes        the votes of each node, node 1 first
  * @param messageBytes the size of the probes' messages
  */
-record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenMs, List<Integer> votes,
-    boolean twoNode, boolean tcpBlocked, int messageBytes, List<Episode> episodes) {
+record ComparePlan(
+        Mix mixed,
+        Transport transport,
+        boolean encrypted,
+        int tokenMs,
+        List<Integer> votes,
+        boolean twoNode,
+        boolean tcpBlocked,
+        int messageBytes,
+        List<Episode> episodes) {
 
     static final int EPISODES = 3;
     static final int SEEDS_PER_CONFIGURATION = 4;
@@ -47,10 +55,14 @@ record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenM
 
     /** Returns the plans for a range of seeds, one for each configuration. */
     static List<ComparePlan> of(final long firstSeed, final int count) {
-        return LongStream.range(firstSeed, firstSeed + count).boxed()
-            .collect(Collectors.groupingBy(seed -> Math.floorDiv(seed - 1, SEEDS_PER_CONFIGURATION), TreeMap::new,
-                Collectors.toList()))
-            .entrySet().stream().map(group -> of(random(~group.getKey()), group.getValue())).toList();
+        return LongStream.range(firstSeed, firstSeed + count)
+                .boxed()
+                .collect(Collectors.groupingBy(
+                        seed -> Math.floorDiv(seed - 1, SEEDS_PER_CONFIGURATION), TreeMap::new, Collectors.toList()))
+                .entrySet()
+                .stream()
+                .map(group -> of(random(~group.getKey()), group.getValue()))
+                .toList();
     }
 
     /** {@link Random} alone would give similar first values for consecutive seeds. */
@@ -60,15 +72,23 @@ record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenM
 
     private static ComparePlan of(final Random random, final List<Long> seeds) {
         final int size = pick(random, 2, 2, 3, 3, 3, 3, 4, 5);
-        final Transport transport = pick(random, Transport.KNET_IPV4, Transport.KNET_IPV4, Transport.KNET_IPV4,
-            Transport.KNET_TWO_LINKS, Transport.KNET_TWO_LINKS, Transport.UDPU_IPV4, Transport.UDPU_IPV4,
-            Transport.UDP_MULTICAST_IPV4);
+        final Transport transport = pick(
+                random,
+                Transport.KNET_IPV4,
+                Transport.KNET_IPV4,
+                Transport.KNET_IPV4,
+                Transport.KNET_TWO_LINKS,
+                Transport.KNET_TWO_LINKS,
+                Transport.UDPU_IPV4,
+                Transport.UDPU_IPV4,
+                Transport.UDP_MULTICAST_IPV4);
         final boolean knet = transport == Transport.KNET_IPV4 || transport == Transport.KNET_TWO_LINKS;
         final int tokenMs = pick(random, 1000, 1000, 1000, 1500);
         final boolean twoNode = size == 2 && random.nextInt(4) > 0;
         final boolean weighted = !twoNode && random.nextInt(3) == 0;
-        final List<Integer> votes = IntStream.range(0, size).mapToObj(_ -> weighted ? pick(random, 1, 1, 2, 3) : 1)
-            .toList();
+        final List<Integer> votes = IntStream.range(0, size)
+                .mapToObj(_ -> weighted ? pick(random, 1, 1, 2, 3) : 1)
+                .toList();
         final List<String> letters = new ArrayList<>(List.of("C", "G"));
         while (letters.size() < size) {
             letters.add(pick(random, "C", "G"));
@@ -78,16 +98,24 @@ record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenM
         for (final long seed : seeds) {
             final Random schedule = random(seed);
             for (int number = 1; number <= EPISODES; number++) {
-                episodes.add(new Episode(seed, number,
-                    faults(schedule, size, transport == Transport.KNET_TWO_LINKS, tokenMs)));
+                episodes.add(new Episode(
+                        seed, number, faults(schedule, size, transport == Transport.KNET_TWO_LINKS, tokenMs)));
             }
         }
-        return new ComparePlan(new Mix(String.join("", letters)), transport, knet && random.nextInt(4) > 0,
-            tokenMs, votes, twoNode, random.nextInt(3) == 0, pick(random, 64, 1000, 1000, 3000), episodes);
+        return new ComparePlan(
+                new Mix(String.join("", letters)),
+                transport,
+                knet && random.nextInt(4) > 0,
+                tokenMs,
+                votes,
+                twoNode,
+                random.nextInt(3) == 0,
+                pick(random, 64, 1000, 1000, 3000),
+                episodes);
     }
 
-    private static List<ScheduledFault> faults(final Random random, final int size, final boolean twoLinks,
-        final int tokenMs) {
+    private static List<ScheduledFault> faults(
+            final Random random, final int size, final boolean twoLinks, final int tokenMs) {
         final ScheduledFault first = fault(random, size, twoLinks, tokenMs, 0);
         if (random.nextInt(4) > 0) {
             return List.of(first);
@@ -95,24 +123,29 @@ record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenM
         ScheduledFault second;
         do {
             second = fault(random, size, twoLinks, tokenMs, random.nextInt(first.durationMs()));
-        } while (second.kind() == first.kind() || first.kind().affectsProcess() && second.kind().affectsProcess()
-            && first.nodes().equals(second.nodes()));
+        } while (second.kind() == first.kind()
+                || first.kind().affectsProcess()
+                        && second.kind().affectsProcess()
+                        && first.nodes().equals(second.nodes()));
         return List.of(first, second);
     }
 
-    private static ScheduledFault fault(final Random random, final int size, final boolean twoLinks, final int tokenMs,
-        final int startMs) {
-        final Kind kind = random.nextInt(4) == 0 ? pick(random, Kind.CUT, Kind.CUT, Kind.REJECT)
-            : pick(random, Kind.values());
-        final List<Integer> ids = new ArrayList<>(IntStream.rangeClosed(1, size).boxed().toList());
+    private static ScheduledFault fault(
+            final Random random, final int size, final boolean twoLinks, final int tokenMs, final int startMs) {
+        final Kind kind =
+                random.nextInt(4) == 0 ? pick(random, Kind.CUT, Kind.CUT, Kind.REJECT) : pick(random, Kind.values());
+        final List<Integer> ids =
+                new ArrayList<>(IntStream.rangeClosed(1, size).boxed().toList());
         Collections.shuffle(ids, random);
         final boolean wholeNode = kind.affectsProcess() || kind == Kind.RATE;
         final boolean onePath = !wholeNode && random.nextBoolean();
         final int nodeCount = kind == Kind.CUT && !onePath && size > 3 && random.nextBoolean() ? 2 : 1;
         final List<Integer> nodes = ids.subList(0, nodeCount).stream().sorted().toList();
-        final List<Integer> peers = ids.subList(nodeCount, onePath ? 2 : size).stream().sorted().toList();
-        final Links links = twoLinks && !wholeNode ? pick(random, Links.ALL, Links.ALL, Links.LINK_0, Links.LINK_0,
-            Links.LINK_1) : Links.ALL;
+        final List<Integer> peers =
+                ids.subList(nodeCount, onePath ? 2 : size).stream().sorted().toList();
+        final Links links = twoLinks && !wholeNode
+                ? pick(random, Links.ALL, Links.ALL, Links.LINK_0, Links.LINK_0, Links.LINK_1)
+                : Links.ALL;
         // Shorter than the token timeout less a retransmission; shorter than token + consensus; longer than both.
         final int percentOfToken = switch (random.nextInt(4)) {
             case 0 -> random.nextInt(20, 70);
@@ -127,8 +160,15 @@ record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenM
             case DELAY, JITTER -> pick(random, 5, 30, 100, 300);
             default -> 0;
         };
-        return new ScheduledFault(kind, nodes, peers, pick(random, Direction.values()), links, startMs,
-            tokenMs * percentOfToken / 100, amount);
+        return new ScheduledFault(
+                kind,
+                nodes,
+                peers,
+                pick(random, Direction.values()),
+                links,
+                startMs,
+                tokenMs * percentOfToken / 100,
+                amount);
     }
 
     @SafeVarargs
@@ -138,8 +178,16 @@ record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenM
 
     /** Returns this plan with only some of its episodes. */
     ComparePlan only(final Predicate<Episode> selected) {
-        return new ComparePlan(mixed, transport, encrypted, tokenMs, votes, twoNode, tcpBlocked, messageBytes,
-            episodes.stream().filter(selected).toList());
+        return new ComparePlan(
+                mixed,
+                transport,
+                encrypted,
+                tokenMs,
+                votes,
+                twoNode,
+                tcpBlocked,
+                messageBytes,
+                episodes.stream().filter(selected).toList());
     }
 
     int size() {
@@ -159,14 +207,18 @@ record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenM
     /** Returns the nodes that are suspects of none of the episode's faults. */
     List<Integer> healthy(final List<ScheduledFault> episode) {
         return mixed.nodeIds().stream()
-            .filter(id -> episode.stream().noneMatch(fault -> fault.suspects(size(), exclusionMs()).contains(id)))
-            .toList();
+                .filter(id -> episode.stream()
+                        .noneMatch(
+                                fault -> fault.suspects(size(), exclusionMs()).contains(id)))
+                .toList();
     }
 
     /** Returns whether the nodes that the episode never stops or kills have enough votes for quorum. */
     boolean survivorsHaveQuorum(final List<ScheduledFault> episode) {
-        final List<Integer> ended = episode.stream().filter(fault -> fault.kind().terminatesEngine())
-            .map(fault -> fault.nodes().getFirst()).toList();
+        final List<Integer> ended = episode.stream()
+                .filter(fault -> fault.kind().terminatesEngine())
+                .map(fault -> fault.nodes().getFirst())
+                .toList();
         final int total = votesOf(mixed.nodeIds());
         return total - votesOf(ended) >= (twoNode ? 1 : total / 2 + 1);
     }
@@ -177,9 +229,11 @@ record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenM
 
     /** Returns the settings. An idle token is held after 2 rotations instead of 30, which saves CPU time. */
     ClusterSettings settings() {
-        return ClusterSettings.DEFAULT.withTransport(transport).withTokenMs(tokenMs)
-            .with(List.of("token_coefficient: 0", "seqno_unchanged_const: 2"))
-            .with(encrypted ? ClusterSettings.crypto("openssl", "aes256", "sha256") : List.of());
+        return ClusterSettings.DEFAULT
+                .withTransport(transport)
+                .withTokenMs(tokenMs)
+                .with(List.of("token_coefficient: 0", "seqno_unchanged_const: 2"))
+                .with(encrypted ? ClusterSettings.crypto("openssl", "aes256", "sha256") : List.of());
     }
 
     /** Adds the votes and {@code two_node} to the text of a configuration made from {@link #settings}. */
@@ -195,7 +249,7 @@ record ComparePlan(Mix mixed, Transport transport, boolean encrypted, int tokenM
     @Override
     public String toString() {
         return mixed + ", " + transport + (encrypted ? ", encrypted" : "") + ", token " + tokenMs + " ms, votes "
-            + votes + (twoNode ? ", two_node" : "") + (tcpBlocked ? ", TCP blocked" : "") + ", " + messageBytes
-            + "-byte messages";
+                + votes + (twoNode ? ", two_node" : "") + (tcpBlocked ? ", TCP blocked" : "") + ", " + messageBytes
+                + "-byte messages";
     }
 }

@@ -27,12 +27,10 @@ final class Comparison {
     private final BiFunction<ComparePlan, Mix, Map<Episode, Outcome>> runner;
     private final Map<Cell, List<Outcome>> outcomes = new LinkedHashMap<>();
 
-    private record Cell(Mix mix, Episode episode) {
-    }
+    private record Cell(Mix mix, Episode episode) {}
 
     /** A metric of an episode in which the first run of a ring differed from the first run of C. */
-    record Difference(Mix mix, Episode episode, Metric metric) {
-    }
+    record Difference(Mix mix, Episode episode, Metric metric) {}
 
     /**
      * What the comparison found for one seed.
@@ -41,8 +39,7 @@ final class Comparison {
      * @param byChance     worse than C in the first round, but not reproducibly
      * @param better       better than C in the first round; not repeated
      */
-    record Result(long seed, List<Difference> reproducible, List<Difference> byChance, List<Difference> better) {
-    }
+    record Result(long seed, List<Difference> reproducible, List<Difference> byChance, List<Difference> better) {}
 
     /**
      * Creates a comparison.
@@ -58,10 +55,14 @@ final class Comparison {
     /** Runs the rings and returns the result of each seed. Call it once. */
     List<Result> run() {
         final List<Mix> candidates = List.of(plan.pure('G'), plan.mixed());
-        final List<Difference> all = candidates.stream().flatMap(mix -> plan.episodes().stream().flatMap(episode ->
-            Stream.of(Metric.values()).map(metric -> new Difference(mix, episode, metric)))).toList();
+        final List<Difference> all = candidates.stream()
+                .flatMap(mix -> plan.episodes().stream()
+                        .flatMap(episode ->
+                                Stream.of(Metric.values()).map(metric -> new Difference(mix, episode, metric))))
+                .toList();
         runRound(all);
-        final List<Difference> better = all.stream().filter(one -> isWorse(one, reference, one.mix())).toList();
+        final List<Difference> better =
+                all.stream().filter(one -> isWorse(one, reference, one.mix())).toList();
         final List<Difference> byChance = new ArrayList<>(stillWorse(all));
         final List<Difference> remaining = new ArrayList<>(byChance);
         for (int round = 2; round <= ROUNDS && !remaining.isEmpty(); round++) {
@@ -69,9 +70,11 @@ final class Comparison {
             remaining.retainAll(stillWorse(remaining));
         }
         byChance.removeAll(remaining);
-        return plan.episodes().stream().map(Episode::seed).distinct()
-            .map(seed -> new Result(seed, ofSeed(seed, remaining), ofSeed(seed, byChance), ofSeed(seed, better)))
-            .toList();
+        return plan.episodes().stream()
+                .map(Episode::seed)
+                .distinct()
+                .map(seed -> new Result(seed, ofSeed(seed, remaining), ofSeed(seed, byChance), ofSeed(seed, better)))
+                .toList();
     }
 
     private static List<Difference> ofSeed(final long seed, final List<Difference> differences) {
@@ -81,36 +84,48 @@ final class Comparison {
     /** Runs the episodes of the differences once more, on their rings and on the C ring. */
     private void runRound(final List<Difference> differences) {
         final Map<Mix, CompletableFuture<Map<Episode, Outcome>>> runs = new LinkedHashMap<>();
-        Stream.concat(Stream.of(reference), differences.stream().map(Difference::mix)).distinct().forEach(mix -> {
-            final ComparePlan part = plan.only(episode -> differences.stream()
-                .anyMatch(one -> one.episode().equals(episode) && (mix.equals(reference) || mix.equals(one.mix()))));
-            runs.put(mix, CompletableFuture.supplyAsync(() -> runner.apply(part, mix), RingRun.NEW_THREAD));
-        });
-        CompletableFuture.allOf(runs.values().toArray(CompletableFuture<?>[]::new)).join();
-        runs.forEach((mix, run) -> run.join().forEach((episode, outcome) ->
-            outcomes.computeIfAbsent(new Cell(mix, episode), _ -> new ArrayList<>()).add(outcome)));
+        Stream.concat(Stream.of(reference), differences.stream().map(Difference::mix))
+                .distinct()
+                .forEach(mix -> {
+                    final ComparePlan part = plan.only(episode -> differences.stream()
+                            .anyMatch(one ->
+                                    one.episode().equals(episode) && (mix.equals(reference) || mix.equals(one.mix()))));
+                    runs.put(mix, CompletableFuture.supplyAsync(() -> runner.apply(part, mix), RingRun.NEW_THREAD));
+                });
+        CompletableFuture.allOf(runs.values().toArray(CompletableFuture<?>[]::new))
+                .join();
+        runs.forEach((mix, run) -> run.join()
+                .forEach((episode, outcome) -> outcomes.computeIfAbsent(new Cell(mix, episode), _ -> new ArrayList<>())
+                        .add(outcome)));
     }
 
     private List<Difference> stillWorse(final List<Difference> differences) {
-        return differences.stream().filter(one -> isWorse(one, one.mix(), reference)).toList();
+        return differences.stream()
+                .filter(one -> isWorse(one, one.mix(), reference))
+                .toList();
     }
 
     private boolean isWorse(final Difference difference, final Mix ring, final Mix other) {
-        return difference.metric().isWorse(plan, difference.episode().faults(),
-            values(difference, ring).stream().min(Long::compare).orElseThrow(),
-            values(difference, other).stream().max(Long::compare).orElseThrow());
+        return difference
+                .metric()
+                .isWorse(
+                        plan,
+                        difference.episode().faults(),
+                        values(difference, ring).stream().min(Long::compare).orElseThrow(),
+                        values(difference, other).stream().max(Long::compare).orElseThrow());
     }
 
     private List<Long> values(final Difference difference, final Mix mix) {
         final Episode episode = difference.episode();
         return outcomes.get(new Cell(mix, episode)).stream()
-            .map(outcome -> difference.metric().measure(plan, episode.faults(), outcome.history())).toList();
+                .map(outcome -> difference.metric().measure(plan, episode.faults(), outcome.history()))
+                .toList();
     }
 
     /** Returns one line with the values of all runs. */
     private String summary(final Difference difference) {
         return difference.episode() + ": " + difference.metric() + " " + difference.mix() + " "
-            + values(difference, difference.mix()) + ", " + reference + " " + values(difference, reference);
+                + values(difference, difference.mix()) + ", " + reference + " " + values(difference, reference);
     }
 
     /** Returns the views of the first run of both rings, and the command that reproduces the difference. */
@@ -119,11 +134,15 @@ final class Comparison {
         final StringBuilder text = new StringBuilder("  healthy nodes: " + plan.healthy(episode.faults()) + "\n");
         for (final Mix mix : List.of(difference.mix(), reference)) {
             final Outcome outcome = outcomes.get(new Cell(mix, episode)).getFirst();
-            text.append("  views of ").append(mix).append(", logs in ").append(outcome.origin()).append('\n')
-                .append(outcome.history().describe(mix.nodeIds()));
+            text.append("  views of ")
+                    .append(mix)
+                    .append(", logs in ")
+                    .append(outcome.origin())
+                    .append('\n')
+                    .append(outcome.history().describe(mix.nodeIds()));
         }
         return text + "  reproduce: bin/chaos compare --seed=" + episode.seed() + " --episodes=" + episode.number()
-            + "\n";
+                + "\n";
     }
 
     /** Returns all metrics of the first run of each ring, for each episode of the seed. */
@@ -134,7 +153,8 @@ final class Comparison {
             for (final Mix mix : List.of(reference, plan.pure('G'), plan.mixed())) {
                 text.append("    ").append(mix);
                 for (final Metric metric : Metric.values()) {
-                    text.append(" " + metric + "=" + values(new Difference(mix, episode, metric), mix).getFirst());
+                    text.append(" " + metric + "="
+                            + values(new Difference(mix, episode, metric), mix).getFirst());
                 }
                 text.append('\n');
             }
@@ -145,13 +165,17 @@ final class Comparison {
     /** Returns a human-readable report of the plan and a result of {@link #run}. */
     String report(final Result result) {
         final StringBuilder text = new StringBuilder("seed " + result.seed() + " (" + plan + ") "
-            + (result.reproducible().isEmpty() ? "ok\n" : "FAILED\n"));
-        result.byChance().forEach(one -> text.append("  not reproducible: ").append(summary(one)).append('\n'));
+                + (result.reproducible().isEmpty() ? "ok\n" : "FAILED\n"));
+        result.byChance()
+                .forEach(one ->
+                        text.append("  not reproducible: ").append(summary(one)).append('\n'));
         final Map<Cell, List<Difference>> groups = new LinkedHashMap<>();
-        result.reproducible().forEach(one ->
-            groups.computeIfAbsent(new Cell(one.mix(), one.episode()), _ -> new ArrayList<>()).add(one));
+        result.reproducible()
+                .forEach(one -> groups.computeIfAbsent(new Cell(one.mix(), one.episode()), _ -> new ArrayList<>())
+                        .add(one));
         for (final List<Difference> group : groups.values()) {
-            group.forEach(one -> text.append("  WORSE THAN C: ").append(summary(one)).append('\n'));
+            group.forEach(
+                    one -> text.append("  WORSE THAN C: ").append(summary(one)).append('\n'));
             text.append(details(group.getFirst()));
         }
         return text.toString();

@@ -20,7 +20,7 @@ final class ComparisonTest {
     private static final ComparePlan PLAN = MetricTest.plan(List.of(1, 1, 1));
     private static final List<Difference> NONE = List.of();
     private static final List<Difference> EXTRA_VIEW =
-        List.of(new Difference(new Mix("GGG"), PLAN.episodes().getLast(), Metric.VIEWS));
+            List.of(new Difference(new Mix("GGG"), PLAN.episodes().getLast(), Metric.VIEWS));
 
     private final Map<String, Integer> runs = new ConcurrentHashMap<>();
 
@@ -29,8 +29,11 @@ final class ComparisonTest {
         final Map<String, String> scripts = Map.of("GGG", gatun, "CCC", corosync, "GCG", "-");
         return new Comparison(PLAN, (plan, mix) -> {
             final int run = runs.merge(mix.letters(), 1, Integer::sum);
-            return plan.episodes().stream().collect(Collectors.toMap(episode -> episode,
-                episode -> outcome(episode.seed() == 7 && scripts.get(mix.letters()).charAt(run - 1) == 'X')));
+            return plan.episodes().stream()
+                    .collect(Collectors.toMap(
+                            episode -> episode,
+                            episode -> outcome(episode.seed() == 7
+                                    && scripts.get(mix.letters()).charAt(run - 1) == 'X')));
         });
     }
 
@@ -59,23 +62,33 @@ final class ComparisonTest {
 
     @Test
     void shouldDismissDifferenceThatCorosyncShowsToo() {
-        assertEquals(new Result(7, NONE, EXTRA_VIEW, NONE), comparison("XXX", "--X").run().getLast());
+        assertEquals(
+                new Result(7, NONE, EXTRA_VIEW, NONE),
+                comparison("XXX", "--X").run().getLast());
     }
 
     @Test
     void shouldDismissDifferenceThatDoesNotRecur() {
-        assertEquals(new Result(7, NONE, EXTRA_VIEW, NONE), comparison("X-", "--").run().getLast());
+        assertEquals(
+                new Result(7, NONE, EXTRA_VIEW, NONE),
+                comparison("X-", "--").run().getLast());
     }
 
     @Test
     void shouldGenerateSamePlanForSeedAloneAndInRange() {
-        assertEquals(ComparePlan.of(7, 1), List.of(ComparePlan.of(1, 8).getLast().only(one -> one.seed() == 7)));
+        assertEquals(
+                ComparePlan.of(7, 1), List.of(ComparePlan.of(1, 8).getLast().only(one -> one.seed() == 7)));
     }
 
     @Test
     void shouldGenerateEveryKindOfFault() {
-        assertEquals(Set.of(ScheduledFault.Kind.values()), ComparePlan.of(1, 50).stream()
-            .flatMap(plan -> plan.episodes().stream()).map(Episode::faults).flatMap(List::stream)
-            .map(ScheduledFault::kind).collect(Collectors.toSet()));
+        assertEquals(
+                Set.of(ScheduledFault.Kind.values()),
+                ComparePlan.of(1, 50).stream()
+                        .flatMap(plan -> plan.episodes().stream())
+                        .map(Episode::faults)
+                        .flatMap(List::stream)
+                        .map(ScheduledFault::kind)
+                        .collect(Collectors.toSet()));
     }
 }

@@ -25,8 +25,7 @@ public record EpisodeHistory(List<View> views, List<Delivery> deliveries, long e
     }
 
     /** A message that a node's probe had to send at {@code dueMs} and received at {@code atMs}. */
-    public record Delivery(int node, long dueMs, long atMs) {
-    }
+    public record Delivery(int node, long dueMs, long atMs) {}
 
     List<View> viewsOf(final int node) {
         return views.stream().filter(view -> view.node() == node).toList();
@@ -34,8 +33,9 @@ public record EpisodeHistory(List<View> views, List<Delivery> deliveries, long e
 
     /** Returns the views of the given nodes, one indented line for each node. */
     String describe(final List<Integer> nodes) {
-        return nodes.stream().map(node -> "    node " + node + ": "
-            + viewsOf(node).stream().map(View::toString).collect(Collectors.joining("; ")) + "\n")
-            .collect(Collectors.joining());
+        return nodes.stream()
+                .map(node -> "    node " + node + ": "
+                        + viewsOf(node).stream().map(View::toString).collect(Collectors.joining("; ")) + "\n")
+                .collect(Collectors.joining());
     }
 }

@@ -11,10 +11,10 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Observer;
-import org.gatun.test.evs.Checker;
-import org.gatun.test.evs.ObservedTrace;
 import org.gatun.test.evs.CheckReport;
+import org.gatun.test.evs.Checker;
 import org.gatun.test.evs.EngineExemptions;
+import org.gatun.test.evs.ObservedTrace;
 import org.gatun.test.hosts.Layout;
 import org.gatun.test.hosts.LinkFaults;
 import org.gatun.test.hosts.SmallDisk;
@@ -56,8 +56,10 @@ final class HostChaos {
             delete(recordings);
         } catch (final AssertionError | RuntimeException e) {
             summary.failed(plan);
-            throw new AssertionError(plan + "\nagain: " + plan.command() + "\nrecordings: " + recordings + "\n"
-                + String.join("\n", run.steps), e);
+            throw new AssertionError(
+                    plan + "\nagain: " + plan.command() + "\nrecordings: " + recordings + "\n"
+                            + String.join("\n", run.steps),
+                    e);
         }
     }
 
@@ -126,11 +128,12 @@ final class HostChaos {
 
     private String disturb() {
         final boolean all = random.nextBoolean();
-        final LinkFaults faults =
-            LinkFaults.NONE.withLoss(random.nextInt(20) / 100.0).withDuplicate(random.nextInt(20) / 100.0)
-            .withReorder(random.nextInt(30) / 100.0, 1 + random.nextInt(5_000_000))
-            .withCorrupt(random.nextInt(5) / 100.0)
-            .withDelay(random.nextInt(3_000_000), random.nextInt(3_000_000));
+        final LinkFaults faults = LinkFaults.NONE
+                .withLoss(random.nextInt(20) / 100.0)
+                .withDuplicate(random.nextInt(20) / 100.0)
+                .withReorder(random.nextInt(30) / 100.0, 1 + random.nextInt(5_000_000))
+                .withCorrupt(random.nextInt(5) / 100.0)
+                .withDelay(random.nextInt(3_000_000), random.nextInt(3_000_000));
         for (int from = 1; from <= plan.mix().size(); from++) {
             for (int to = 1; to <= plan.mix().size(); to++) {
                 if (all || random.nextInt(3) == 0) {
@@ -154,7 +157,8 @@ final class HostChaos {
     }
 
     private String cut(final int from) {
-        final int to = 1 + (from + random.nextInt(plan.mix().size() - 1)) % plan.mix().size();
+        final int to =
+                1 + (from + random.nextInt(plan.mix().size() - 1)) % plan.mix().size();
         ring.cluster().network().setFaults(from, to, faults -> faults.withCut(true));
         summary.count(HostFault.ONE_WAY_CUT);
         return "cut the way from " + from + " to " + to;
@@ -239,8 +243,11 @@ final class HostChaos {
     }
 
     private String addObserver(final int node) {
-        if (!ring.isUp(node) || ring.observers().stream().filter(o -> o.isAlive() && o.engine().nodeId() == node)
-            .count() >= OBSERVERS_MAX) {
+        if (!ring.isUp(node)
+                || ring.observers().stream()
+                                .filter(o -> o.isAlive() && o.engine().nodeId() == node)
+                                .count()
+                        >= OBSERVERS_MAX) {
             return NOTHING;
         }
         ring.observe(node);

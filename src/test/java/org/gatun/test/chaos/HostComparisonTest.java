@@ -20,10 +20,19 @@ final class HostComparisonTest {
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldBeNoWorseThanCorosyncWhenFirewallRejects() {
-        Requirement.require(Requirement.ROOT, Requirement.NAMESPACES, Requirement.NFTABLES, Requirement.C_COROSYNC,
-            Requirement.C_COMPILER, Requirement.LIBCPG, Requirement.LIBQUORUM, Requirement.GATUN_IMAGE);
+        Requirement.require(
+                Requirement.ROOT,
+                Requirement.NAMESPACES,
+                Requirement.NFTABLES,
+                Requirement.C_COROSYNC,
+                Requirement.C_COMPILER,
+                Requirement.LIBCPG,
+                Requirement.LIBQUORUM,
+                Requirement.GATUN_IMAGE);
         final ComparePlan plan = ComparePlan.of(SEED, 1).getFirst().only(episode -> episode.number() == 3);
-        assertEquals(ScheduledFault.Kind.REJECT, plan.episodes().getFirst().faults().getFirst().kind());
+        assertEquals(
+                ScheduledFault.Kind.REJECT,
+                plan.episodes().getFirst().faults().getFirst().kind());
         final Comparison comparison = new Comparison(plan, RingRun::run);
         final Result result = comparison.run().getFirst();
         assertEquals(List.of(), result.reproducible(), comparison.report(result));

@@ -44,8 +44,12 @@ enum Metric {
         @Override
         long measure(final ComparePlan plan, final List<ScheduledFault> faults, final EpisodeHistory history) {
             final boolean quorumPossible = plan.survivorsHaveQuorum(faults);
-            return plan.healthy(faults).stream().filter(node -> history.views().stream().anyMatch(view ->
-                view.quorate() ? !view.members().contains(node) : view.node() == node && quorumPossible)).count();
+            return plan.healthy(faults).stream()
+                    .filter(node -> history.views().stream()
+                            .anyMatch(view -> view.quorate()
+                                    ? !view.members().contains(node)
+                                    : view.node() == node && quorumPossible))
+                    .count();
         }
     },
 
@@ -126,8 +130,8 @@ enum Metric {
         return 0;
     }
 
-    final boolean isWorse(final ComparePlan plan, final List<ScheduledFault> faults, final long value,
-        final long reference) {
+    final boolean isWorse(
+            final ComparePlan plan, final List<ScheduledFault> faults, final long value, final long reference) {
         return value > reference + tolerance(plan, faults, reference);
     }
 

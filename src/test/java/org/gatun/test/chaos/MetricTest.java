@@ -23,12 +23,20 @@ final class MetricTest {
 
     static ComparePlan plan(final List<Integer> votes) {
         final List<ScheduledFault> faults = fault(Kind.CUT, List.of(1, 2), Links.ALL, 5000);
-        return new ComparePlan(new Mix("GCG"), Transport.KNET_TWO_LINKS, false, 1000, votes, false, false, 64,
-            List.of(new Episode(6, 1, faults), new Episode(7, 2, faults)));
+        return new ComparePlan(
+                new Mix("GCG"),
+                Transport.KNET_TWO_LINKS,
+                false,
+                1000,
+                votes,
+                false,
+                false,
+                64,
+                List.of(new Episode(6, 1, faults), new Episode(7, 2, faults)));
     }
 
-    private static List<ScheduledFault> fault(final Kind kind, final List<Integer> peers, final Links links,
-        final int durationMs) {
+    private static List<ScheduledFault> fault(
+            final Kind kind, final List<Integer> peers, final Links links, final int durationMs) {
         return List.of(new ScheduledFault(kind, List.of(3), peers, Direction.BOTH, links, 0, durationMs, 0));
     }
 
@@ -75,8 +83,12 @@ final class MetricTest {
 
     @Test
     void shouldCountBystanderThatLosesQuorumForOneView() {
-        final EpisodeHistory history = history(inquorate(1, 2200, 2, 1), inquorate(2, 2200, 2, 2),
-            inquorate(3, 2200, 2, 3), quorate(1, 2300, 3, 1, 2), quorate(2, 2300, 3, 1, 2));
+        final EpisodeHistory history = history(
+                inquorate(1, 2200, 2, 1),
+                inquorate(2, 2200, 2, 2),
+                inquorate(3, 2200, 2, 3),
+                quorate(1, 2300, 3, 1, 2),
+                quorate(2, 2300, 3, 1, 2));
         assertEquals(1, Metric.HEALTHY_EVICTED.measure(PLAN, fault(Kind.CUT, List.of(1), Links.ALL, 5000), history));
         assertEquals(2, Metric.HEALTHY_EVICTED.measure(PLAN, NODE_3_CUT, history));
     }
@@ -101,8 +113,8 @@ final class MetricTest {
 
     @Test
     void shouldMeasureStallOfHealthyNodesOnly() {
-        final List<Delivery> deliveries = new ArrayList<>(List.of(new Delivery(1, 250, 2450),
-            new Delivery(3, 250, 6000), new Delivery(1, 9750, 9751)));
+        final List<Delivery> deliveries = new ArrayList<>(
+                List.of(new Delivery(1, 250, 2450), new Delivery(3, 250, 6000), new Delivery(1, 9750, 9751)));
         assertEquals(END_MS, stall(deliveries), "node 2 never got its first message");
         deliveries.add(new Delivery(2, 4000, 4001));
         assertEquals(END_MS - 4250, stall(deliveries), "node 2 never got its last messages");
@@ -116,9 +128,19 @@ final class MetricTest {
 
     @Test
     void shouldCountEachRingOnceAndIgnoreRestartedNodes() {
-        assertEquals(2, Metric.VIEWS.measure(PLAN, NODE_3_CUT, history(View.down(3, 0), inquorate(1, 50, 2, 1, 2),
-            quorate(1, 51, 2, 1, 2), inquorate(3, 900, 3, 3), quorate(3, 950, 4, 2, 3), quorate(1, 990, 5, 1, 2, 3),
-            quorate(3, 990, 5, 1, 2, 3))));
+        assertEquals(
+                2,
+                Metric.VIEWS.measure(
+                        PLAN,
+                        NODE_3_CUT,
+                        history(
+                                View.down(3, 0),
+                                inquorate(1, 50, 2, 1, 2),
+                                quorate(1, 51, 2, 1, 2),
+                                inquorate(3, 900, 3, 3),
+                                quorate(3, 950, 4, 2, 3),
+                                quorate(1, 990, 5, 1, 2, 3),
+                                quorate(3, 990, 5, 1, 2, 3))));
     }
 
     @Test

@@ -49,23 +49,32 @@ final class NetworkFault implements AutoCloseable {
     /** Sets up a network for faults; call it once, before traffic starts. */
     static void prepare(final BridgedNetwork network) {
         // Faults apply to single packets, as on a cable, not to the batches of segmentation offload.
-        network.hosts().forEach(host ->
-            Commands.run("ip", "-n", host.namespace(), "link", "set", "eth0", "gso_max_segs", "1").orThrow());
-        batch(network::onBridge, "tc", network.hosts().stream()
-            .map(host -> qdisc(BridgedNetwork.port(host), PORT_QDISC)).collect(Collectors.joining("\n")));
+        network.hosts()
+                .forEach(host -> Commands.run("ip", "-n", host.namespace(), "link", "set", "eth0", "gso_max_segs", "1")
+                        .orThrow());
+        batch(
+                network::onBridge,
+                "tc",
+                network.hosts().stream()
+                        .map(host -> qdisc(BridgedNetwork.port(host), PORT_QDISC))
+                        .collect(Collectors.joining("\n")));
     }
 
     /** Makes the host's firewall drop all incoming TCP. */
     static void blockTcp(final Host host) {
-        nft(host::onHost, "table inet notcp { chain input { type filter hook input priority 0; meta l4proto tcp drop;"
-            + " }; }");
+        nft(
+                host::onHost,
+                "table inet notcp { chain input { type filter hook input priority 0; meta l4proto tcp drop;" + " }; }");
     }
 
     void inject() {
         switch (fault.kind()) {
-            case REJECT -> nft(host()::onHost, "table inet " + name + " {\n"
-                + (fault.direction() == Direction.OUT ? "" : rejectChain("input", "saddr"))
-                + (fault.direction() == Direction.IN ? "" : rejectChain("output", "daddr")) + "}");
+            case REJECT ->
+                nft(
+                        host()::onHost,
+                        "table inet " + name + " {\n"
+                                + (fault.direction() == Direction.OUT ? "" : rejectChain("input", "saddr"))
+                                + (fault.direction() == Direction.IN ? "" : rejectChain("output", "daddr")) + "}");
             case RATE -> {
                 final String limit = "tbf rate " + fault.amount() + "kbit burst 3200 limit " + QUEUE_BYTES;
                 setQdiscs(limit, limit);
@@ -145,7 +154,7 @@ final class NetworkFault implements AutoCloseable {
             default -> throw new IllegalArgumentException("not a fault of the bridge: " + fault);
         };
         return "chain " + port + " { type filter hook egress device " + port + " priority 0; ether saddr "
-            + set(senders, Host::hardwareAddress) + " " + linkMatch() + action + "; }\n";
+                + set(senders, Host::hardwareAddress) + " " + linkMatch() + action + "; }\n";
     }
 
     private void setQdiscs(final String inbound, final String outbound) {
@@ -163,15 +172,22 @@ final class NetworkFault implements AutoCloseable {
 
     private void startDelayLine() {
         batch(network::onBridge, "ip", "tuntap add " + name + " mode tap\nlink set " + name + " up");
-        nft(network::onBridge, "table netdev " + name + "back { chain back { type filter hook ingress device " + name
-            + " priority 0; " + network.hosts().stream().map(host -> "ether daddr " + host.hardwareAddress()
-            + " meta mark set 1 fwd to " + BridgedNetwork.port(host) + "; ").collect(Collectors.joining()) + "}; }");
+        nft(
+                network::onBridge,
+                "table netdev " + name + "back { chain back { type filter hook ingress device " + name
+                        + " priority 0; "
+                        + network.hosts().stream()
+                                .map(host -> "ether daddr " + host.hardwareAddress() + " meta mark set 1 fwd to "
+                                        + BridgedNetwork.port(host) + "; ")
+                                .collect(Collectors.joining())
+                        + "}; }");
         final String amount = Integer.toString(fault.amount());
         final boolean constant = fault.kind() == Kind.DELAY;
         try {
             delayLine = new ProcessBuilder(network.onBridge(RealTime.command(
-                CPrograms.delayLine().toString(), name, constant ? amount : "0", constant ? "0" : amount)))
-                .redirectError(ProcessBuilder.Redirect.INHERIT).start();
+                            CPrograms.delayLine().toString(), name, constant ? amount : "0", constant ? "0" : amount)))
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
             if (delayLine.getInputStream().read() < 0) {
                 throw new IllegalStateException("the delay line did not start: " + fault);
             }
@@ -184,8 +200,8 @@ final class NetworkFault implements AutoCloseable {
         Commands.run(place.apply(List.of("nft", script)), "").orThrow();
     }
 
-    private static void batch(final Function<List<String>, List<String>> place, final String program,
-        final String lines) {
+    private static void batch(
+            final Function<List<String>, List<String>> place, final String program, final String lines) {
         Commands.run(place.apply(List.of(program, "-batch", "-")), lines + "\n").orThrow();
     }
 }

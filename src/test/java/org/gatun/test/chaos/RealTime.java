@@ -16,12 +16,12 @@ import org.gatun.natives.linux.Processes;
 final class RealTime {
     private static final int PRIORITY = Processes.schedGetPriorityMax(Processes.SCHED_RR);
 
-    private RealTime() {
-    }
+    private RealTime() {}
 
     /** Wraps a command so that it runs at real-time priority. */
     static List<String> command(final String... command) {
-        return Stream.concat(Stream.of("chrt", "--rr", Integer.toString(PRIORITY)), Stream.of(command)).toList();
+        return Stream.concat(Stream.of("chrt", "--rr", Integer.toString(PRIORITY)), Stream.of(command))
+                .toList();
     }
 
     /** Raises the calling thread; the processes that it starts inherit the priority. */
@@ -32,8 +32,9 @@ final class RealTime {
     /** Raises all threads of a process, except for the JIT compiler of a JVM. */
     static void raiseProcess(final long pid) {
         try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid + "/task"))) {
-            threads.filter(RealTime::isCritical).forEach(thread -> Processes.schedSetscheduler(
-                Integer.parseInt(thread.getFileName().toString()), Processes.SCHED_RR, PRIORITY));
+            threads.filter(RealTime::isCritical)
+                    .forEach(thread -> Processes.schedSetscheduler(
+                            Integer.parseInt(thread.getFileName().toString()), Processes.SCHED_RR, PRIORITY));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -37,13 +37,17 @@ public final class RingProbe {
 
     /** Starts the client, which exits with its engine. */
     public synchronized void start() {
-        final List<String> command = RealTime.command(CPrograms.ringProbe().toString(),
-            Integer.toString(INTERVAL_MS), Integer.toString(messageBytes));
+        final List<String> command = RealTime.command(
+                CPrograms.ringProbe().toString(), Integer.toString(INTERVAL_MS), Integer.toString(messageBytes));
         try {
             final Process started = new ProcessBuilder(engine.onHost(command))
-                .redirectError(ProcessBuilder.Redirect.INHERIT).start();
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
             process = started;
-            Thread.ofPlatform().daemon().name("probe-" + engine.host().namespace()).start(() -> read(started));
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("probe-" + engine.host().namespace())
+                    .start(() -> read(started));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -74,8 +78,16 @@ public final class RingProbe {
         final long atMs = Long.parseLong(words[1]);
         final long value = Long.parseLong(words[2]);
         switch (words[0]) {
-            case "view" -> views.add(new View(engine.nodeId(), atMs, value, words[3].equals("1"),
-                Arrays.stream(words, 4, words.length).map(Integer::valueOf).sorted().toList()));
+            case "view" ->
+                views.add(new View(
+                        engine.nodeId(),
+                        atMs,
+                        value,
+                        words[3].equals("1"),
+                        Arrays.stream(words, 4, words.length)
+                                .map(Integer::valueOf)
+                                .sorted()
+                                .toList()));
             case "delivered" -> deliveries.add(new Delivery(engine.nodeId(), value, atMs));
             case "late" -> latenessMs = Math.max(latenessMs, value);
             default -> throw new IllegalStateException("unknown report: " + String.join(" ", words));
@@ -93,16 +105,18 @@ public final class RingProbe {
 
     /** Returns the views since {@code startMs}, with times relative to it. */
     public synchronized List<View> viewsSince(final long startMs) {
-        return views.stream().filter(view -> view.atMs() >= startMs)
-            .map(view -> new View(view.node(), view.atMs() - startMs, view.ring(), view.quorate(), view.members()))
-            .toList();
+        return views.stream()
+                .filter(view -> view.atMs() >= startMs)
+                .map(view -> new View(view.node(), view.atMs() - startMs, view.ring(), view.quorate(), view.members()))
+                .toList();
     }
 
     /** Returns the deliveries of messages that were due since {@code startMs}, with times relative to it. */
     synchronized List<Delivery> deliveriesSince(final long startMs) {
-        return deliveries.stream().filter(delivery -> delivery.dueMs() >= startMs)
-            .map(delivery -> new Delivery(delivery.node(), delivery.dueMs() - startMs, delivery.atMs() - startMs))
-            .toList();
+        return deliveries.stream()
+                .filter(delivery -> delivery.dueMs() >= startMs)
+                .map(delivery -> new Delivery(delivery.node(), delivery.dueMs() - startMs, delivery.atMs() - startMs))
+                .toList();
     }
 
     /** Returns the client's longest scheduling delay since the last call, in milliseconds. */

@@ -44,13 +44,14 @@ final class RingRun {
      * @param origin     where the engines' logs are, and the time of the episode in them
      * @param latenessMs the longest time by which the machine delayed a probe or a fault
      */
-    record Outcome(EpisodeHistory history, String origin, long latenessMs) {
-    }
+    record Outcome(EpisodeHistory history, String origin, long latenessMs) {}
 
     private RingRun(final ComparePlan plan, final Cluster cluster) {
         this.plan = plan;
         this.cluster = cluster;
-        probes = cluster.engines().stream().map(engine -> new RingProbe(engine, plan.messageBytes())).toList();
+        probes = cluster.engines().stream()
+                .map(engine -> new RingProbe(engine, plan.messageBytes()))
+                .toList();
     }
 
     /**
@@ -77,8 +78,8 @@ final class RingRun {
                         outcomes.put(episode, outcome);
                         disturbed = 0;
                     } else if (++disturbed == ATTEMPTS) {
-                        throw new IllegalStateException("the machine is too busy: " + outcome.latenessMs()
-                            + " ms late");
+                        throw new IllegalStateException(
+                                "the machine is too busy: " + outcome.latenessMs() + " ms late");
                     }
                 }
             }
@@ -102,7 +103,9 @@ final class RingRun {
         }
         cluster.engines().forEach(Engine::start);
         probes.forEach(RingProbe::start);
-        if (!await(FORMATION_MS, () -> probes.stream().allMatch(probe -> probe.lastView().isPresent()))) {
+        if (!await(
+                FORMATION_MS,
+                () -> probes.stream().allMatch(probe -> probe.lastView().isPresent()))) {
             return false;
         }
         for (final Engine engine : cluster.engines()) {
@@ -122,8 +125,10 @@ final class RingRun {
             final long startMs = RingProbe.nowMs();
             final long latenessMs = inject(faults, prepared, startMs);
             final EpisodeHistory history = history(startMs, awaitStableRing());
-            return new Outcome(history, origin,
-                probes.stream().mapToLong(RingProbe::takeLatenessMs).reduce(latenessMs, Math::max));
+            return new Outcome(
+                    history,
+                    origin,
+                    probes.stream().mapToLong(RingProbe::takeLatenessMs).reduce(latenessMs, Math::max));
         } finally {
             prepared.forEach(NetworkFault::close);
         }
@@ -149,8 +154,9 @@ final class RingRun {
         final long toMs = startMs + fault.endMs();
         if (!fault.kind().terminatesEngine()) {
             final boolean pause = fault.kind() == ScheduledFault.Kind.PAUSE;
-            return Math.max(at(fromMs, pause ? engine::pause : network::inject),
-                at(toMs, pause ? engine::resume : network::remove));
+            return Math.max(
+                    at(fromMs, pause ? engine::pause : network::inject),
+                    at(toMs, pause ? engine::resume : network::remove));
         }
         final long latenessMs = at(fromMs, probe::markDown);
         if (fault.kind() == ScheduledFault.Kind.STOP) {
@@ -174,9 +180,15 @@ final class RingRun {
     private EpisodeHistory history(final long startMs, final boolean recovered) {
         final long endMs = RingProbe.nowMs() - startMs;
         return new EpisodeHistory(
-            probes.stream().flatMap(probe -> probe.viewsSince(startMs).stream())
-                .sorted(Comparator.comparingLong(View::atMs)).toList(),
-            probes.stream().flatMap(probe -> probe.deliveriesSince(startMs).stream()).toList(), endMs, recovered);
+                probes.stream()
+                        .flatMap(probe -> probe.viewsSince(startMs).stream())
+                        .sorted(Comparator.comparingLong(View::atMs))
+                        .toList(),
+                probes.stream()
+                        .flatMap(probe -> probe.deliveriesSince(startMs).stream())
+                        .toList(),
+                endMs,
+                recovered);
     }
 
     private boolean awaitStableRing() {
@@ -188,7 +200,8 @@ final class RingRun {
     private boolean await(final long timeoutMs, final BooleanSupplier condition) {
         final long sinceMs = RingProbe.nowMs();
         while (!condition.getAsBoolean()) {
-            if (RingProbe.nowMs() - sinceMs > timeoutMs || !cluster.engines().stream().allMatch(Engine::isRunning)) {
+            if (RingProbe.nowMs() - sinceMs > timeoutMs
+                    || !cluster.engines().stream().allMatch(Engine::isRunning)) {
                 return false;
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
@@ -204,8 +217,11 @@ final class RingRun {
         final long ring = probes.getFirst().lastView().map(View::ring).orElse(0L);
         for (final RingProbe probe : probes) {
             final Optional<View> view = probe.lastView()
-                .filter(last -> last.ring() == ring && last.quorate() && last.members().size() == plan.size());
-            if (view.isEmpty() || !probe.hasDeliveredSince(Math.max(sinceMs, view.get().atMs()) + plan.tokenMs())) {
+                    .filter(last -> last.ring() == ring
+                            && last.quorate()
+                            && last.members().size() == plan.size());
+            if (view.isEmpty()
+                    || !probe.hasDeliveredSince(Math.max(sinceMs, view.get().atMs()) + plan.tokenMs())) {
                 return false;
             }
         }

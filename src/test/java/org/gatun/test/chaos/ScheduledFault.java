@@ -14,8 +14,15 @@ import java.util.stream.Stream;
  * @param durationMs milliseconds until the fault is removed, or until the engine is started again
  * @param amount     the strength of the fault, in the unit of its kind
  */
-record ScheduledFault(Kind kind, List<Integer> nodes, List<Integer> peers, Direction direction, Links links,
-    int startMs, int durationMs, int amount) {
+record ScheduledFault(
+        Kind kind,
+        List<Integer> nodes,
+        List<Integer> peers,
+        Direction direction,
+        Links links,
+        int startMs,
+        int durationMs,
+        int amount) {
     enum Kind {
         /** Drops every packet. */
         CUT(""),
@@ -55,10 +62,18 @@ record ScheduledFault(Kind kind, List<Integer> nodes, List<Integer> peers, Direc
         }
     }
 
-    enum Direction { IN, OUT, BOTH }
+    enum Direction {
+        IN,
+        OUT,
+        BOTH
+    }
 
     /** In a ring with two links, link 0 uses IPv4 and link 1 uses IPv6. */
-    enum Links { ALL, LINK_0, LINK_1 }
+    enum Links {
+        ALL,
+        LINK_0,
+        LINK_1
+    }
 
     int endMs() {
         return startMs + durationMs;
@@ -75,8 +90,9 @@ record ScheduledFault(Kind kind, List<Integer> nodes, List<Integer> peers, Direc
             return List.of();
         }
         final boolean singlePath = !kind.affectsProcess() && nodes.size() == 1 && peers.size() == 1;
-        return nodes.size() + peers.size() == nodeCount && !singlePath ? nodes
-            : Stream.concat(nodes.stream(), peers.stream()).toList();
+        return nodes.size() + peers.size() == nodeCount && !singlePath
+                ? nodes
+                : Stream.concat(nodes.stream(), peers.stream()).toList();
     }
 
     @Override
@@ -87,7 +103,7 @@ record ScheduledFault(Kind kind, List<Integer> nodes, List<Integer> peers, Direc
             case BOTH -> "<->";
         };
         return kind + (kind.unit.isEmpty() ? "" : " " + amount + " " + kind.unit) + " " + nodes
-            + (kind.affectsProcess() ? "" : arrow + peers) + (links == Links.ALL ? "" : " on " + links)
-            + " from " + startMs + " to " + endMs() + " ms";
+                + (kind.affectsProcess() ? "" : arrow + peers) + (links == Links.ALL ? "" : " on " + links)
+                + " from " + startMs + " to " + endMs() + " ms";
     }
 }

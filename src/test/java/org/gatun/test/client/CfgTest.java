@@ -23,10 +23,13 @@ class CfgTest extends MixedRing {
     void shouldDistinguishShutdownRequestFromReplyTimeout(final EngineKind kind) throws Exception {
         final List<String> callbacks = new ArrayList<>();
         try (Cmap cmap = open(node(kind), () -> Cmap.open(ENDPOINT, CmapMap.ICMAP));
-            Cfg one = open(node(kind),
-                () -> Cfg.open(ENDPOINT, (shutdown, error) -> callbacks.add("one " + shutdown + " " + error)));
-            Cfg two = open(node(kind),
-                () -> Cfg.open(ENDPOINT, (shutdown, error) -> callbacks.add("two " + shutdown + " " + error)))) {
+                Cfg one = open(
+                        node(kind),
+                        () -> Cfg.open(ENDPOINT, (shutdown, error) -> callbacks.add("one " + shutdown + " " + error)));
+                Cfg two = open(
+                        node(kind),
+                        () -> Cfg.open(
+                                ENDPOINT, (shutdown, error) -> callbacks.add("two " + shutdown + " " + error)))) {
             assertEquals(CsError.OK, cmap.set(TIMEOUT_KEY, CmapValue.ofU32(300)));
             assertEquals(CsError.OK, one.trackStart());
             assertEquals(CsError.OK, two.trackStart());

@@ -23,12 +23,12 @@ class CmapTest extends MixedRing {
     void shouldNotifyStatsTrackersOfOpenedAndClosedConnections(final EngineKind kind) throws CsException {
         final List<String> changes = new ArrayList<>();
         try (Cmap stats = open(kind, CmapMap.STATS)) {
-            stats.trackPrefix("stats.ipcs.", EnumSet.of(Cmap.Event.ADD, Cmap.Event.DELETE),
-                (change, key, newValue, oldValue) -> {
-                if (key.endsWith(".procname")) {
-                    changes.add(change + " " + newValue);
-                }
-            });
+            stats.trackPrefix(
+                    "stats.ipcs.", EnumSet.of(Cmap.Event.ADD, Cmap.Event.DELETE), (change, key, newValue, oldValue) -> {
+                        if (key.endsWith(".procname")) {
+                            changes.add(change + " " + newValue);
+                        }
+                    });
             open(kind, CmapMap.ICMAP).close();
             await("came and went", stats::dispatch, () -> changes.size() == 2);
             assertEquals(List.of("ADDED java", "DELETED java"), changes);

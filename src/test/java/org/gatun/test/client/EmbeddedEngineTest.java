@@ -35,12 +35,16 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EmbeddedEngineTest {
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
-    private static final ClusterSettings ENCRYPTED = ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4)
-        .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+    private static final ClusterSettings ENCRYPTED = ClusterSettings.QUICK
+            .withTransport(Transport.KNET_IPV4)
+            .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
 
     private static void await(final Cluster cluster, final String what, final BooleanSupplier condition) {
-        Await.until(what, WAIT_TIMEOUT, () -> condition.getAsBoolean() ? Optional.empty() : Optional.of("not yet"),
-            cluster::diagnosis);
+        Await.until(
+                what,
+                WAIT_TIMEOUT,
+                () -> condition.getAsBoolean() ? Optional.empty() : Optional.of("not yet"),
+                cluster::diagnosis);
     }
 
     /**
@@ -48,10 +52,14 @@ class EmbeddedEngineTest {
      * key.
      */
     private static GatunEngineBuilder builderMatchingConfig(final Cluster cluster) {
-        final GatunEngineBuilder builder =
-            GatunEngine.builder().self(1).key("k3y-".repeat(40).concat("\0").getBytes(UTF_8))
-            .set("totem.token", "1000").set("totem.token_coefficient", "0").set("totem.token_retransmit", "50");
-        cluster.engines().forEach(engine -> builder.node(engine.nodeId(), engine.host().ipv4()));
+        final GatunEngineBuilder builder = GatunEngine.builder()
+                .self(1)
+                .key("k3y-".repeat(40).concat("\0").getBytes(UTF_8))
+                .set("totem.token", "1000")
+                .set("totem.token_coefficient", "0")
+                .set("totem.token_retransmit", "50");
+        cluster.engines()
+                .forEach(engine -> builder.node(engine.nodeId(), engine.host().ipv4()));
         return builder;
     }
 
@@ -60,34 +68,45 @@ class EmbeddedEngineTest {
     @Tag("interop")
     void shouldFormRingWithCCorosync() {
         try (Cluster cluster = new Cluster(new Mix("GC"), ENCRYPTED, 22).start();
-            HostThread host = new HostThread(cluster.engine(1).host())) {
+                HostThread host = new HostThread(cluster.engine(1).host())) {
             cluster.engine(1).stop();
             final Recorder peer = cluster.record(2, "mixed");
             final List<String> messages = Collections.synchronizedList(new ArrayList<>());
-            try (GatunEngine engine = host.call(() -> builderMatchingConfig(cluster).serveLocalClients().start());
-                Gatun gatun = engine.connect();
-                Group group = gatun.join("mixed",
-                    (from, message) -> messages.add(from.nodeId() + ": " + UTF_8.decode(message)))) {
+            try (GatunEngine engine = host.call(() ->
+                            builderMatchingConfig(cluster).serveLocalClients().start());
+                    Gatun gatun = engine.connect();
+                    Group group = gatun.join(
+                            "mixed", (from, message) -> messages.add(from.nodeId() + ": " + UTF_8.decode(message)))) {
                 gatun.quorum().await();
                 await(cluster, "both are members", () -> group.view().members().size() == 2);
                 group.send("\u0001gatun-mark java");
                 peer.await("end start n=0", WAIT_TIMEOUT);
                 peer.command("mark c");
-                await(cluster, "the messages of both",
-                    () -> List.of("1: \u0001gatun-mark java", "2: \u0001gatun-mark c").equals(messages));
+                await(
+                        cluster,
+                        "the messages of both",
+                        () -> List.of("1: \u0001gatun-mark java", "2: \u0001gatun-mark c")
+                                .equals(messages));
                 // The embedded engine also serves the C tools on its host.
-                assertEquals(cluster.status(2).map(QuorumStatus::ringId), cluster.status(1).map(QuorumStatus::ringId));
+                assertEquals(
+                        cluster.status(2).map(QuorumStatus::ringId),
+                        cluster.status(1).map(QuorumStatus::ringId));
             }
             peer.await("conf c n=0 members=2 ", WAIT_TIMEOUT);
-            await(cluster, "the peer is alone",
-                () -> cluster.status(2).filter(status -> status.members().equals(Set.of(2))).isPresent());
+            await(
+                    cluster,
+                    "the peer is alone",
+                    () -> cluster.status(2)
+                            .filter(status -> status.members().equals(Set.of(2)))
+                            .isPresent());
         }
     }
 
     @Test
     void shouldRunTheExample() throws IOException, InterruptedException {
         final Process program = new ProcessBuilder(JavaPrograms.command(SmallCluster.class))
-            .redirectError(ProcessBuilder.Redirect.INHERIT).start();
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         final List<String> lines = program.inputReader().lines().toList();
         assertEquals(0, program.waitFor());
         assertTrue(lines.containsAll(List.of("node 1 counts 1", "node 2 counts 2")), lines::toString);

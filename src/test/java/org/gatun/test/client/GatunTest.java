@@ -52,12 +52,20 @@ class GatunTest extends MixedRing {
     }
 
     private int other(final int nodeId) {
-        return cluster().mix().nodeIds().stream().filter(id -> id != nodeId).findFirst().orElseThrow();
+        return cluster().mix().nodeIds().stream()
+                .filter(id -> id != nodeId)
+                .findFirst()
+                .orElseThrow();
     }
 
     private void await(final String what, final Supplier<Object> expected, final Supplier<Object> found) {
-        Await.until(what, WAIT_TIMEOUT, () -> expected.get().equals(found.get()) ? Optional.empty()
-            : Optional.of("expected " + expected.get() + "\nfound " + found.get()), cluster()::diagnosis);
+        Await.until(
+                what,
+                WAIT_TIMEOUT,
+                () -> expected.get().equals(found.get())
+                        ? Optional.empty()
+                        : Optional.of("expected " + expected.get() + "\nfound " + found.get()),
+                cluster()::diagnosis);
     }
 
     /** A listener that records messages and views. */
@@ -68,7 +76,7 @@ class GatunTest extends MixedRing {
         @Override
         public void onMessage(final Member from, final ByteBuffer message) {
             messages.add(from.nodeId() + ": "
-                + (message.remaining() > 100 ? Arrays.hashCode(message.array()) : UTF_8.decode(message)));
+                    + (message.remaining() > 100 ? Arrays.hashCode(message.array()) : UTF_8.decode(message)));
         }
 
         @Override
@@ -88,9 +96,11 @@ class GatunTest extends MixedRing {
             assertEquals("now [" + self + "], left []", first);
             assertEquals(self + ": hello", chat.await(self, WAIT_TIMEOUT));
             final Recorder peer = cluster().record(peerNode, "chat");
-            final String member = peerNode + "/" + peer.reports("ready ").getFirst().replaceAll(".*pid=", "");
-            chat.await("now [" + (peerNode < engine.nodeId() ? member + ", " + self : self + ", " + member)
-                + "], left []", WAIT_TIMEOUT);
+            final String member =
+                    peerNode + "/" + peer.reports("ready ").getFirst().replaceAll(".*pid=", "");
+            chat.await(
+                    "now [" + (peerNode < engine.nodeId() ? member + ", " + self : self + ", " + member) + "], left []",
+                    WAIT_TIMEOUT);
             peer.command("mark of a C program");
             assertTrue(chat.await(member + ": ", WAIT_TIMEOUT).endsWith("of a C program"));
             peer.close();
@@ -104,16 +114,19 @@ class GatunTest extends MixedRing {
         final int count = 2000;
         final RecordingListener here = new RecordingListener();
         final RecordingListener there = new RecordingListener();
-        try (Gatun gatun1 = connect(node(kind)); Gatun gatun2 = connect(other(node(kind)));
-            Group group1 = gatun1.join("many", here);
-            Group group2 = gatun2.join("many", there)) {
-            final List<Thread> senders = IntStream.range(0, 4).mapToObj(sender -> Thread.ofVirtual().start(() -> {
-                for (int i = 0; i < count; i++) {
-                    (sender % 2 == 0 ? group1 : group2).send(sender + "/" + i);
-                }
-            })).toList();
+        try (Gatun gatun1 = connect(node(kind));
+                Gatun gatun2 = connect(other(node(kind)));
+                Group group1 = gatun1.join("many", here);
+                Group group2 = gatun2.join("many", there)) {
+            final List<Thread> senders = IntStream.range(0, 4)
+                    .mapToObj(sender -> Thread.ofVirtual().start(() -> {
+                        for (int i = 0; i < count; i++) {
+                            (sender % 2 == 0 ? group1 : group2).send(sender + "/" + i);
+                        }
+                    }))
+                    .toList();
             final byte[] large = new byte[3_000_000];
-            Arrays.fill(large, (byte)7);
+            Arrays.fill(large, (byte) 7);
             group1.send(large);
             for (final Thread sender : senders) {
                 assertTrue(sender.join(WAIT_TIMEOUT));
@@ -121,8 +134,14 @@ class GatunTest extends MixedRing {
             await("all messages", () -> 4 * count + 1, here.messages::size);
             await("all messages of the other", () -> List.copyOf(here.messages), () -> List.copyOf(there.messages));
             assertTrue(here.messages.contains(node(kind) + ": " + Arrays.hashCode(large)));
-            final List<String> ofOne = here.messages.stream().filter(message -> message.contains(": 1/")).toList();
-            assertEquals(IntStream.range(0, count).mapToObj(i -> other(node(kind)) + ": 1/" + i).toList(), ofOne);
+            final List<String> ofOne = here.messages.stream()
+                    .filter(message -> message.contains(": 1/"))
+                    .toList();
+            assertEquals(
+                    IntStream.range(0, count)
+                            .mapToObj(i -> other(node(kind)) + ": 1/" + i)
+                            .toList(),
+                    ofOne);
         } catch (final InterruptedException e) {
             throw new AssertionError(e);
         }
@@ -136,30 +155,46 @@ class GatunTest extends MixedRing {
         final RecordingListener there = new RecordingListener();
         final List<QuorumState> quorum = Collections.synchronizedList(new ArrayList<>());
         final List<String> keys = Collections.synchronizedList(new ArrayList<>());
-        try (Gatun gatun = connect(engine.nodeId()); Gatun peer = connect(other(engine.nodeId()));
-            Group group = gatun.join("restart", here); Group peers = peer.join("restart", there)) {
+        try (Gatun gatun = connect(engine.nodeId());
+                Gatun peer = connect(other(engine.nodeId()));
+                Group group = gatun.join("restart", here);
+                Group peers = peer.join("restart", there)) {
             gatun.quorum().watch(quorum::add);
-            gatun.keys().watch("totem.cluster", change -> keys.add(change.key() + "=" + change.value().orElseThrow()));
+            gatun.keys()
+                    .watch(
+                            "totem.cluster",
+                            change ->
+                                    keys.add(change.key() + "=" + change.value().orElseThrow()));
             final List<Member> both = peers.view().members();
             await("both", () -> both, () -> group.view().members());
             engine.kill();
-            await("the peer alone", () -> List.of(peers.self()), () -> peers.view().members());
+            await(
+                    "the peer alone",
+                    () -> List.of(peers.self()),
+                    () -> peers.view().members());
             assertFalse(peers.view().isQuorate());
             peers.send("missed");
             engine.start();
             cluster().awaitRing(cluster().mix().nodeIds(), Cluster.FORMATION);
             group.send("back");
-            await("the message of the one that is back", () -> List.of(engine.nodeId() + ": back"),
-                () -> List.copyOf(here.messages));
-            await("both messages", () -> List.of(peers.self().nodeId() + ": missed", engine.nodeId() + ": back"),
-                () -> List.copyOf(there.messages));
+            await(
+                    "the message of the one that is back",
+                    () -> List.of(engine.nodeId() + ": back"),
+                    () -> List.copyOf(here.messages));
+            await(
+                    "both messages",
+                    () -> List.of(peers.self().nodeId() + ": missed", engine.nodeId() + ": back"),
+                    () -> List.copyOf(there.messages));
             await("both again", () -> both, () -> group.view().members());
             assertTrue(there.views.getLast().isQuorate());
             assertTrue(here.views.stream().anyMatch(view -> view.gap().isPresent()));
             assertTrue(there.views.stream().noneMatch(view -> view.gap().isPresent()));
             gatun.quorum().await();
-            await("quorum of both", () -> true, () -> quorum.getLast().isQuorate()
-                && quorum.getLast().nodeIds().size() == 2);
+            await(
+                    "quorum of both",
+                    () -> true,
+                    () -> quorum.getLast().isQuorate()
+                            && quorum.getLast().nodeIds().size() == 2);
             assertTrue(quorum.contains(new QuorumState(false, List.of())));
             assertEquals(List.of("totem.cluster_name=gatun-test"), keys);
         }
@@ -172,12 +207,13 @@ class GatunTest extends MixedRing {
         final int nodeId = node(kind);
         final Engine other = cluster().engine(other(nodeId));
         final List<Boolean> recorded = Collections.synchronizedList(new ArrayList<>());
-        try (Gatun gatun = connect(nodeId); Group group = gatun.join("quorum", new RecordingListener() {
-            @Override
-            public void onQuorum(final View view) {
-                recorded.add(view.isQuorate());
-            }
-        })) {
+        try (Gatun gatun = connect(nodeId);
+                Group group = gatun.join("quorum", new RecordingListener() {
+                    @Override
+                    public void onQuorum(final View view) {
+                        recorded.add(view.isQuorate());
+                    }
+                })) {
             assertTrue(group.view().isQuorate());
             other.kill();
             await("quorum is lost", () -> List.of(false), () -> List.copyOf(recorded));
@@ -204,9 +240,13 @@ class GatunTest extends MixedRing {
     @Test
     void shouldRunTheCounter() {
         try (JavaProgram one = new JavaProgram(cluster().engine(1), Counter.class, cluster()::diagnosis);
-            JavaProgram two = new JavaProgram(cluster().engine(2), Counter.class, cluster()::diagnosis)) {
-            await("two numbers of each", () -> true, () -> one.reports().size() >= 2 && two.reports().size() >= 2);
-            final List<String> all = Stream.concat(one.reports().stream(), two.reports().stream()).toList();
+                JavaProgram two = new JavaProgram(cluster().engine(2), Counter.class, cluster()::diagnosis)) {
+            await(
+                    "two numbers of each",
+                    () -> true,
+                    () -> one.reports().size() >= 2 && two.reports().size() >= 2);
+            final List<String> all = Stream.concat(one.reports().stream(), two.reports().stream())
+                    .toList();
             assertEquals(all.size(), Set.copyOf(all).size(), () -> "a number twice: " + all);
             assertTrue(all.containsAll(List.of("1", "2", "3")), () -> "a number is missing: " + all);
         }
@@ -232,15 +272,17 @@ class GatunTest extends MixedRing {
         final int count = 200;
         final int node1 = node(kind);
         final int node2 = other(node1);
-        try (Gatun gatun1 = connect(node1); Gatun gatun2 = connect(node2);
-            Replica counter1 = open(node1, () -> gatun1.replicate("counter", new Counter()));
-            Replica counter2 = open(node2, () -> gatun2.replicate("counter", new Counter()))) {
-            final List<Thread> threads =
-                Stream.of(counter1, counter2, counter1).map(counter -> Thread.ofVirtual().start(() -> {
-                for (int i = 0; i < count; i++) {
-                    counter.submit("1");
-                }
-            })).toList();
+        try (Gatun gatun1 = connect(node1);
+                Gatun gatun2 = connect(node2);
+                Replica counter1 = open(node1, () -> gatun1.replicate("counter", new Counter()));
+                Replica counter2 = open(node2, () -> gatun2.replicate("counter", new Counter()))) {
+            final List<Thread> threads = Stream.of(counter1, counter2, counter1)
+                    .map(counter -> Thread.ofVirtual().start(() -> {
+                        for (int i = 0; i < count; i++) {
+                            counter.submit("1");
+                        }
+                    }))
+                    .toList();
             for (final Thread thread : threads) {
                 assertTrue(thread.join(WAIT_TIMEOUT));
             }
@@ -280,11 +322,15 @@ class GatunTest extends MixedRing {
             assertEquals(new QuorumState(true, List.of(1, 2)), gatun.quorum().state());
             assertEquals(new Votes(1, 2, 2, 2), gatun.quorum().votes());
             assertEquals(1000, gatun.keys().get("totem.token").orElseThrow().asLong());
-            assertEquals(List.of("nodelist.node.0.name", "nodelist.node.0.nodeid", "nodelist.node.0.ring0_addr"),
-                List.copyOf(gatun.keys().list("nodelist.node.0.").keySet()));
+            assertEquals(
+                    List.of("nodelist.node.0.name", "nodelist.node.0.nodeid", "nodelist.node.0.ring0_addr"),
+                    List.copyOf(gatun.keys().list("nodelist.node.0.").keySet()));
             gatun.keys().set("library.a", "1");
-            final Watch watch =
-                gatun.keys().watch("library.", change -> changes.add(change.key() + "=" + change.value().orElse(null)));
+            final Watch watch = gatun.keys()
+                    .watch(
+                            "library.",
+                            change -> changes.add(
+                                    change.key() + "=" + change.value().orElse(null)));
             gatun.keys().set("library.a", "2");
             gatun.keys().delete("library.a");
             await("changes", () -> List.of("library.a=1", "library.a=2", "library.a=null"), () -> changes);
@@ -302,11 +348,19 @@ class GatunTest extends MixedRing {
         open(engine.nodeId(), () -> {
             try (Gatun gatun = Gatun.builder().endpoint(ENDPOINT).connect()) {
                 assertEquals(engine.nodeId(), gatun.nodes().self());
-                assertEquals(cluster().engines().stream().map(node -> node.nodeId() + " true "
-                    + node.host().ipv4()).toList(), gatun.nodes().all().stream().map(node -> node.nodeId() + " "
-                    + node.isReachable() + " " + node.links().getFirst().address()).toList());
-                assertEquals(CsError.NOT_EXIST,
-                    assertThrows(GatunException.class, () -> gatun.nodes().kill(9, "not there")).error());
+                assertEquals(
+                        cluster().engines().stream()
+                                .map(node ->
+                                        node.nodeId() + " true " + node.host().ipv4())
+                                .toList(),
+                        gatun.nodes().all().stream()
+                                .map(node -> node.nodeId() + " " + node.isReachable() + " "
+                                        + node.links().getFirst().address())
+                                .toList());
+                assertEquals(
+                        CsError.NOT_EXIST,
+                        assertThrows(GatunException.class, () -> gatun.nodes().kill(9, "not there"))
+                                .error());
                 gatun.nodes().reload();
                 final Watch watch = gatun.nodes().watchShutdown(how -> !requests.add(how));
                 assertFalse(gatun.nodes().shutDown(CfgShutdown.REQUEST));
@@ -328,7 +382,7 @@ class GatunTest extends MixedRing {
         final RecordingListener recorded = new RecordingListener();
         final DeliveryGuarantee delivery = open(node(kind), () -> {
             try (Gatun gatun = Gatun.builder().endpoint(ENDPOINT).connect();
-                Group group = gatun.join("safe", DeliveryGuarantee.SAFE, recorded)) {
+                    Group group = gatun.join("safe", DeliveryGuarantee.SAFE, recorded)) {
                 group.send("a");
                 await("the message", () -> 1, recorded.messages::size);
                 return group.deliveryGuarantee();

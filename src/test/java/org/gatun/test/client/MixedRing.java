@@ -36,7 +36,9 @@ abstract class MixedRing {
         if (cluster == null) {
             // Start here and not once per class, so that a missing prerequisite is reported for each test.
             cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 21).start();
-            hosts = cluster.engines().stream().map(engine -> new HostThread(engine.host())).toList();
+            hosts = cluster.engines().stream()
+                    .map(engine -> new HostThread(engine.host()))
+                    .toList();
         }
     }
 
@@ -56,7 +58,10 @@ abstract class MixedRing {
 
     /** Returns the id of the node that runs this kind of engine. */
     final int node(final EngineKind kind) {
-        return cluster.mix().nodeIds().stream().filter(id -> cluster.mix().kind(id) == kind).findFirst().orElseThrow();
+        return cluster.mix().nodeIds().stream()
+                .filter(id -> cluster.mix().kind(id) == kind)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Runs an action, typically one that connects, in a node's network namespace. */

@@ -62,7 +62,7 @@ final class SamProgram {
         final StringBuilder line = new StringBuilder();
         int c = INPUT.read();
         while (c >= 0 && c != '\n') {
-            line.append((char)c);
+            line.append((char) c);
             c = INPUT.read();
         }
         return c < 0 ? null : line.toString();
@@ -111,7 +111,7 @@ final class SamProgram {
                 case "store" -> Thread.ofPlatform().daemon().start(this::storeRepeatedly);
                 case "stubborn" -> Signals.handle("TERM", signal -> System.out.println("warned"));
                 case "exit" -> System.exit(Integer.parseInt(words[1]));
-                default -> { }
+                default -> {}
             }
         } catch (final CsException e) {
             error = e.error();

@@ -33,6 +33,7 @@ class SamTest extends MixedRing {
     private static final int CMAP = 16;
     /** An interval long enough for a healthy program to send its health check on a loaded machine. */
     private static final int LONG_MS = 2000;
+
     private static final int SHORT_MS = 500;
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
 
@@ -51,15 +52,20 @@ class SamTest extends MixedRing {
      */
     private String awaitKeys(final SupervisedProgram program, final Cmap cmap, final Map<String, String> expected) {
         final String[] lastUpdated = new String[1];
-        Await.until("keys " + expected, WAIT_TIMEOUT, () -> {
-            try {
-                final Map<String, String> keys = program.keys(cmap);
-                lastUpdated[0] = Optional.ofNullable(keys.remove("last_updated")).orElse("");
-                return keys.equals(expected) ? Optional.empty() : Optional.of("keys " + keys);
-            } catch (final CsException e) {
-                return Optional.of(e.getMessage());
-            }
-        }, cluster()::diagnosis);
+        Await.until(
+                "keys " + expected,
+                WAIT_TIMEOUT,
+                () -> {
+                    try {
+                        final Map<String, String> keys = program.keys(cmap);
+                        lastUpdated[0] =
+                                Optional.ofNullable(keys.remove("last_updated")).orElse("");
+                        return keys.equals(expected) ? Optional.empty() : Optional.of("keys " + keys);
+                    } catch (final CsException e) {
+                        return Optional.of(e.getMessage());
+                    }
+                },
+                cluster()::diagnosis);
         return lastUpdated[0];
     }
 
@@ -70,7 +76,8 @@ class SamTest extends MixedRing {
     @ParameterizedTest
     @EnumSource
     void shouldPublishTimeOfLastHealthCheck(final EngineKind engine) {
-        try (Cmap cmap = cmap(engine); SupervisedProgram program = run(engine, LONG_MS, RESTART | CMAP)) {
+        try (Cmap cmap = cmap(engine);
+                SupervisedProgram program = run(engine, LONG_MS, RESTART | CMAP)) {
             program.expect("registered 1 instance=1");
             assertEquals("", awaitKeys(program, cmap, keys("restart", LONG_MS, "stopped")));
             program.call("start");
@@ -78,8 +85,8 @@ class SamTest extends MixedRing {
             program.call("hc");
             program.call("stop");
             final long stopped = Long.parseLong(awaitKeys(program, cmap, keys("restart", LONG_MS, "stopped")));
-            assertTrue(started < stopped && stopped <= System.nanoTime(),
-                "started=" + started + ", stopped=" + stopped);
+            assertTrue(
+                    started < stopped && stopped <= System.nanoTime(), "started=" + started + ", stopped=" + stopped);
             program.send("exit 5");
             assertEquals(5, program.awaitExit());
             assertEquals("", awaitKeys(program, cmap, Map.of()));
@@ -123,9 +130,9 @@ class SamTest extends MixedRing {
         other.kill();
         cluster().awaitRing(List.of(node(kind)), Cluster.FORMATION);
         try (Cmap cmap = cmap(kind);
-            SupervisedProgram killed = run(kind, SHORT_MS, policy);
-            SupervisedProgram terminated = run(kind, SHORT_MS, policy);
-            SupervisedProgram engineLost = run(kind, SHORT_MS, policy)) {
+                SupervisedProgram killed = run(kind, SHORT_MS, policy);
+                SupervisedProgram terminated = run(kind, SHORT_MS, policy);
+                SupervisedProgram engineLost = run(kind, SHORT_MS, policy)) {
             for (final SupervisedProgram program : List.of(killed, terminated, engineLost)) {
                 program.expect("registered 1 instance=1");
                 program.send("start");
@@ -151,8 +158,8 @@ class SamTest extends MixedRing {
     @EnumSource
     void shouldTerminateProgramWhenSupervisorIsTerminated(final EngineKind engine) {
         try (Cmap cmap = cmap(engine);
-            SupervisedProgram cooperative = run(engine, 0, RESTART | CMAP);
-            SupervisedProgram stubborn = run(engine, LONG_MS, RESTART | CMAP)) {
+                SupervisedProgram cooperative = run(engine, 0, RESTART | CMAP);
+                SupervisedProgram stubborn = run(engine, LONG_MS, RESTART | CMAP)) {
             cooperative.expect("registered 1 instance=1");
             cooperative.call("start");
             cooperative.terminate();
@@ -171,10 +178,15 @@ class SamTest extends MixedRing {
     @Test
     void shouldExitWhenRestartedProgramFailsBeforeRegistering(@TempDir final Path directory) {
         final List<String> command = SupervisedProgram.command("0", "" + (RESTART | CMAP));
-        command.addAll(3,
-            List.of("sh", "-c", "mkdir \"$0\" || exit 9; exec \"$@\"", directory.resolve("made").toString()));
+        command.addAll(
+                3,
+                List.of(
+                        "sh",
+                        "-c",
+                        "mkdir \"$0\" || exit 9; exec \"$@\"",
+                        directory.resolve("made").toString()));
         try (Cmap cmap = cmap(EngineKind.GATUN);
-            SupervisedProgram program = new SupervisedProgram(cluster().engine(node(EngineKind.GATUN)), command)) {
+                SupervisedProgram program = new SupervisedProgram(cluster().engine(node(EngineKind.GATUN)), command)) {
             program.expect("registered 1 instance=1");
             program.call("start");
             awaitKeys(program, cmap, keys("restart", 0, "running"));
@@ -189,11 +201,13 @@ class SamTest extends MixedRing {
         final List<String> java = SupervisedProgram.javaProgram();
         final List<String> alone = new ArrayList<>(java);
         alone.addAll(List.of("0", "1"));
-        assertFails(alone, "initialize 12\n", "no supervisor; start the program with gatun sam -- COMMAND: CS_ERR_NOT_EXIST");
+        assertFails(
+                alone,
+                "initialize 12\n",
+                "no supervisor; start the program with gatun sam -- COMMAND: CS_ERR_NOT_EXIST");
 
         // No engine runs in this machine's own network namespace.
-        assertFails(SupervisedProgram.command("0", "" + (QUIT | QUORUM)), "initialize ",
-            "initialise: CS_ERR_");
+        assertFails(SupervisedProgram.command("0", "" + (QUIT | QUORUM)), "initialize ", "initialise: CS_ERR_");
     }
 
     @Test
@@ -203,8 +217,10 @@ class SamTest extends MixedRing {
             final List<String> unrelatedProgram = new ArrayList<>(List.of("env", program.socketVariable()));
             unrelatedProgram.addAll(SupervisedProgram.javaProgram());
             unrelatedProgram.addAll(List.of("0", "1"));
-            assertFails(cluster().engine(node(EngineKind.GATUN)).host().onHost(unrelatedProgram), "initialize 11\n",
-                "this process was not started directly by its supervisor: CS_ERR_ACCESS");
+            assertFails(
+                    cluster().engine(node(EngineKind.GATUN)).host().onHost(unrelatedProgram),
+                    "initialize 11\n",
+                    "this process was not started directly by its supervisor: CS_ERR_ACCESS");
             program.call("start");
             program.call("stop");
             program.send("exit 0");

@@ -45,7 +45,8 @@ final class SupervisedProgram implements AutoCloseable {
     SupervisedProgram(final Engine engine, final List<String> command) {
         try {
             process = new ProcessBuilder(engine.host().onHost(command))
-                .redirectError(ProcessBuilder.Redirect.DISCARD).start();
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -133,8 +134,11 @@ final class SupervisedProgram implements AutoCloseable {
     /** Returns the environment variable, as {@code NAME=VALUE}, that gives the program its supervisor's socket. */
     String socketVariable() {
         try {
-            return Stream.of(Files.readString(Path.of("/proc", "" + program().pid(), "environ")).split("\0"))
-                .filter(variable -> variable.startsWith(SamMessages.SOCKET_VARIABLE + "=")).findFirst().orElseThrow();
+            return Stream.of(Files.readString(Path.of("/proc", "" + program().pid(), "environ"))
+                            .split("\0"))
+                    .filter(variable -> variable.startsWith(SamMessages.SOCKET_VARIABLE + "="))
+                    .findFirst()
+                    .orElseThrow();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -60,8 +60,8 @@ class ConfigCheckTest {
             for (int i = 1; i < blocks.length; i++) {
                 final int end = blocks[i].indexOf('\n');
                 final String[] words = blocks[i].substring(0, end).split(" gatund=");
-                cases.add(new Case(words[0], words.length == 1 ? -1 : Integer.parseInt(words[1]),
-                    blocks[i].substring(end + 1)));
+                cases.add(new Case(
+                        words[0], words.length == 1 ? -1 : Integer.parseInt(words[1]), blocks[i].substring(end + 1)));
             }
         }
         assertTrue(cases.size() > 150, "cases: " + cases.size());
@@ -83,18 +83,19 @@ class ConfigCheckTest {
             assertEquals(corosync.status(), gatun.status(), both);
         }
         if (gatun.status() != 0) {
-            assertTrue(gatun.message().contains(file.toString()) || gatun.message().contains("cannot open"), both);
+            assertTrue(
+                    gatun.message().contains(file.toString()) || gatun.message().contains("cannot open"), both);
         }
     }
 
-    private record CheckResult(int status, String message) {
-    }
+    private record CheckResult(int status, String message) {}
 
     private static CheckResult check(final Path path) {
         final HostResolver host = HostResolver.ofSystem();
         try {
             final ConfigFile file = ConfigFile.read(path);
-            LoggingSystem.start(LoggingReader.read(file), host.nodeName(), false).close();
+            LoggingSystem.start(LoggingReader.read(file), host.nodeName(), false)
+                    .close();
             SystemSettings.read(file);
             GatunSettings.read(file);
             new TotemReader(file, host).read();

@@ -54,9 +54,14 @@ class ConfigKeysTest {
         wait $pid
         """;
     /** Prefixes of keys that do not come from the configuration. */
-    private static final List<String> NOT_CONFIGURATION =
-        List.of("internal_configuration.", "resources.", "runtime.blackbox.", "runtime.force_gather",
-        "runtime.members.", "runtime.services.", "runtime.votequorum.");
+    private static final List<String> NOT_CONFIGURATION = List.of(
+            "internal_configuration.",
+            "resources.",
+            "runtime.blackbox.",
+            "runtime.force_gather",
+            "runtime.members.",
+            "runtime.services.",
+            "runtime.votequorum.");
 
     private static Network network;
 
@@ -77,18 +82,32 @@ class ConfigKeysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"udpu-1", "udpu-2", "udpu-3", "udpu-5", "udpu-12", "udpu-tuned",
-        "udpu-odd-token", "udpu-everything", "udp-named", "udp-broadcast", "udp-ipv6",
-            "udp-everything", "knet-two-links"})
+    @ValueSource(
+            strings = {
+                "udpu-1",
+                "udpu-2",
+                "udpu-3",
+                "udpu-5",
+                "udpu-12",
+                "udpu-tuned",
+                "udpu-odd-token",
+                "udpu-everything",
+                "udp-named",
+                "udp-broadcast",
+                "udp-ipv6",
+                "udp-everything",
+                "knet-two-links"
+            })
     void shouldHaveKeysOfCorosync(final String name) throws IOException, ConfigurationException {
         final Path file = directory.resolve("corosync.conf");
         try (InputStream in = ConfigKeysTest.class.getResourceAsStream("keys/" + name + ".conf")) {
             final Path state = Files.createDirectory(directory.resolve("state"));
-            Files.writeString(file, new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                .replace("@STATE@", state.toString()));
+            Files.writeString(
+                    file, new String(in.readAllBytes(), StandardCharsets.UTF_8).replace("@STATE@", state.toString()));
         }
         final Host host = network.host(1);
-        final Commands.Result corosync = host.run("unshare", "-m", "sh", "-c", SCRIPT, file.toString()).orThrow();
+        final Commands.Result corosync =
+                host.run("unshare", "-m", "sh", "-c", SCRIPT, file.toString()).orThrow();
         final Map<String, String> corosyncKeys = new TreeMap<>();
         corosync.output().lines().filter(line -> line.contains(" = ")).forEach(line -> {
             final int equals = line.indexOf(" = ");
@@ -102,7 +121,9 @@ class ConfigKeysTest {
     }
 
     private static List<String> lines(final Map<String, String> keys) {
-        return keys.entrySet().stream().map(entry -> entry.getKey() + " = " + entry.getValue()).toList();
+        return keys.entrySet().stream()
+                .map(entry -> entry.getKey() + " = " + entry.getValue())
+                .toList();
     }
 
     private static Map<String, String> dump(final ConfigMap map) {
@@ -110,8 +131,11 @@ class ConfigKeysTest {
         final KeyCursor cursor = map.iterate("");
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             final Value value = map.get(key);
-            final String text = value.type() == ValueType.STR ? value.asString()
-                : value.type() == ValueType.U64 ? Long.toUnsignedString(value.asLong()) : Long.toString(value.asLong());
+            final String text = value.type() == ValueType.STR
+                    ? value.asString()
+                    : value.type() == ValueType.U64
+                            ? Long.toUnsignedString(value.asLong())
+                            : Long.toString(value.asLong());
             put(keys, key + " (" + value.type().label() + ")", text);
         }
         return keys;

@@ -83,7 +83,8 @@ class CpgTest {
     void shouldDeliverTheSameOrderToAllMembers() {
         final String group = newGroup();
         final int count = 400;
-        try (RecordingCpgClient one = new RecordingCpgClient(host1, false); RecordingCpgClient two = new RecordingCpgClient(host2, false)) {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, false);
+                RecordingCpgClient two = new RecordingCpgClient(host2, false)) {
             one.joined(group);
             two.joined(group);
             final Random random = new Random(5);
@@ -99,8 +100,9 @@ class CpgTest {
             two.await("all delivered", () -> two.messages.size() == count);
             assertEquals(one.messages, two.messages);
             for (final String node : List.of("1 ", "2 ")) {
-                assertEquals(sent.stream().filter(m -> m.startsWith(node)).toList(),
-                    one.messages.stream().filter(m -> m.startsWith(node)).toList());
+                assertEquals(
+                        sent.stream().filter(m -> m.startsWith(node)).toList(),
+                        one.messages.stream().filter(m -> m.startsWith(node)).toList());
             }
         }
     }
@@ -108,7 +110,8 @@ class CpgTest {
     @Test
     void shouldDeliverNoMessageThatWasOrderedBeforeTheJoin() {
         final String group = newGroup();
-        try (RecordingCpgClient one = new RecordingCpgClient(host1, false); RecordingCpgClient two = new RecordingCpgClient(host2, false)) {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, false);
+                RecordingCpgClient two = new RecordingCpgClient(host2, false)) {
             one.joined(group);
             for (int i = 0; i < 50; i++) {
                 one.send("before " + i);
@@ -124,7 +127,8 @@ class CpgTest {
 
     @Test
     void shouldRejectOutOfBoundsMessage() {
-        try (RecordingCpgClient one = new RecordingCpgClient(host1, false); Arena arena = Arena.ofConfined()) {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, false);
+                Arena arena = Arena.ofConfined()) {
             assertThrows(IndexOutOfBoundsException.class, () -> one.cpg().multicast(arena.allocate(10, 8), 1, 10));
         }
     }
@@ -133,7 +137,8 @@ class CpgTest {
     void shouldMulticastFromSharedBuffers() throws Exception {
         final String group = newGroup();
         final List<String> before = sharedMemory(ZERO_COPY_FILES);
-        try (RecordingCpgClient one = new RecordingCpgClient(host1, false); RecordingCpgClient two = new RecordingCpgClient(host2, false)) {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, false);
+                RecordingCpgClient two = new RecordingCpgClient(host2, false)) {
             try (CpgBuffer buffer = one.cpg().allocate(500_000)) {
                 assertEquals(CsError.NOT_EXIST, buffer.multicast(10));
                 one.joined(group);
@@ -157,7 +162,8 @@ class CpgTest {
 
     @Test
     void shouldMakeDescriptorReadableOnlyWhileEventsArePending() {
-        try (RecordingCpgClient one = new RecordingCpgClient(host1, false); Arena arena = Arena.ofConfined()) {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, false);
+                Arena arena = Arena.ofConfined()) {
             one.joined(newGroup());
             assertEquals(0, one.cpg().dispatch(Integer.MAX_VALUE, 0));
             final MemorySegment poll = arena.allocate(Files.POLLFD_SIZE, 4);
@@ -206,11 +212,15 @@ class CpgTest {
     /** Returns the shared memory files that this process's connections to exited engines have left behind. */
     private static List<String> leftovers() {
         return sharedMemory("qb-[0-9]+-" + ProcessHandle.current().pid() + "-.*").stream()
-            .filter(n -> ProcessHandle.of(Long.parseLong(n.split("-")[1])).isEmpty()).toList();
+                .filter(n -> ProcessHandle.of(Long.parseLong(n.split("-")[1])).isEmpty())
+                .toList();
     }
 
     /** Returns the file names in /dev/shm that match the pattern. */
     private static List<String> sharedMemory(final String pattern) {
-        return Arrays.stream(new File("/dev/shm").list()).filter(n -> n.matches(pattern)).sorted().toList();
+        return Arrays.stream(new File("/dev/shm").list())
+                .filter(n -> n.matches(pattern))
+                .sorted()
+                .toList();
     }
 }

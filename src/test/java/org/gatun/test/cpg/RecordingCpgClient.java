@@ -94,13 +94,14 @@ final class RecordingCpgClient implements CpgListener, AutoCloseable {
 
     /** Formats a short message as text, and a long one as length and hash code. */
     static String describe(final byte[] bytes) {
-        return bytes.length <= 40 ? new String(bytes, StandardCharsets.UTF_8) : bytes.length
-            + ":" + Arrays.hashCode(bytes);
+        return bytes.length <= 40
+                ? new String(bytes, StandardCharsets.UTF_8)
+                : bytes.length + ":" + Arrays.hashCode(bytes);
     }
 
     @Override
-    public void deliver(final int nodeId, final int pid, final MemorySegment message, final long offset,
-        final int length) {
+    public void deliver(
+            final int nodeId, final int pid, final MemorySegment message, final long offset, final int length) {
         final byte[] bytes = new byte[length];
         MemorySegment.copy(message, ValueLayout.JAVA_BYTE, offset, bytes, 0, length);
         if (pid != ProcessHandle.current().pid()) {
@@ -110,18 +111,20 @@ final class RecordingCpgClient implements CpgListener, AutoCloseable {
     }
 
     @Override
-    public void configurationChange(final List<CpgMember> members, final List<CpgMember> left,
-        final List<CpgMember> joined) {
+    public void configurationChange(
+            final List<CpgMember> members, final List<CpgMember> left, final List<CpgMember> joined) {
         changes.add(words(members) + " -" + words(left) + " +" + words(joined));
     }
 
     private static String words(final List<CpgMember> list) {
-        return list.stream().map(m -> {
-            if (m.pid() != ProcessHandle.current().pid()) {
-                throw new AssertionError("pid=" + m.pid());
-            }
-            return m.reason() == CpgReason.UNDEFINED ? "" + m.nodeId() : m.nodeId() + ":" + m.reason();
-        }).collect(Collectors.joining(",", "[", "]"));
+        return list.stream()
+                .map(m -> {
+                    if (m.pid() != ProcessHandle.current().pid()) {
+                        throw new AssertionError("pid=" + m.pid());
+                    }
+                    return m.reason() == CpgReason.UNDEFINED ? "" + m.nodeId() : m.nodeId() + ":" + m.reason();
+                })
+                .collect(Collectors.joining(",", "[", "]"));
     }
 
     @Override

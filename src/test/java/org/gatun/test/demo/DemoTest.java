@@ -21,9 +21,17 @@ class DemoTest {
     void shouldCompleteSuccessfullyWithoutSetup() throws IOException, InterruptedException {
         Requirement.require(Requirement.GATUN_IMAGE);
         final Path output = Layout.work("demo").resolve("output");
-        final Process demo =
-            new ProcessBuilder(List.of(Layout.gatund().resolveSibling("../bin/gatun").normalize().toString(), "demo",
-            "--latency-seconds", "0.5")).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        final Process demo = new ProcessBuilder(List.of(
+                        Layout.gatund()
+                                .resolveSibling("../bin/gatun")
+                                .normalize()
+                                .toString(),
+                        "demo",
+                        "--latency-seconds",
+                        "0.5"))
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         try {
             assertTrue(demo.waitFor(TIMEOUT_S, TimeUnit.SECONDS), "the demo did not end: " + Files.readString(output));
         } finally {
@@ -31,8 +39,12 @@ class DemoTest {
         }
         final String text = Files.readString(output);
         assertEquals(0, demo.exitValue(), text);
-        assertEquals(3, text.lines().filter(line -> line.contains("messages in the same order everywhere")).count(),
-            text);
+        assertEquals(
+                3,
+                text.lines()
+                        .filter(line -> line.contains("messages in the same order everywhere"))
+                        .count(),
+                text);
         assertTrue(text.contains("left 3 (node down)"), text);
         assertTrue(text.contains("self-delivery on node 1"), text);
     }

@@ -26,12 +26,14 @@ class DocumentationTest {
     private static final Pattern COMMAND = Pattern.compile("(?:^|[` ])(bin/[a-z]+(?:\\.sh)?)\\b", Pattern.MULTILINE);
     /** Matches a test name after {@code -Dtest=} or in backticks. */
     private static final Pattern TEST = Pattern.compile("(?:-Dtest='?|`(?=\\w+Test`))(\\w+)");
+
     private static final Pattern ONE_LINE_SECTION = Pattern.compile("(`\\w+ \\{ \\w+: [^`]*}`)");
     private static final int MIN_PAGES = 8;
 
     private static List<Path> pages() throws IOException {
         try (Stream<Path> docs = Files.list(Layout.root().resolve("docs"))) {
-            final List<Path> pages = new ArrayList<>(docs.filter(page -> page.toString().endsWith(".md")).toList());
+            final List<Path> pages = new ArrayList<>(
+                    docs.filter(page -> page.toString().endsWith(".md")).toList());
             pages.add(Layout.root().resolve("README.md"));
             assertTrue(pages.size() > MIN_PAGES, pages::toString);
             return pages;
@@ -40,12 +42,14 @@ class DocumentationTest {
 
     /** Returns the matches of the pattern's first group, on all pages, that fail the predicate. */
     private static List<String> violations(final Pattern pattern, final BiPredicate<Path, String> isValid)
-        throws IOException {
+            throws IOException {
         final List<String> violations = new ArrayList<>();
         for (final Path page : pages()) {
-            pattern.matcher(Files.readString(page)).results().map(found -> found.group(1))
-                .filter(found -> !isValid.test(page, found))
-                .forEach(found -> violations.add(page.getFileName() + ": " + found));
+            pattern.matcher(Files.readString(page))
+                    .results()
+                    .map(found -> found.group(1))
+                    .filter(found -> !isValid.test(page, found))
+                    .forEach(found -> violations.add(page.getFileName() + ": " + found));
         }
         return violations;
     }
@@ -57,7 +61,9 @@ class DocumentationTest {
 
     @Test
     void shouldNameCommandsThatExist() throws IOException {
-        assertEquals(List.of(), violations(COMMAND, (page, name) -> Files.exists(Layout.root().resolve(name))));
+        assertEquals(
+                List.of(),
+                violations(COMMAND, (page, name) -> Files.exists(Layout.root().resolve(name))));
     }
 
     /** {@code corosync.conf} allows nothing after an opening brace. */
@@ -94,7 +100,7 @@ class DocumentationTest {
         final int begin = page.indexOf(BEGIN) + BEGIN.length();
         final String example = page.substring(begin, page.indexOf("```", begin));
         final String program =
-            Files.readString(Layout.root().resolve("examples/src/main/java/org/gatun/examples/Chat.java"));
+                Files.readString(Layout.root().resolve("examples/src/main/java/org/gatun/examples/Chat.java"));
         assertTrue(program.contains(example.indent(MAIN_INDENT)), example);
     }
 }

@@ -11,26 +11,29 @@ public final class Await {
      * checks start processes.
      */
     private static final int INTERVAL_DIVISOR = 6;
+
     private static final long INTERVAL_MIN_MS = 50;
     private static final long INTERVAL_MAX_MS = 250;
 
-    private Await() {
-    }
+    private Await() {}
 
     /**
      * Waits until {@code problem} is empty.
      *
      * @throws AssertionError on timeout, with the last problem and the diagnosis
      */
-    public static void until(final String what, final Duration timeout, final Supplier<Optional<String>> problem,
-        final Supplier<String> diagnosis) {
+    public static void until(
+            final String what,
+            final Duration timeout,
+            final Supplier<Optional<String>> problem,
+            final Supplier<String> diagnosis) {
         final long start = System.nanoTime();
         Optional<String> last = problem.get();
         while (last.isPresent()) {
             final Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
             if (elapsed.compareTo(timeout) > 0) {
                 throw new AssertionError("not within " + timeout.toMillis() + " ms: " + what + "\n" + last.get() + "\n"
-                    + diagnosis.get());
+                        + diagnosis.get());
             }
             try {
                 Thread.sleep(Math.clamp(elapsed.toMillis() / INTERVAL_DIVISOR, INTERVAL_MIN_MS, INTERVAL_MAX_MS));

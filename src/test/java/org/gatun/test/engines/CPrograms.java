@@ -24,16 +24,22 @@ public final class CPrograms {
     private static Path ringProbe;
     private static Path voteDevice;
 
-    private CPrograms() {
-    }
+    private CPrograms() {}
 
     /** Returns the API driver built from {@code api/}, linked with all client libraries. */
     public static synchronized Path apiDriver() {
         if (apiDriver == null) {
-            Requirement.require(Requirement.C_COMPILER, Requirement.LIBCFG, Requirement.LIBCMAP,
-                Requirement.LIBCPG, Requirement.LIBQUORUM, Requirement.LIBSAM, Requirement.LIBVOTEQUORUM);
+            Requirement.require(
+                    Requirement.C_COMPILER,
+                    Requirement.LIBCFG,
+                    Requirement.LIBCMAP,
+                    Requirement.LIBCPG,
+                    Requirement.LIBQUORUM,
+                    Requirement.LIBSAM,
+                    Requirement.LIBVOTEQUORUM);
             final List<Path> sources = Stream.of("main", "cfg", "cmap", "cpg", "quorum", "sam", "votequorum")
-                .map(name -> Layout.cSources().resolve("api/" + name + ".c")).toList();
+                    .map(name -> Layout.cSources().resolve("api/" + name + ".c"))
+                    .toList();
             apiDriver = build("apidriver", sources, "-lcfg", "-lcmap", "-lcpg", "-lquorum", "-lsam", "-lvotequorum");
         }
         return apiDriver;
@@ -49,8 +55,13 @@ public final class CPrograms {
 
     static synchronized Path crowd() {
         if (crowd == null) {
-            Requirement.require(Requirement.C_COMPILER, Requirement.LIBCFG, Requirement.LIBCMAP,
-                Requirement.LIBCPG, Requirement.LIBQUORUM, Requirement.LIBVOTEQUORUM);
+            Requirement.require(
+                    Requirement.C_COMPILER,
+                    Requirement.LIBCFG,
+                    Requirement.LIBCMAP,
+                    Requirement.LIBCPG,
+                    Requirement.LIBQUORUM,
+                    Requirement.LIBVOTEQUORUM);
             crowd = build("crowd", "-lcfg", "-lcmap", "-lcpg", "-lquorum", "-lvotequorum");
         }
         return crowd;
@@ -133,10 +144,10 @@ public final class CPrograms {
     private static Path build(final String name, final List<Path> sources, final String... libraries) {
         final Path program = Layout.work("c").resolve(name);
         // Another JVM may be running the program, so it is replaced atomically.
-        final Path output = program.resolveSibling(name + "." + ProcessHandle.current().pid());
-        final List<String> command =
-            new ArrayList<>(List.of("gcc", "-O2", "-Wall", "-Wextra", "-Wno-unused-parameter",
-            "-Werror", "-o", output.toString()));
+        final Path output =
+                program.resolveSibling(name + "." + ProcessHandle.current().pid());
+        final List<String> command = new ArrayList<>(
+                List.of("gcc", "-O2", "-Wall", "-Wextra", "-Wno-unused-parameter", "-Werror", "-o", output.toString()));
         sources.forEach(source -> command.add(source.toString()));
         command.addAll(List.of(libraries));
         Commands.run(command, "").orThrow();

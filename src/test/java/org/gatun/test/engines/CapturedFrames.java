@@ -30,8 +30,7 @@ public final class CapturedFrames {
     private static final int FRAGMENT_BITS = 0x3fff;
     private static final int UDP_HEADER = 8;
 
-    private CapturedFrames() {
-    }
+    private CapturedFrames() {}
 
     /** Returns the payloads of the capture {@code captures/NAME.pcap}, in order. */
     public static List<byte[]> read(final String name) {
@@ -46,11 +45,12 @@ public final class CapturedFrames {
             case LINK_ETHERNET -> 14;
             case LINK_COOKED -> 16;
             case LINK_COOKED_V2 -> 20;
-            default -> throw new IllegalArgumentException("unknown link type: linkType="
-                + file.getInt(20) + ", capture=" + name);
+            default ->
+                throw new IllegalArgumentException(
+                        "unknown link type: linkType=" + file.getInt(20) + ", capture=" + name);
         };
         final List<byte[]> payloads = new ArrayList<>();
-        for (int at = FILE_HEADER; at + RECORD_HEADER <= file.limit();) {
+        for (int at = FILE_HEADER; at + RECORD_HEADER <= file.limit(); ) {
             final int length = file.getInt(at + 8);
             addPayload(payloads, file, at + RECORD_HEADER + ipOffset);
             at += RECORD_HEADER + length;

@@ -31,7 +31,9 @@ public abstract class ClientProgram implements AutoCloseable {
         this.diagnosis = diagnosis;
         try {
             // The libraries print to standard error while they wait.
-            process = new ProcessBuilder(engine.onHost(command)).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+            process = new ProcessBuilder(engine.onHost(command))
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -104,9 +106,13 @@ public abstract class ClientProgram implements AutoCloseable {
 
     /** Waits for {@code count} reports that start with {@code prefix}. */
     final void awaitReports(final String prefix, final int count, final Duration timeout) {
-        Await.until(this + " reports \"" + prefix + "\"", timeout,
-            () -> reports(prefix).size() < count ? Optional.of("last reports:\n" + lastReports())
-            : Optional.empty(), diagnosis);
+        Await.until(
+                this + " reports \"" + prefix + "\"",
+                timeout,
+                () -> reports(prefix).size() < count
+                        ? Optional.of("last reports:\n" + lastReports())
+                        : Optional.empty(),
+                diagnosis);
     }
 
     /**
@@ -115,9 +121,13 @@ public abstract class ClientProgram implements AutoCloseable {
      * @return true if the reports arrived
      */
     final boolean awaitReportsOrExit(final String prefix, final int count, final Duration timeout) {
-        Await.until(this + " reports \"" + prefix + "\" or ends", timeout, () -> reports(prefix).size() < count
-            && process.isAlive()
-            ? Optional.of("last reports:\n" + lastReports()) : Optional.empty(), diagnosis);
+        Await.until(
+                this + " reports \"" + prefix + "\" or ends",
+                timeout,
+                () -> reports(prefix).size() < count && process.isAlive()
+                        ? Optional.of("last reports:\n" + lastReports())
+                        : Optional.empty(),
+                diagnosis);
         return reports(prefix).size() >= count;
     }
 
@@ -129,8 +139,11 @@ public abstract class ClientProgram implements AutoCloseable {
 
     /** Waits for the process to exit on its own, as it does when its engine stops. */
     public final void awaitExit(final Duration timeout) {
-        Await.until(this + " ends", timeout,
-            () -> process.isAlive() ? Optional.of("last reports:\n" + lastReports()) : Optional.empty(), diagnosis);
+        Await.until(
+                this + " ends",
+                timeout,
+                () -> process.isAlive() ? Optional.of("last reports:\n" + lastReports()) : Optional.empty(),
+                diagnosis);
     }
 
     /** Suspends the process with SIGSTOP, unless it has already exited. */

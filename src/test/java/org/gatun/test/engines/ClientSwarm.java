@@ -26,8 +26,14 @@ public final class ClientSwarm extends ClientProgram {
      * Starts {@code count} clients of all C libraries, some running as the given users. Kills {@code kills} of them one
      * by one, and finally all. They iterate over keys unless the engine is C corosync, which that can crash.
      */
-    public static ClientSwarm clients(final Engine engine, final long seed, final int count,
-        final int kills, final int allowedUid, final int deniedUid, final Supplier<String> diagnosis) {
+    public static ClientSwarm clients(
+            final Engine engine,
+            final long seed,
+            final int count,
+            final int kills,
+            final int allowedUid,
+            final int deniedUid,
+            final Supplier<String> diagnosis) {
         final List<String> command = new ArrayList<>(LOW_PRIORITY);
         command.addAll(List.of(CPrograms.crowd().toString(), "clients"));
         for (final long argument : new long[] {seed, count, kills, allowedUid, deniedUid, iterates(engine)}) {
@@ -51,11 +57,11 @@ public final class ClientSwarm extends ClientProgram {
      * Starts {@code hostile.c}, which attacks the engine as two users: one that is denied access and one that is
      * allowed.
      */
-    public static ClientSwarm hostile(final Engine engine, final int deniedUid, final int allowedUid,
-        final Supplier<String> diagnosis) {
+    public static ClientSwarm hostile(
+            final Engine engine, final int deniedUid, final int allowedUid, final Supplier<String> diagnosis) {
         final List<String> command = new ArrayList<>(LOWEST_PRIORITY);
-        command.addAll(List.of(CPrograms.hostile().toString(), Integer.toString(deniedUid),
-            Integer.toString(allowedUid), "hostile"));
+        command.addAll(List.of(
+                CPrograms.hostile().toString(), Integer.toString(deniedUid), Integer.toString(allowedUid), "hostile"));
         return new ClientSwarm(engine, command, diagnosis);
     }
 
@@ -68,8 +74,11 @@ public final class ClientSwarm extends ClientProgram {
     public long maxLatencyUs() {
         final int before = reports("witness").size();
         command("tell");
-        Await.until("an answer of " + this, TIMEOUT, () -> reports("witness").size() > before ? Optional.empty()
-            : Optional.of(lastReports()), () -> "");
+        Await.until(
+                "an answer of " + this,
+                TIMEOUT,
+                () -> reports("witness").size() > before ? Optional.empty() : Optional.of(lastReports()),
+                () -> "");
         final Matcher report = PROBE_REPORT.matcher(reports("witness").getLast());
         if (!report.matches()) {
             throw new AssertionError(lastReports());

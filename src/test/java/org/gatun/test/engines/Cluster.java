@@ -55,11 +55,11 @@ public final class Cluster implements AutoCloseable {
     private Cluster(final Mix mix, final ClusterSettings settings, final Network network) {
         this.mix = mix;
         this.network = network;
-        final Path directory = Layout.work(
-            "cluster-" + ProcessHandle.current().pid() + "-" + NEXT.incrementAndGet() + "-" + mix);
+        final Path directory =
+                Layout.work("cluster-" + ProcessHandle.current().pid() + "-" + NEXT.incrementAndGet() + "-" + mix);
         for (final int id : mix.nodeIds()) {
-            engines.add(mix.kind(id).create(network.host(id), configuration(settings, directory, id),
-                directory.resolve("node" + id)));
+            engines.add(mix.kind(id)
+                    .create(network.host(id), configuration(settings, directory, id), directory.resolve("node" + id)));
         }
     }
 
@@ -68,9 +68,9 @@ public final class Cluster implements AutoCloseable {
         final Path stateDirectory = nodeDirectory.resolve("state");
         try {
             Files.createDirectories(stateDirectory);
-            return Files.writeString(nodeDirectory.resolve("corosync.conf"),
-                settings.text(network.hosts(), stateDirectory)
-                + mix.gatunSection(id));
+            return Files.writeString(
+                    nodeDirectory.resolve("corosync.conf"),
+                    settings.text(network.hosts(), stateDirectory) + mix.gatunSection(id));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -78,18 +78,18 @@ public final class Cluster implements AutoCloseable {
 
     private static void require(final Mix mix, final Requirement... more) {
         final Set<Requirement> requirements =
-            EnumSet.of(Requirement.ROOT, Requirement.NAMESPACES, Requirement.C_COROSYNC);
+                EnumSet.of(Requirement.ROOT, Requirement.NAMESPACES, Requirement.C_COROSYNC);
         requirements.addAll(List.of(more));
         mix.nodeIds().forEach(id -> requirements.add(mix.kind(id).requirement()));
         Requirement.require(requirements.toArray(new Requirement[0]));
     }
 
     /**
-     * Starts all engines and waits until they form one quorate ring. Retries a few times if a {@link KnownCorosyncCrash} crashes an
-     * engine, which also happens in pure C corosync rings.
+     * Starts all engines and waits until they form one quorate ring. Retries a few times if a
+     * {@link KnownCorosyncCrash} crashes an engine, which also happens in pure C corosync rings.
      */
     public Cluster start() {
-        for (int started = 1;; started++) {
+        for (int started = 1; ; started++) {
             engines.forEach(Engine::start);
             try {
                 awaitRing(mix.nodeIds(), FORMATION);
@@ -108,8 +108,10 @@ public final class Cluster implements AutoCloseable {
 
     /** Describes the engines that a known bug of C corosync has crashed. */
     private String knownCrashes() {
-        return engines.stream().flatMap(engine -> KnownCorosyncCrash.thatCrashed(engine).map(crash -> engine + " by " + crash).stream())
-            .collect(Collectors.joining(", "));
+        return engines.stream()
+                .flatMap(
+                        engine -> KnownCorosyncCrash.thatCrashed(engine).map(crash -> engine + " by " + crash).stream())
+                .collect(Collectors.joining(", "));
     }
 
     public Mix mix() {
@@ -137,8 +139,9 @@ public final class Cluster implements AutoCloseable {
     /** Replaces an engine that has exited with one of another kind, keeping its configuration, state and log. */
     public void replace(final int nodeId, final EngineKind kind) {
         final Engine old = engine(nodeId);
-        engines.set(nodeId - 1,
-            kind.create(old.host(), old.configuration(), old.configuration().getParent()));
+        engines.set(
+                nodeId - 1,
+                kind.create(old.host(), old.configuration(), old.configuration().getParent()));
     }
 
     /** Starts a recorder on a node and waits until it has joined its group. */
@@ -158,14 +161,18 @@ public final class Cluster implements AutoCloseable {
     public String awaitRing(final Collection<Integer> nodeIds, final Duration timeout) {
         final Set<Integer> expected = new TreeSet<>(nodeIds);
         final List<String> rings = new ArrayList<>();
-        Await.until("one ring of the nodes " + expected, timeout, () -> {
-            for (final int id : expected) {
-                if (!engine(id).isRunning()) {
-                    throw new AssertionError(engine(id) + " has ended\n" + diagnosis());
-                }
-            }
-            return ringProblem(expected, rings);
-        }, this::diagnosis);
+        Await.until(
+                "one ring of the nodes " + expected,
+                timeout,
+                () -> {
+                    for (final int id : expected) {
+                        if (!engine(id).isRunning()) {
+                            throw new AssertionError(engine(id) + " has ended\n" + diagnosis());
+                        }
+                    }
+                    return ringProblem(expected, rings);
+                },
+                this::diagnosis);
         return rings.getFirst();
     }
 
@@ -178,8 +185,9 @@ public final class Cluster implements AutoCloseable {
         rings.clear();
         for (final int id : expected) {
             final Optional<QuorumStatus> status = status(id);
-            if (status.isEmpty() || !status.get().members().equals(expected)
-                || status.get().quorate() != expected.size() > mix.size() / 2) {
+            if (status.isEmpty()
+                    || !status.get().members().equals(expected)
+                    || status.get().quorate() != expected.size() > mix.size() / 2) {
                 return Optional.of("node " + id + " has " + status);
             }
             rings.add(status.get().ringId());
@@ -191,12 +199,18 @@ public final class Cluster implements AutoCloseable {
     public String diagnosis() {
         final StringBuilder text = new StringBuilder();
         for (final Engine engine : engines) {
-            text.append("---- ").append(engine).append(", last log lines:\n")
-                .append(engine.lastLogLines(30)).append('\n');
+            text.append("---- ")
+                    .append(engine)
+                    .append(", last log lines:\n")
+                    .append(engine.lastLogLines(30))
+                    .append('\n');
         }
         for (final Recorder recorder : recorders) {
-            text.append("---- ").append(recorder).append(", last reports:\n")
-                .append(recorder.lastReports()).append('\n');
+            text.append("---- ")
+                    .append(recorder)
+                    .append(", last reports:\n")
+                    .append(recorder.lastReports())
+                    .append('\n');
         }
         return text.toString();
     }

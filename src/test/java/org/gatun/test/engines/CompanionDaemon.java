@@ -25,13 +25,15 @@ public final class CompanionDaemon implements AutoCloseable {
      */
     public CompanionDaemon(final Engine engine, final String setUp, final String... command) {
         this.engine = engine;
-        final List<String> all = new ArrayList<>(List.of("unshare", "-m", "sh", "-c",
-            "mount -t tmpfs tmpfs /run && " + setUp + " && exec \"$@\"", "daemon"));
+        final List<String> all = new ArrayList<>(List.of(
+                "unshare", "-m", "sh", "-c", "mount -t tmpfs tmpfs /run && " + setUp + " && exec \"$@\"", "daemon"));
         all.addAll(List.of(command));
         final Path log = engine.configuration().resolveSibling(command[0] + ".log");
         try {
-            process = new ProcessBuilder(engine.onHost(all)).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
+            process = new ProcessBuilder(engine.onHost(all))
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                    .start();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -39,8 +41,8 @@ public final class CompanionDaemon implements AutoCloseable {
 
     /** Runs a command in the daemon's mount namespace. */
     public Commands.Result run(final String... command) {
-        final List<String> all =
-            new ArrayList<>(List.of("nsenter", "-m", "-t", Long.toString(process.pid()), "timeout", "-k", "1", "10"));
+        final List<String> all = new ArrayList<>(
+                List.of("nsenter", "-m", "-t", Long.toString(process.pid()), "timeout", "-k", "1", "10"));
         all.addAll(List.of(command));
         return Commands.run(engine.onHost(all), "");
     }
@@ -63,7 +65,8 @@ public final class CompanionDaemon implements AutoCloseable {
     /** Sends SIGKILL to the daemon and its descendants, and removes their shared memory files. */
     @Override
     public void close() {
-        final List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
+        final List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                .toList();
         all.forEach(ProcessHandle::destroyForcibly);
         for (final ProcessHandle handle : all) {
             handle.onExit().join();

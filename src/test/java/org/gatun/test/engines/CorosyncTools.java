@@ -25,15 +25,18 @@ public final class CorosyncTools {
         final Commands.Result result = engine.run(command);
         if (!result.isSuccess()) {
             throw new AssertionError(String.join(" ", command) + " on " + engine + ": status=" + result.status() + "\n"
-                + result.output() + "\n" + engine.lastLogLines(20));
+                    + result.output() + "\n" + engine.lastLogLines(20));
         }
         return result.output();
     }
 
     /** Returns the members, votes and ring id from {@code corosync-quorumtool -s}. */
     public String quorum() {
-        return output("corosync-quorumtool", "-s").lines().filter(line -> !line.matches("(Date|Node ID): .*"))
-            .map(line -> line.replace(" (local)", "")).collect(Collectors.joining("\n"));
+        return output("corosync-quorumtool", "-s")
+                .lines()
+                .filter(line -> !line.matches("(Date|Node ID): .*"))
+                .map(line -> line.replace(" (local)", ""))
+                .collect(Collectors.joining("\n"));
     }
 
     /** Returns the groups and their members from {@code corosync-cpgtool}, sorted. */
@@ -43,22 +46,26 @@ public final class CorosyncTools {
 
     /** Returns the configuration keys from {@code corosync-cmapctl} that are the same on all nodes. */
     public String configuration() {
-        return output("corosync-cmapctl").lines()
-            .filter(line -> line.matches("(nodelist|totem|quorum|runtime\\.config)\\..*"))
-            .filter(line -> !line.matches("(nodelist\\.local_node_pos|totem\\.interface\\.\\d\\.bindnetaddr) .*"))
-            .collect(Collectors.joining("\n"));
+        return output("corosync-cmapctl")
+                .lines()
+                .filter(line -> line.matches("(nodelist|totem|quorum|runtime\\.config)\\..*"))
+                .filter(line -> !line.matches("(nodelist\\.local_node_pos|totem\\.interface\\.\\d\\.bindnetaddr) .*"))
+                .collect(Collectors.joining("\n"));
     }
 
     /** Returns the members' addresses and states from {@code corosync-cmapctl}. */
     public String members() {
-        return output("corosync-cmapctl").lines()
-            .filter(line -> line.matches("runtime\\.members\\.\\d+\\.(ip|status|config_version) .*"))
-            .collect(Collectors.joining("\n"));
+        return output("corosync-cmapctl")
+                .lines()
+                .filter(line -> line.matches("runtime\\.members\\.\\d+\\.(ip|status|config_version) .*"))
+                .collect(Collectors.joining("\n"));
     }
 
     /** Returns the nodes connected on any link, including the local one, from {@code corosync-cfgtool -s}. */
     public List<Integer> connectedNodes() {
-        return numbers(CONNECTED, output("corosync-cfgtool", "-s")).stream().distinct().toList();
+        return numbers(CONNECTED, output("corosync-cfgtool", "-s")).stream()
+                .distinct()
+                .toList();
     }
 
     /** Returns the other nodes that are reachable, from {@code corosync-cfgtool -n}. */
@@ -68,7 +75,8 @@ public final class CorosyncTools {
 
     /** Returns an engine counter from {@code corosync-cmapctl -m stats -g KEY}. */
     public long counter(final String key) {
-        return Long.parseLong(output("corosync-cmapctl", "-m", "stats", "-g", key).strip().replaceAll(".* = ", ""));
+        return Long.parseLong(
+                output("corosync-cmapctl", "-m", "stats", "-g", key).strip().replaceAll(".* = ", ""));
     }
 
     private static List<Integer> numbers(final Pattern pattern, final String text) {

@@ -115,16 +115,27 @@ public abstract class Engine {
         }
         // Run in a separate session, as a daemon does. The kernel divides CPU time among sessions first, so the engine
         // does not queue behind the test's other processes.
-        final List<String> command =
-            new ArrayList<>(List.of("setsid", "ip", "netns", "exec", host.namespace(), "unshare", "-m", "sh", "-c",
-            bindSharedMemory() + "mount -t tmpfs tmpfs /run && exec \"$@\"", "engine"));
+        final List<String> command = new ArrayList<>(List.of(
+                "setsid",
+                "ip",
+                "netns",
+                "exec",
+                host.namespace(),
+                "unshare",
+                "-m",
+                "sh",
+                "-c",
+                bindSharedMemory() + "mount -t tmpfs tmpfs /run && exec \"$@\"",
+                "engine"));
         command.addAll(wrapper);
         command.addAll(command(configuration));
         try {
             logStart = Files.exists(log) ? Files.size(log) : 0;
-            final ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+            final ProcessBuilder builder = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectInput(
+                            ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
             builder.environment().putAll(environment);
             process = builder.start();
         } catch (final IOException e) {
@@ -153,7 +164,8 @@ public abstract class Engine {
     /** Removes the shared memory files that a killed process left: its clients' queues and corosync's blackbox. */
     final void removeSharedMemory(final long killed) {
         final String prefix = " " + sharedMemory + "/qb-";
-        Commands.run("sh", "-c", "rm -rf" + prefix + killed + "-*" + prefix + "corosync-" + killed + "-*").orThrow();
+        Commands.run("sh", "-c", "rm -rf" + prefix + killed + "-*" + prefix + "corosync-" + killed + "-*")
+                .orThrow();
     }
 
     /** Suspends the daemon with SIGSTOP, unless it has already exited. */
@@ -215,7 +227,9 @@ public abstract class Engine {
     private List<String> log(final long from) {
         try {
             final byte[] all = Files.exists(log) ? Files.readAllBytes(log) : new byte[0];
-            return new String(all, (int) from, all.length - (int) from, StandardCharsets.UTF_8).lines().toList();
+            return new String(all, (int) from, all.length - (int) from, StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -14,7 +14,7 @@ import org.gatun.test.hosts.Layout;
 /** Sends malformed datagrams to a node's Totem port using {@code garbage.c}, which documents the kinds. */
 public final class GarbageSender {
     private static final List<String> CAPTURES =
-        List.of("udpu-3node-start", "udpu-rtr-and-recovery", "udpu-hold-cancel-and-fragments");
+            List.of("udpu-3node-start", "udpu-rtr-and-recovery", "udpu-hold-cancel-and-fragments");
     private static final int PORT = 5405;
     private static final int FRAME_MAX = 1500;
     private static final int PER_SECOND = 50_000;
@@ -27,17 +27,22 @@ public final class GarbageSender {
         ANY
     }
 
-    private GarbageSender() {
-    }
+    private GarbageSender() {}
 
     /** Sends {@code count} datagrams to {@code target} from {@code from}, and returns when they are sent. */
     public static void send(final Host from, final Host target, final Kind kind, final int count, final long seed) {
-        final List<String> command =
-            from.onHost(List.of(CPrograms.garbage().toString(), target.ipv4(), Integer.toString(PORT),
-            Integer.toString(count), Integer.toString(PER_SECOND), Long.toString(seed),
-            kind.name().toLowerCase(Locale.ROOT), frames().toString()));
+        final List<String> command = from.onHost(List.of(
+                CPrograms.garbage().toString(),
+                target.ipv4(),
+                Integer.toString(PORT),
+                Integer.toString(count),
+                Integer.toString(PER_SECOND),
+                Long.toString(seed),
+                kind.name().toLowerCase(Locale.ROOT),
+                frames().toString()));
         try {
-            final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            final Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
             if (!process.waitFor(10L + 4L * count / PER_SECOND, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 throw new AssertionError("garbage did not end: " + command);

@@ -10,8 +10,9 @@ public enum KnownCorosyncCrash {
      * With the multicast transport, a join message for the ring under recovery arrives while a token is being
      * processed.
      */
-    JOIN_DURING_FLUSH("Discarding JOIN message during flush",
-        "orf_token_rtr: Assertion `range < QUEUE_RTR_ITEMS_SIZE_MAX' failed");
+    JOIN_DURING_FLUSH(
+            "Discarding JOIN message during flush",
+            "orf_token_rtr: Assertion `range < QUEUE_RTR_ITEMS_SIZE_MAX' failed");
 
     /** The value of {@link Engine#exitStatus} after SIGABRT. */
     private static final int ABORTED = 128 + 6;
@@ -32,13 +33,15 @@ public enum KnownCorosyncCrash {
      * another reason.
      */
     public static Optional<KnownCorosyncCrash> thatCrashed(final Engine engine) {
-        return engine.kind() != EngineKind.COROSYNC || engine.isRunning() ? Optional.empty()
-            : in(engine.exitStatus(), engine.logOfLastRun());
+        return engine.kind() != EngineKind.COROSYNC || engine.isRunning()
+                ? Optional.empty()
+                : in(engine.exitStatus(), engine.logOfLastRun());
     }
 
     static Optional<KnownCorosyncCrash> in(final int exitStatus, final List<String> log) {
-        return exitStatus != ABORTED ? Optional.empty()
-            : Arrays.stream(values()).filter(bug -> bug.isIn(log)).findFirst();
+        return exitStatus != ABORTED
+                ? Optional.empty()
+                : Arrays.stream(values()).filter(bug -> bug.isIn(log)).findFirst();
     }
 
     private boolean isIn(final List<String> log) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public record Mix(String letters) {
     /** The Gatun variants by letter, each with the setting that selects it. */
     private static final Map<Character, String> GATUN_VARIANTS =
-        Map.of('D', "threading: dedicated", 'L', "knet_implementation: libknet");
+            Map.of('D', "threading: dedicated", 'L', "knet_implementation: libknet");
 
     /** Validates the letters. */
     public Mix {
@@ -56,7 +56,10 @@ public record Mix(String letters) {
             return Stream.of(defaults).map(Mix::new);
         }
         final int size = defaults[0].length();
-        return Arrays.stream(property.split(",")).map(String::strip).filter(m -> m.length() == size).map(Mix::new);
+        return Arrays.stream(property.split(","))
+                .map(String::strip)
+                .filter(m -> m.length() == size)
+                .map(Mix::new);
     }
 
     @Override

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 public final class Observer extends ClientProgram {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern STATUS =
-        Pattern.compile("status members=(\\d+) tail=(\\d+) hash=(\\S+) waiting=(\\d+)");
+            Pattern.compile("status members=(\\d+) tail=(\\d+) hash=(\\S+) waiting=(\\d+)");
 
     /**
      * An observer's current state.
@@ -25,8 +25,7 @@ public final class Observer extends ClientProgram {
      * @param hash a hash of those messages' ids, in delivery order
      * @param waiting the number of its own messages not yet delivered
      */
-    public record Status(int members, long tail, String hash, long waiting) {
-    }
+    public record Status(int members, long tail, String hash, long waiting) {}
 
     /** Starts the process, which connects and joins as soon as the engine allows; see {@link #isReady}. */
     public Observer(final Engine engine, final Path directory, final String group, final Supplier<String> diagnosis) {
@@ -43,7 +42,9 @@ public final class Observer extends ClientProgram {
      * if it has not.
      */
     public Optional<String> exitReport() {
-        return reports().stream().filter(line -> line.startsWith("gone ") || line.startsWith("failed ")).findFirst();
+        return reports().stream()
+                .filter(line -> line.startsWith("gone ") || line.startsWith("failed "))
+                .findFirst();
     }
 
     /** Queries the observer's state, with a timeout of ten seconds. Returns empty if it has exited. */
@@ -55,10 +56,14 @@ public final class Observer extends ClientProgram {
         }
         final Matcher status = STATUS.matcher(reports("status ").getLast());
         if (!status.matches()) {
-            throw new IllegalStateException("not a status: " + reports("status ").getLast());
+            throw new IllegalStateException(
+                    "not a status: " + reports("status ").getLast());
         }
-        return Optional.of(new Status(Integer.parseInt(status.group(1)),
-            Long.parseLong(status.group(2)), status.group(3), Long.parseLong(status.group(4))));
+        return Optional.of(new Status(
+                Integer.parseInt(status.group(1)),
+                Long.parseLong(status.group(2)),
+                status.group(3),
+                Long.parseLong(status.group(4))));
     }
 
     /** Makes the observer mark its trace as complete and stop all activity. */

@@ -14,19 +14,17 @@ import java.util.regex.Pattern;
 public final class PrematureRecoveries {
     /** Configuration text for {@link Engine#editConfiguration} that enables debug logging for TOTEM only. */
     public static final String TOTEM_DEBUG_ON =
-        "    debug: off\n    logger_subsys {\n        subsys: TOTEM\n        debug: on\n    }\n";
+            "    debug: off\n    logger_subsys {\n        subsys: TOTEM\n        debug: on\n    }\n";
     /** The configuration text that {@link #TOTEM_DEBUG_ON} replaces. */
     public static final String DEBUG_OFF = "    debug: off\n";
 
     private static final String RECOVERY = "entering RECOVERY state.";
-    private static final Pattern VISIT =
-        Pattern.compile("token retrans flag is \\d+ my set retrans flag\\d+ retrans queue empty \\d+ count (\\d+),");
-    private static final Pattern END =
-        Pattern.compile(
-        "retrans flag count \\p{XDigit}+ token aru \\p{XDigit}+ install seq \\p{XDigit}+ aru (\\p{XDigit}+) (\\p{XDigit}+)");
+    private static final Pattern VISIT = Pattern.compile(
+            "token retrans flag is \\d+ my set retrans flag\\d+ retrans queue empty \\d+ count (\\d+),");
+    private static final Pattern END = Pattern.compile(
+            "retrans flag count \\p{XDigit}+ token aru \\p{XDigit}+ install seq \\p{XDigit}+ aru (\\p{XDigit}+) (\\p{XDigit}+)");
 
-    private PrematureRecoveries() {
-    }
+    private PrematureRecoveries() {}
 
     /** Returns the ids of the prematurely installed rings, as they appear in the log. */
     public static Set<String> in(final List<String> log) {

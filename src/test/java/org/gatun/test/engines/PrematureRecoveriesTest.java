@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class PrematureRecoveriesTest {
     private static final String RECOVERY = line("entering RECOVERY state.");
     private static final String GATHER =
-        line("entering GATHER state from 5(The token was lost in the RECOVERY state.).");
+            line("entering GATHER state from 5(The token was lost in the RECOVERY state.).");
 
     private static String line(final String text) {
         return "Nov 27 02:06:03.327 debug   [TOTEM ] " + text;
@@ -35,18 +35,36 @@ final class PrematureRecoveriesTest {
 
     @Test
     void shouldFindRingInstalledWithMissingMessages() {
-        assertEquals(Set.of("1.21"), in(RECOVERY, visit(0), visit(1), GATHER, RECOVERY, visit(6), visit(7),
-            end("7", "0", "d"), formed("1.21"), RECOVERY, visit(0), end("4", "0", "1"), formed("1.25")));
+        assertEquals(
+                Set.of("1.21"),
+                in(
+                        RECOVERY,
+                        visit(0),
+                        visit(1),
+                        GATHER,
+                        RECOVERY,
+                        visit(6),
+                        visit(7),
+                        end("7", "0", "d"),
+                        formed("1.21"),
+                        RECOVERY,
+                        visit(0),
+                        end("4", "0", "1"),
+                        formed("1.25")));
     }
 
     @Test
     void shouldFindNothingWhenAllMessagesArrived() {
-        assertEquals(Set.of(), in(RECOVERY, visit(0), visit(1), visit(2), visit(3), end("4", "0", "1"), formed("1.5")),
-            "counted from the beginning");
-        assertEquals(Set.of(), in(RECOVERY, visit(2), end("4", "d", "d"), formed("1.5")),
-            "in haste, and all was there");
-        assertEquals(Set.of(), in(RECOVERY, visit(2), GATHER, RECOVERY, visit(0), end("4", "0", "1"), formed("1.9")),
-            "of a recovery before");
+        assertEquals(
+                Set.of(),
+                in(RECOVERY, visit(0), visit(1), visit(2), visit(3), end("4", "0", "1"), formed("1.5")),
+                "counted from the beginning");
+        assertEquals(
+                Set.of(), in(RECOVERY, visit(2), end("4", "d", "d"), formed("1.5")), "in haste, and all was there");
+        assertEquals(
+                Set.of(),
+                in(RECOVERY, visit(2), GATHER, RECOVERY, visit(0), end("4", "0", "1"), formed("1.9")),
+                "of a recovery before");
         assertEquals(Set.of(), PrematureRecoveries.in(List.of()));
     }
 }

@@ -7,21 +7,24 @@ import java.nio.file.Path;
 
 /** Reads the CPU and memory usage of a process. Stateless. */
 public final class ProcessUsage {
-    private ProcessUsage() {
-    }
+    private ProcessUsage() {}
 
     /** Returns the total CPU time of all its threads, in milliseconds. */
     public static double cpuMs(final long pid) {
-        return ProcessHandle.of(pid).flatMap(process -> process.info().totalCpuDuration()).orElseThrow().toMillis();
+        return ProcessHandle.of(pid)
+                .flatMap(process -> process.info().totalCpuDuration())
+                .orElseThrow()
+                .toMillis();
     }
 
     /** Returns the resident memory in KiB. */
     public static long residentKib(final long pid) {
         try {
             return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()
-                .filter(line -> line.startsWith("VmRSS:"))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", ""))).findFirst()
-                .orElseThrow(() -> new IllegalStateException("no VmRSS: pid=" + pid));
+                    .filter(line -> line.startsWith("VmRSS:"))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalStateException("no VmRSS: pid=" + pid));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

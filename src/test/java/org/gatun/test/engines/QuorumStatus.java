@@ -18,7 +18,7 @@ public record QuorumStatus(String ringId, boolean quorate, SortedSet<Integer> me
     private static final Pattern RING = Pattern.compile("(?m)^Ring ID:\\s+(\\S+)");
     private static final Pattern QUORATE = Pattern.compile("(?m)^Quorate:\\s+(Yes|No)");
     private static final Pattern MEMBER =
-        Pattern.compile("(?m)^\\s+(\\d+)\\s+\\d+\\s+(?:\\S+\\s+)?\\S+(?: \\(local\\))?$");
+            Pattern.compile("(?m)^\\s+(\\d+)\\s+\\d+\\s+(?:\\S+\\s+)?\\S+(?: \\(local\\))?$");
 
     /** Runs the tool. Returns empty if it printed no status. */
     static Optional<QuorumStatus> of(final Engine engine) {

@@ -54,20 +54,27 @@ public final class RecorderGroup implements AutoCloseable {
     /** Waits until the latest configuration change on each of these nodes lists exactly these nodes. */
     public void awaitMembers(final Collection<Integer> nodeIds) {
         final List<Integer> expected = nodeIds.stream().sorted().toList();
-        Await.until("group members " + expected + " on each of them", REPORT_TIMEOUT, () -> {
-            for (final int id : expected) {
-                final List<String> changes = recorder(id).reports("conf ");
-                if (changes.isEmpty() || !members(changes.getLast()).equals(expected)) {
-                    return Optional.of(recorder(id) + " has " + (changes.isEmpty() ? "no change" : changes.getLast()));
-                }
-            }
-            return Optional.empty();
-        }, cluster::diagnosis);
+        Await.until(
+                "group members " + expected + " on each of them",
+                REPORT_TIMEOUT,
+                () -> {
+                    for (final int id : expected) {
+                        final List<String> changes = recorder(id).reports("conf ");
+                        if (changes.isEmpty() || !members(changes.getLast()).equals(expected)) {
+                            return Optional.of(
+                                    recorder(id) + " has " + (changes.isEmpty() ? "no change" : changes.getLast()));
+                        }
+                    }
+                    return Optional.empty();
+                },
+                cluster::diagnosis);
     }
 
     private static List<Integer> members(final String change) {
         final String list = change.replaceAll(".* members=(\\S*) .*", "$1");
-        return list.isEmpty() ? List.of() : Arrays.stream(list.split(",")).map(Integer::valueOf).sorted().toList();
+        return list.isEmpty()
+                ? List.of()
+                : Arrays.stream(list.split(",")).map(Integer::valueOf).sorted().toList();
     }
 
     /** Makes one node send a marker that starts the next section, and waits until the given nodes have delivered it. */
@@ -90,12 +97,16 @@ public final class RecorderGroup implements AutoCloseable {
     public void awaitSent(final Collection<Integer> nodeIds, final int loads, final Duration timeout) {
         for (final int id : nodeIds) {
             final Recorder recorder = recorder(id);
-            Await.until(recorder + " has sent " + loads + " loads", timeout, () -> {
-                if (!recorder.isAlive()) {
-                    throw new AssertionError(recorder + " has ended\n" + cluster.diagnosis());
-                }
-                return loadsSent(id) >= loads ? Optional.empty() : Optional.of("not yet");
-            }, cluster::diagnosis);
+            Await.until(
+                    recorder + " has sent " + loads + " loads",
+                    timeout,
+                    () -> {
+                        if (!recorder.isAlive()) {
+                            throw new AssertionError(recorder + " has ended\n" + cluster.diagnosis());
+                        }
+                        return loadsSent(id) >= loads ? Optional.empty() : Optional.of("not yet");
+                    },
+                    cluster::diagnosis);
         }
     }
 
@@ -148,14 +159,15 @@ public final class RecorderGroup implements AutoCloseable {
             final String end = end(id, section);
             if (!end.equals(expectedEnd)) {
                 throw new AssertionError("different deliveries:\nnode " + first + ": " + expectedEnd
-                    + "\nnode " + id + ": " + end
-                    + "\n" + cluster.diagnosis());
+                        + "\nnode " + id + ": " + end
+                        + "\n" + cluster.diagnosis());
             }
             final List<String> changes = changes(id, section);
             if (!changes.equals(expectedChanges)) {
                 throw new AssertionError("different configuration changes:\nnode " + first + ":\n"
-                    + String.join("\n", expectedChanges) + "\nnode " + id + ":\n" + String.join("\n", changes) + "\n"
-                    + cluster.diagnosis());
+                        + String.join("\n", expectedChanges) + "\nnode " + id + ":\n" + String.join("\n", changes)
+                        + "\n"
+                        + cluster.diagnosis());
             }
         }
     }

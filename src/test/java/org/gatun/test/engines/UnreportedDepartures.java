@@ -15,12 +15,12 @@ import java.util.regex.Pattern;
 public final class UnreportedDepartures {
     /** Matches the log line of a new ring, capturing its id and the nodes that joined and left. */
     static final Pattern FORMED = Pattern.compile(
-        "A new membership \\(([^)]+)\\) was formed\\. Members(?: joined:((?: \\d+)+))?(?: left:((?: \\d+)+))?");
+            "A new membership \\(([^)]+)\\) was formed\\. Members(?: joined:((?: \\d+)+))?(?: left:((?: \\d+)+))?");
+
     private static final String SYNCHRONISED = "Completed service synchronization, ready to provide service.";
     private static final String STARTED = "Corosync Cluster Engine";
 
-    private UnreportedDepartures() {
-    }
+    private UnreportedDepartures() {}
 
     /** Returns the ids of the affected rings, as they appear in the log. */
     public static Set<String> in(final List<String> log) {

@@ -45,19 +45,44 @@ class UnusualEnvironmentTest {
         Requirement.require(Requirement.STRACE);
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 71)) {
             final Engine engine = cluster.engine(1);
-            engine.setWrapper("strace", "-D", "-f", "--seccomp-bpf", "-qq", "-o",
-                "/dev/null", "-e", "trace=epoll_pwait2", "-e", "inject=epoll_pwait2:error=ENOSYS", "sh", "-c",
-                SCRIPT + POLLUTED_ENVIRONMENT, Layout.work("odd").resolve("gone").toString());
+            engine.setWrapper(
+                    "strace",
+                    "-D",
+                    "-f",
+                    "--seccomp-bpf",
+                    "-qq",
+                    "-o",
+                    "/dev/null",
+                    "-e",
+                    "trace=epoll_pwait2",
+                    "-e",
+                    "inject=epoll_pwait2:error=ENOSYS",
+                    "sh",
+                    "-c",
+                    SCRIPT + POLLUTED_ENVIRONMENT,
+                    Layout.work("odd").resolve("gone").toString());
             cluster.start();
 
-            final Commands.Result result = Commands.run(engine.onHost(List.of("sh", "-c", POLLUTED_ENVIRONMENT, "tool",
-                Layout.gatun().toString(), "cmapctl", "-g", "totem.version")), "");
+            final Commands.Result result = Commands.run(
+                    engine.onHost(List.of(
+                            "sh",
+                            "-c",
+                            POLLUTED_ENVIRONMENT,
+                            "tool",
+                            Layout.gatun().toString(),
+                            "cmapctl",
+                            "-g",
+                            "totem.version")),
+                    "");
             assertEquals("totem.version (u32) = 2\n", result.output());
             final String pid = Long.toString(engine.pid());
-            assertEquals("640\n",
-                Commands.run("nsenter", "-m", "-t", pid, "stat", "-c", "%a", "/run/corosync.pid").output());
-            assertTrue(engine.log().stream().anyMatch(line -> line.contains("epoll_pwait2")),
-                () -> engine.lastLogLines(40));
+            assertEquals(
+                    "640\n",
+                    Commands.run("nsenter", "-m", "-t", pid, "stat", "-c", "%a", "/run/corosync.pid")
+                            .output());
+            assertTrue(
+                    engine.log().stream().anyMatch(line -> line.contains("epoll_pwait2")),
+                    () -> engine.lastLogLines(40));
 
             Commands.run("kill", "-INT", pid).orThrow();
             assertTrue(engine.awaitExit(TIMEOUT), () -> engine.lastLogLines(40));
@@ -74,15 +99,23 @@ class UnusualEnvironmentTest {
             final Engine engine = cluster.engine(1);
             final Path process = Path.of("/proc", Long.toString(engine.pid()));
             assertEquals("corosync\n", Files.readString(process.resolve("comm")));
-            assertEquals("corosync",
-                Path.of(Files.readString(process.resolve("cmdline")).split("\0")[0]).getFileName().toString());
+            assertEquals(
+                    "corosync",
+                    Path.of(Files.readString(process.resolve("cmdline")).split("\0")[0])
+                            .getFileName()
+                            .toString());
             final String pid = Long.toString(engine.pid());
-            final String tool = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+            final String tool =
+                    Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
             Commands.run(tool, pid, "VM.uptime").orThrow();
             Files.delete(Path.of("/tmp/.java_pid" + pid));
-            assertEquals(1, Commands.run(tool, "-J-Dsun.tools.attach.attachTimeout=500", pid, "VM.uptime").status());
-            assertTrue(engine.log().stream().anyMatch(line -> line.contains("cannot attach")),
-                () -> engine.lastLogLines(40));
+            assertEquals(
+                    1,
+                    Commands.run(tool, "-J-Dsun.tools.attach.attachTimeout=500", pid, "VM.uptime")
+                            .status());
+            assertTrue(
+                    engine.log().stream().anyMatch(line -> line.contains("cannot attach")),
+                    () -> engine.lastLogLines(40));
 
             Commands.run("kill", "-QUIT", pid).orThrow();
             assertTrue(engine.awaitExit(TIMEOUT), () -> engine.lastLogLines(40));

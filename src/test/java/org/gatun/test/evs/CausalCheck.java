@@ -61,8 +61,8 @@ final class CausalCheck {
         if (at == TraceIndex.NEVER) {
             report.broken(Property.CAUSAL_ORDER, what, history.send(missing), history.event(p, event));
         } else {
-            report.broken(Property.CAUSAL_ORDER, what, history.send(missing),
-                history.event(p, event), history.event(p, at));
+            report.broken(
+                    Property.CAUSAL_ORDER, what, history.send(missing), history.event(p, event), history.event(p, at));
         }
     }
 }

@@ -138,10 +138,12 @@ public final class CheckReport {
             if (property != Property.ANY_START) {
                 exercised(Property.ANY_START);
                 if (verdict(property) != other.verdict(property)
-                    || exercisedCount(property) != other.exercisedCount(property)) {
-                    broken(Property.ANY_START, "other with another start: " + property + ", " + verdict(property) + ' '
-                            + exercisedCount(property) + ", " + other.verdict(property) + ' '
-                            + other.exercisedCount(property));
+                        || exercisedCount(property) != other.exercisedCount(property)) {
+                    broken(
+                            Property.ANY_START,
+                            "other with another start: " + property + ", " + verdict(property) + ' '
+                                    + exercisedCount(property) + ", " + other.verdict(property) + ' '
+                                    + other.exercisedCount(property));
                 }
             }
         }
@@ -161,11 +163,12 @@ public final class CheckReport {
     }
 
     private void append(final StringBuilder text, final Property property) {
-        text.append("%-11s %-13s %9d  %s%n".formatted(property.number, verdict(property),
-            exercisedCount(property), property.title));
+        text.append("%-11s %-13s %9d  %s%n"
+                .formatted(property.number, verdict(property), exercisedCount(property), property.title));
         if (broken[property.ordinal()] > 1) {
             text.append("    broken ").append(broken[property.ordinal()]).append(" times; the first:\n");
         }
-        counterexample(property).forEach(line -> text.append("    ").append(line).append('\n'));
+        counterexample(property)
+                .forEach(line -> text.append("    ").append(line).append('\n'));
     }
 }

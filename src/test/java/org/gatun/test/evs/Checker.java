@@ -5,8 +5,7 @@ package org.gatun.test.evs;
  * except for traces that violate ordering. Never throws because of a trace's content. Stateless and thread-safe.
  */
 public final class Checker {
-    private Checker() {
-    }
+    private Checker() {}
 
     /** Checks all ring and client properties of a trace. */
     public static CheckReport check(final Trace trace) {

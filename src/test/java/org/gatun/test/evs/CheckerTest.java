@@ -37,7 +37,7 @@ final class CheckerTest {
             total.add(report);
         }
         EnumSet.range(Property.C1, Property.C9)
-            .forEach(property -> assertEquals(Verdict.HELD, total.verdict(property), property.toString()));
+                .forEach(property -> assertEquals(Verdict.HELD, total.verdict(property), property.toString()));
     }
 
     /**

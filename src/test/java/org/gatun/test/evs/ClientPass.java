@@ -19,14 +19,19 @@ final class ClientPass {
     private final ViewReasons reasons;
     /** Index of the current view's event, or {@link ClientTraceIndex#NEVER}. */
     private int view = ClientTraceIndex.NEVER;
+
     private Set<Long> members = Set.of();
     private int ring = ClientTraceIndex.NEVER;
     private int quorum = ClientTraceIndex.NEVER;
     /** The client's own messages that were accepted and have not been delivered yet. */
     private final Set<Integer> undelivered = new LinkedHashSet<>();
 
-    ClientPass(final ClientTraceIndex clients, final CheckReport report, final ViewTransitions steps, final DroppedPackets dropped,
-        final int p) {
+    ClientPass(
+            final ClientTraceIndex clients,
+            final CheckReport report,
+            final ViewTransitions steps,
+            final DroppedPackets dropped,
+            final int p) {
         this.clients = clients;
         this.report = report;
         this.steps = steps;
@@ -47,7 +52,7 @@ final class ClientPass {
                 case ACCEPTED -> accepted(event);
                 case REFUSED -> report.exercised(Property.C9, client.get(event, Field.SYNC));
                 case GOT -> onDelivered(event);
-                default -> { }
+                default -> {}
             }
         }
         if (clients.settled && !ClientTraceIndex.hasEnded(client)) {
@@ -65,13 +70,14 @@ final class ClientPass {
     private void view(final int event) {
         final Set<Long> next = new HashSet<>();
         report.exercised(Property.C1);
-        if (!isInOrder(event, Field.MEMBERS, next) || !isInOrder(event, Field.LEFT, new HashSet<>())
-            || !isConsistent(event, next)) {
+        if (!isInOrder(event, Field.MEMBERS, next)
+                || !isInOrder(event, Field.LEFT, new HashSet<>())
+                || !isConsistent(event, next)) {
             if (view == ClientTraceIndex.NEVER) {
                 report.broken(Property.C1, "a view that does not add up", clients.event(p, event));
             } else {
-                report.broken(Property.C1, "two views that do not add up",
-                    clients.event(p, view), clients.event(p, event));
+                report.broken(
+                        Property.C1, "two views that do not add up", clients.event(p, view), clients.event(p, event));
             }
         }
         if (view != ClientTraceIndex.NEVER) {
@@ -98,10 +104,11 @@ final class ClientPass {
         boolean consistent = true;
         for (final long change : client.entries(event, Field.LEFT)) {
             final long left = MemberIds.withoutReason(change);
-            consistent &= expected.remove(left) || view == ClientTraceIndex.NEVER
-                || dropped.mayHaveMissed(Field.JOINED, left, p, event)
-                || MemberIds.reason(change) == CpgMessages.REASON_PROCESS_DOWN
-                && clients.trace.isCorosync(MemberIds.nodeId(client.id()));
+            consistent &= expected.remove(left)
+                    || view == ClientTraceIndex.NEVER
+                    || dropped.mayHaveMissed(Field.JOINED, left, p, event)
+                    || MemberIds.reason(change) == CpgMessages.REASON_PROCESS_DOWN
+                            && clients.trace.isCorosync(MemberIds.nodeId(client.id()));
         }
         for (final long change : client.entries(event, Field.JOINED)) {
             final long joined = MemberIds.withoutReason(change);
@@ -116,15 +123,21 @@ final class ClientPass {
         final long origin = clients.messages.origin(message);
         report.exercised(Property.C3);
         if (!members.contains(origin) && !dropped.mayHaveMissed(Field.JOINED, origin, p, event)) {
-            report.broken(Property.C3, "its sender is no member of the view", view == ClientTraceIndex.NEVER
-                    ? new EventRef[] {clients.event(p, event)}
-                    : new EventRef[] {clients.event(p, view), clients.event(p, event)});
+            report.broken(
+                    Property.C3,
+                    "its sender is no member of the view",
+                    view == ClientTraceIndex.NEVER
+                            ? new EventRef[] {clients.event(p, event)}
+                            : new EventRef[] {clients.event(p, view), clients.event(p, event)});
         }
         reasons.message(event);
         final EventRef send = clients.accepted[message];
         if (clients.deliveredAt[p][message] != ClientTraceIndex.NEVER) {
-            report.broken(Property.C6, "came twice", clients.event(p, clients.deliveredAt[p][message]),
-                clients.event(p, event));
+            report.broken(
+                    Property.C6,
+                    "came twice",
+                    clients.event(p, clients.deliveredAt[p][message]),
+                    clients.event(p, event));
         } else if (send == null) {
             report.broken(Property.C6, "came, but no send was accepted", clients.event(p, event));
         } else if (send.process().get(send.event(), Field.H) != client.get(event, Field.H)) {
@@ -156,8 +169,10 @@ final class ClientPass {
             report.exercised(Property.C7);
             for (final long id : members) {
                 if (!TraceIndex.contains(nodes, MemberIds.id(MemberIds.nodeId(id), 0))) {
-                    report.broken(Property.C7, "a member of a node that is not in the ring: " + EventText.process(id),
-                        clients.event(p, view),
+                    report.broken(
+                            Property.C7,
+                            "a member of a node that is not in the ring: " + EventText.process(id),
+                            clients.event(p, view),
                             clients.event(p, event));
                 }
             }
@@ -177,8 +192,11 @@ final class ClientPass {
         final int one = client.configuration(before, Field.RING);
         final int other = client.configuration(event, Field.RING);
         if (one != other && Long.compareUnsigned(seq(one), seq(other)) >= 0) {
-            report.broken(Property.C8, "a ring that is not above the one before",
-                clients.event(p, before), clients.event(p, event));
+            report.broken(
+                    Property.C8,
+                    "a ring that is not above the one before",
+                    clients.event(p, before),
+                    clients.event(p, event));
         }
     }
 
@@ -217,8 +235,13 @@ final class ClientPass {
         differing.removeIf(id -> alive.contains(id) == members.contains(id)
                 || dropped.mayHaveMissed(alive.contains(id) ? Field.JOINED : Field.LEFT, id, p, client.size()));
         if (!differing.isEmpty()) {
-            report.broken(Property.C7,
-                "alive at the end: " + Arrays.toString(alive.stream().map(EventText::process).sorted().toArray()),
+            report.broken(
+                    Property.C7,
+                    "alive at the end: "
+                            + Arrays.toString(alive.stream()
+                                    .map(EventText::process)
+                                    .sorted()
+                                    .toArray()),
                     clients.event(p, view));
         }
     }

@@ -22,12 +22,12 @@ final class ClientTraceIndex {
     final EventRef[] accepted;
     /** Whether every client that is still running has settled. */
     final boolean settled;
+
     private final Map<View, Integer> views = new HashMap<>();
     private final Map<Long, Set<EventKind>> eventKinds = new HashMap<>();
 
     /** A view, and the number of identical views that the client had before it. */
-    private record View(int group, int ring, List<Long> members, List<Long> left, List<Long> joined, int before) {
-    }
+    private record View(int group, int ring, List<Long> members, List<Long> left, List<Long> joined, int before) {}
 
     ClientTraceIndex(final Trace trace) {
         this.trace = trace;
@@ -72,9 +72,13 @@ final class ClientTraceIndex {
     }
 
     private static View view(final ProcessTrace client, final int event, final int before) {
-        return new View((int) client.get(event, Field.G), client.configuration(event, Field.RING),
-            list(client, event, Field.MEMBERS),
-                list(client, event, Field.LEFT), list(client, event, Field.JOINED), before);
+        return new View(
+                (int) client.get(event, Field.G),
+                client.configuration(event, Field.RING),
+                list(client, event, Field.MEMBERS),
+                list(client, event, Field.LEFT),
+                list(client, event, Field.JOINED),
+                before);
     }
 
     private static List<Long> list(final ProcessTrace client, final int event, final Field field) {
@@ -100,7 +104,7 @@ final class ClientTraceIndex {
                 case LEAVE, END, FAIL -> {
                     return true;
                 }
-                default -> { }
+                default -> {}
             }
         }
         return true;

@@ -19,8 +19,7 @@ final class ConfigurationTransitions {
      * The first process seen making a transition: its event range in the old configuration, and the hash and count of
      * its deliveries.
      */
-    private record Step(int process, int from, int to, long set, int count) {
-    }
+    private record Step(int process, int from, int to, long set, int count) {}
 
     ConfigurationTransitions(final TraceIndex history, final CheckReport report) {
         this.history = history;
@@ -34,8 +33,13 @@ final class ConfigurationTransitions {
      * @param toEvent the event after its last one there
      * @param set an order-independent hash of its deliveries there
      */
-    void transition(final int left, final int entered, final int process, final int fromEvent,
-        final int toEvent, final long set,
+    void transition(
+            final int left,
+            final int entered,
+            final int process,
+            final int fromEvent,
+            final int toEvent,
+            final long set,
             final int count) {
         final Property property = entered == SETTLED ? Property.RELIABLE : Property.FAILURE_ATOMICITY;
         final Step transition = new Step(process, fromEvent, toEvent, set, count);
@@ -53,9 +57,12 @@ final class ConfigurationTransitions {
         final EventRef delivery = missing == null ? firstMissing(other, one) : missing;
         final Step without = missing == null ? one : other;
         if (delivery != null) {
-            report.broken(property, "delivered by one only of two who go on together", delivery,
-                    history.event(without.process,
-                    Math.min(without.to, history.processes[without.process].size() - 1)));
+            report.broken(
+                    property,
+                    "delivered by one only of two who go on together",
+                    delivery,
+                    history.event(
+                            without.process, Math.min(without.to, history.processes[without.process].size() - 1)));
         }
     }
 

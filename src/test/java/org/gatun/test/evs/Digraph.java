@@ -10,6 +10,7 @@ final class Digraph {
     private int edges;
     /** Index of edges by source: those of node n are at start[n] to start[n + 1] in {@link #byStart}. */
     private int[] start;
+
     private int[] byStart;
 
     Digraph(final int nodes) {

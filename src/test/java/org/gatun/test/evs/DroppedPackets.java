@@ -31,8 +31,8 @@ final class DroppedPackets {
         }
         final int last = lastMergeEvent(client, to, node);
         for (int event = last; event < client.size(); event++) {
-            if (client.kind(event) == EventKind.GOT && MemberIds.nodeId(clients.messages.origin(clients.nodeOf[p][event]))
-                == node) {
+            if (client.kind(event) == EventKind.GOT
+                    && MemberIds.nodeId(clients.messages.origin(clients.nodeOf[p][event])) == node) {
                 final int otherDelivery = firstDelivery(other, clients.nodeOf[p][event]);
                 return otherDelivery == ClientTraceIndex.NEVER ? event >= to : otherDelivery > otherEvent;
             }
@@ -54,9 +54,10 @@ final class DroppedPackets {
         }
         for (int other = 0; other < clients.clients.length; other++) {
             for (int event = 0; event < clients.clients[other].size(); event++) {
-                if (other != p && clients.clients[other].kind(event) == EventKind.VIEW
-                    && containsProcessChange(clients.clients[other].entries(event, change), process)
-                    && mayHaveMissed(p, to, MemberIds.nodeId(process), other, event)) {
+                if (other != p
+                        && clients.clients[other].kind(event) == EventKind.VIEW
+                        && containsProcessChange(clients.clients[other].entries(event, change), process)
+                        && mayHaveMissed(p, to, MemberIds.nodeId(process), other, event)) {
                     return true;
                 }
             }
@@ -68,8 +69,9 @@ final class DroppedPackets {
     private static boolean containsProcessChange(final long[] changes, final long process) {
         for (final long change : changes) {
             final int reason = MemberIds.reason(change);
-            if (MemberIds.withoutReason(change) == process && reason != CpgMessages.REASON_NODE_DOWN
-                && reason != CpgMessages.REASON_NODE_UP) {
+            if (MemberIds.withoutReason(change) == process
+                    && reason != CpgMessages.REASON_NODE_DOWN
+                    && reason != CpgMessages.REASON_NODE_UP) {
                 return true;
             }
         }
@@ -104,7 +106,8 @@ final class DroppedPackets {
                     members = TraceIndex.contains(members, client.id()) ? members : NO_MEMBERS;
                     apart |= reportsNodeChange(client, event, one) || reportsNodeChange(client, event, other);
                 } else if (client.kind(event) == EventKind.RINGCHANGE) {
-                    final int ofBefore = before == ClientTraceIndex.NEVER ? ring : client.configuration(before, Field.RING);
+                    final int ofBefore =
+                            before == ClientTraceIndex.NEVER ? ring : client.configuration(before, Field.RING);
                     if (client.configuration(event, Field.RING) == ring && ofBefore != ring) {
                         if (!apart && hasProcess(members, one) && hasProcess(members, other)) {
                             return false;
@@ -122,7 +125,7 @@ final class DroppedPackets {
     /** Returns whether a view caused by a ring change reports that this node joined or left. */
     private static boolean reportsNodeChange(final ProcessTrace client, final int view, final int node) {
         return isAmong(client.entries(view, Field.LEFT), node, CpgMessages.REASON_NODE_DOWN)
-            || isAmong(client.entries(view, Field.JOINED), node, CpgMessages.REASON_NODE_UP);
+                || isAmong(client.entries(view, Field.JOINED), node, CpgMessages.REASON_NODE_UP);
     }
 
     private static boolean isAmong(final long[] changes, final int node, final int reason) {
@@ -158,7 +161,7 @@ final class DroppedPackets {
             boolean isMerge = client.hasUnreportedDeparture(event, event);
             if (client.kind(event) == EventKind.RINGCHANGE) {
                 isMerge |= ring == ClientTraceIndex.NEVER
-                    ? mayHaveMerged(client.configuration(event, Field.RING), node, MemberIds.nodeId(client.id()))
+                        ? mayHaveMerged(client.configuration(event, Field.RING), node, MemberIds.nodeId(client.id()))
                         : has(client, event, node) && !has(client, ring, node);
                 ring = event;
             } else if (client.kind(event) == EventKind.VIEW) {

@@ -12,7 +12,8 @@ import java.util.Set;
  *     joins and leaves
  * @param gatun the nodes that run Gatun
  */
-public record EngineExemptions(Map<Integer, Set<String>> unreported, Map<Integer, Set<String>> incomplete, Set<Integer> gatun) {
+public record EngineExemptions(
+        Map<Integer, Set<String>> unreported, Map<Integer, Set<String>> incomplete, Set<Integer> gatun) {
     /** No exempt rings, and no node known to run Gatun. */
     public static final EngineExemptions NONE = new EngineExemptions(Map.of(), Map.of(), Set.of());
 }

@@ -19,6 +19,7 @@ final class EventGraph {
      * message's send.
      */
     private final int[] edgeProcess;
+
     private final int[] edgeFirst;
     private final int[] edgeSecond;
 
@@ -47,12 +48,14 @@ final class EventGraph {
         return switch (process.kind(event)) {
             case CONF -> {
                 final int configuration = process.configuration(event, Field.ID);
-                yield history.installedAt[p][configuration] != event ? NO_NODE : changes
-                    ? node(configuration) : offsets[p] + event;
+                yield history.installedAt[p][configuration] != event
+                        ? NO_NODE
+                        : changes ? node(configuration) : offsets[p] + event;
             }
             case DLV -> {
                 final int message = history.messageOf[p][event];
-                yield history.deliveredAt[p][message] != event ? NO_NODE
+                yield history.deliveredAt[p][message] != event
+                        ? NO_NODE
                         : deliveries ? history.trace.configurationCount() + message : offsets[p] + event;
             }
             case SEND, FAIL -> offsets[p] + event;
@@ -101,7 +104,8 @@ final class EventGraph {
 
     /** Returns an edge's source event: the process's previous event, or the send. */
     EventRef first(final int edge) {
-        return edgeFirst[edge] >= 0 ? history.event(edgeProcess[edge], edgeFirst[edge])
+        return edgeFirst[edge] >= 0
+                ? history.event(edgeProcess[edge], edgeFirst[edge])
                 : history.send(history.messageOf[edgeProcess[edge]][edgeSecond[edge]]);
     }
 

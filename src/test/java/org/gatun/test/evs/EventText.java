@@ -19,14 +19,19 @@ final class EventText {
             Arrays.stream(EventKind.values()).collect(Collectors.toMap(kind -> kind.text, kind -> kind));
     private static final String NO_CONFIGURATION = "-";
 
-    private EventText() {
-    }
+    private EventText() {}
 
     static String line(final ProcessTrace process, final int event) {
         final EventKind kind = process.kind(event);
-        final StringBuilder line = new StringBuilder(96).append("p=").append(process(process.id())).append(" inc=")
-                .append(process.incarnation(event)).append(" i=").append(process.index(event))
-                .append(" ev=").append(kind.text);
+        final StringBuilder line = new StringBuilder(96)
+                .append("p=")
+                .append(process(process.id()))
+                .append(" inc=")
+                .append(process.incarnation(event))
+                .append(" i=")
+                .append(process.index(event))
+                .append(" ev=")
+                .append(kind.text);
         for (final Field field : kind.fields) {
             line.append(' ').append(field.text).append('=').append(value(process, event, field));
         }
@@ -36,16 +41,22 @@ final class EventText {
     private static String value(final ProcessTrace process, final int event, final Field field) {
         final long word = process.get(event, field);
         return switch (field.type) {
-            case CONFIGURATION -> word == Trace.NONE
-                ? NO_CONFIGURATION : process.trace().configuration((int) word).toString();
+            case CONFIGURATION ->
+                word == Trace.NONE
+                        ? NO_CONFIGURATION
+                        : process.trace().configuration((int) word).toString();
             case MESSAGE -> message(word, process.tag(event));
             case NUMBER -> Long.toUnsignedString(word);
             case HASH -> Long.toHexString(word);
             case SERVICE -> word == 1 ? "safe" : "agreed";
-            case PROCESSES -> Arrays.stream(process.entries(event, field)).mapToObj(EventText::process)
-                .collect(Collectors.joining(","));
-            case CHANGES -> Arrays.stream(process.entries(event, field)).mapToObj(EventText::change)
-                .collect(Collectors.joining(","));
+            case PROCESSES ->
+                Arrays.stream(process.entries(event, field))
+                        .mapToObj(EventText::process)
+                        .collect(Collectors.joining(","));
+            case CHANGES ->
+                Arrays.stream(process.entries(event, field))
+                        .mapToObj(EventText::change)
+                        .collect(Collectors.joining(","));
             case GROUP -> URLEncoder.encode(process.trace().groupName((int) word), StandardCharsets.UTF_8);
         };
     }
@@ -57,9 +68,11 @@ final class EventText {
 
     static long parseProcess(final String text) {
         final int colon = text.indexOf(':');
-        return colon < 0 ? MemberIds.id(Integer.parseUnsignedInt(text), 0)
-                : MemberIds.id(Integer.parseUnsignedInt(text.substring(0, colon)),
-                Integer.parseInt(text.substring(colon + 1)));
+        return colon < 0
+                ? MemberIds.id(Integer.parseUnsignedInt(text), 0)
+                : MemberIds.id(
+                        Integer.parseUnsignedInt(text.substring(0, colon)),
+                        Integer.parseInt(text.substring(colon + 1)));
     }
 
     private static String change(final long change) {
@@ -68,13 +81,15 @@ final class EventText {
 
     static long parseChange(final String text) {
         final int slash = text.indexOf('/');
-        return MemberIds.withReason(parseProcess(text.substring(0, Math.max(0, slash))),
-            Integer.parseInt(text.substring(slash + 1)));
+        return MemberIds.withReason(
+                parseProcess(text.substring(0, Math.max(0, slash))), Integer.parseInt(text.substring(slash + 1)));
     }
 
     private static long list(final ProcessTrace process, final String text, final ToLongFunction<String> entry) {
-        return process.list(text.isEmpty() ? new long[0] : Arrays.stream(text.split(",", -1))
-            .mapToLong(entry).toArray());
+        return process.list(
+                text.isEmpty()
+                        ? new long[0]
+                        : Arrays.stream(text.split(",", -1)).mapToLong(entry).toArray());
     }
 
     static String message(final long origin, final long tag) {
@@ -123,11 +138,13 @@ final class EventText {
         return value;
     }
 
-    private static void parse(final String text, final Field field, final ProcessTrace process, final long[] words,
-        final int at) {
+    private static void parse(
+            final String text, final Field field, final ProcessTrace process, final long[] words, final int at) {
         switch (field.type) {
-            case CONFIGURATION -> words[at] =
-                    text.equals(NO_CONFIGURATION) ? Trace.NONE : process.trace().number(ConfigurationId.parse(text));
+            case CONFIGURATION ->
+                words[at] = text.equals(NO_CONFIGURATION)
+                        ? Trace.NONE
+                        : process.trace().number(ConfigurationId.parse(text));
             case MESSAGE -> {
                 final String[] parts = text.split("\\.", -1);
                 if (parts.length != 3) {
@@ -138,11 +155,12 @@ final class EventText {
             }
             case NUMBER -> words[at] = Long.parseUnsignedLong(text);
             case HASH -> words[at] = Long.parseUnsignedLong(text, 16);
-            case SERVICE -> words[at] = switch (text) {
-                case "safe" -> 1;
-                case "agreed" -> 0;
-                default -> throw new IllegalArgumentException("no service: " + text);
-            };
+            case SERVICE ->
+                words[at] = switch (text) {
+                    case "safe" -> 1;
+                    case "agreed" -> 0;
+                    default -> throw new IllegalArgumentException("no service: " + text);
+                };
             case PROCESSES -> words[at] = list(process, text, EventText::parseProcess);
             case CHANGES -> words[at] = list(process, text, EventText::parseChange);
             case GROUP -> words[at] = process.trace().group(URLDecoder.decode(text, StandardCharsets.UTF_8));

@@ -13,8 +13,7 @@ interface Falsification {
      * @param mayViolate the properties that it may also violate, depending on the surrounding events
      * @param change the mutation; see {@link #apply}
      */
-    record Fault(Set<Property> violates, Set<Property> mayViolate, BiPredicate<TraceEditor, Random> change) {
-    }
+    record Fault(Set<Property> violates, Set<Property> mayViolate, BiPredicate<TraceEditor, Random> change) {}
 
     /** Returns the mutation and its expected violations. */
     Fault fault();

@@ -22,6 +22,7 @@ final class FalsifiedTraceTest {
     private static final int MIN_APPLICATIONS = 10;
     /** Correct traces by seed, shared by all mutations. */
     private static final Map<Long, TraceEditor> CLUSTERS = new HashMap<>();
+
     private static final Map<Long, TraceEditor> GROUPS = new HashMap<>();
 
     @ParameterizedTest
@@ -52,9 +53,12 @@ final class FalsifiedTraceTest {
     @Test
     void shouldFalsifyEveryProperty() {
         final Set<Property> falsified = EnumSet.of(Property.PRIMARY_CONTINUOUS, Property.ANY_START);
-        Stream.<Falsification[]>of(DeliveryFalsification.values(), ChangeFalsification.values(),
-            TokenFalsification.values(),
-                GroupFalsification.values()).flatMap(Stream::of)
+        Stream.<Falsification[]>of(
+                        DeliveryFalsification.values(),
+                        ChangeFalsification.values(),
+                        TokenFalsification.values(),
+                        GroupFalsification.values())
+                .flatMap(Stream::of)
                 .forEach(falsification -> falsified.addAll(falsification.fault().violates()));
         assertEquals(EnumSet.allOf(Property.class), falsified);
     }
@@ -63,22 +67,24 @@ final class FalsifiedTraceTest {
         assertDetected(falsification, CLUSTERS, seed -> ModelCluster.settled(seed, 5, 12));
     }
 
-    private static void assertDetected(final Falsification falsification, final Map<Long, TraceEditor> known,
-        final LongFunction<Trace> correct) {
+    private static void assertDetected(
+            final Falsification falsification, final Map<Long, TraceEditor> known, final LongFunction<Trace> correct) {
         int applied = 0;
         int exactMatches = 0;
         for (long seed = 1; seed <= SEEDS && (applied < MIN_APPLICATIONS || exactMatches == 0); seed++) {
             final TraceEditor editor =
-                new TraceEditor(known.computeIfAbsent(seed, missing -> new TraceEditor(correct.apply(missing))));
+                    new TraceEditor(known.computeIfAbsent(seed, missing -> new TraceEditor(correct.apply(missing))));
             if (falsification.apply(editor, new Random(seed))) {
                 applied++;
                 final CheckReport report = Checker.check(editor.trace());
                 final Set<Property> violated = report.violated();
-                final Set<Property> allowed = EnumSet.copyOf(falsification.fault().violates());
+                final Set<Property> allowed =
+                        EnumSet.copyOf(falsification.fault().violates());
                 allowed.addAll(falsification.fault().mayViolate());
-                assertTrue(violated.containsAll(falsification.fault().violates()) && allowed.containsAll(violated),
-                        () -> falsification + " breaks " + falsification.fault().violates() + ", found "
-                        + violated + '\n' + report);
+                assertTrue(
+                        violated.containsAll(falsification.fault().violates()) && allowed.containsAll(violated),
+                        () -> falsification + " breaks " + falsification.fault().violates() + ", found " + violated
+                                + '\n' + report);
                 exactMatches += violated.equals(falsification.fault().violates()) ? 1 : 0;
             }
         }

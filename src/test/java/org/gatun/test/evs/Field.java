@@ -38,7 +38,14 @@ enum Field {
 
     /** How a field is stored and formatted. */
     enum Type {
-        CONFIGURATION(1), MESSAGE(2), NUMBER(1), HASH(1), SERVICE(1), PROCESSES(1), GROUP(1), CHANGES(1);
+        CONFIGURATION(1),
+        MESSAGE(2),
+        NUMBER(1),
+        HASH(1),
+        SERVICE(1),
+        PROCESSES(1),
+        GROUP(1),
+        CHANGES(1);
 
         final int words;
 

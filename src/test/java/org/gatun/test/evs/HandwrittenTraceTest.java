@@ -65,7 +65,9 @@ final class HandwrittenTraceTest {
         deliver(c, 3, 3);
         deliver(c, 1, 1);
         final CheckReport report = require(Property.TOTAL_ORDER, Property.RING_ORDER);
-        assertEquals("a cycle of 3", report.counterexample(Property.TOTAL_ORDER).get(0).substring(0, 12));
+        assertEquals(
+                "a cycle of 3",
+                report.counterexample(Property.TOTAL_ORDER).get(0).substring(0, 12));
     }
 
     /** Only one process delivers both messages, so total order still holds. */
@@ -117,7 +119,9 @@ final class HandwrittenTraceTest {
         all(1, 4);
         final TraceEditor editor = new TraceEditor(trace);
         editor.processes.get(1).get(0).set("i", "1");
-        assertEquals(Set.of(Property.SEQUENTIAL), Checker.check(editor.traceWithoutRenumbering()).violated());
+        assertEquals(
+                Set.of(Property.SEQUENTIAL),
+                Checker.check(editor.traceWithoutRenumbering()).violated());
     }
 
     @Test

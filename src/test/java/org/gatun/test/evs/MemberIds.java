@@ -8,8 +8,7 @@ public final class MemberIds {
     private static final int REASON_SHIFT = 56;
     private static final long ID = (1L << REASON_SHIFT) - 1;
 
-    private MemberIds() {
-    }
+    private MemberIds() {}
 
     /**
      * Returns the encoded id of a process.

@@ -53,8 +53,11 @@ final class MessagePass {
         if (process.id() != messages.origin(message)) {
             report.broken(Property.ONCE, "sent in another's name: " + messages.name(message), history.event(p, event));
         } else if (messages.isSent(message)) {
-            report.broken(Property.ONCE, "sent twice: " + messages.name(message),
-                history.send(message), history.event(p, event));
+            report.broken(
+                    Property.ONCE,
+                    "sent twice: " + messages.name(message),
+                    history.send(message),
+                    history.event(p, event));
         } else {
             messages.sender[message] = p;
             messages.sendEvent[message] = event;
@@ -65,7 +68,7 @@ final class MessagePass {
     private void mentioned(final int message, final int p, final int event) {
         final ProcessTrace process = history.processes[p];
         final int configuration =
-            process.configuration(event, process.kind(event) == EventKind.REPEAT ? Field.RING : Field.C);
+                process.configuration(event, process.kind(event) == EventKind.REPEAT ? Field.RING : Field.C);
         if (configuration == Trace.NONE) {
             return;
         }
@@ -76,16 +79,19 @@ final class MessagePass {
             messages.ring[message] = ring;
             messages.seq[message] = seq;
             if (!history.rings.mention(ring, seq)) {
-                report.broken(Property.ONE_MESSAGE_A_NUMBER,
-                    "far from the ring's other numbers", history.event(p, event));
+                report.broken(
+                        Property.ONE_MESSAGE_A_NUMBER, "far from the ring's other numbers", history.event(p, event));
             }
         } else if (messages.ring[message] == ring) {
             final EventRef before = first[message];
             report.exercised(Property.ONE_MESSAGE_A_NUMBER);
             if (messages.seq[message] != seq
-                || before.process().get(before.event(), Field.H) != process.get(event, Field.H)) {
-                report.broken(Property.ONE_MESSAGE_A_NUMBER, "other number or bytes for one message",
-                    before, history.event(p, event));
+                    || before.process().get(before.event(), Field.H) != process.get(event, Field.H)) {
+                report.broken(
+                        Property.ONE_MESSAGE_A_NUMBER,
+                        "other number or bytes for one message",
+                        before,
+                        history.event(p, event));
             }
         }
     }

@@ -13,15 +13,18 @@ final class MessageTable {
     private long[] tags = new long[256];
     /** An open-addressing hash table from message id to message number + 1. */
     private int[] slots = new int[1024];
+
     private int count;
     /** The index of the sending process in the trace. */
     int[] sender = new int[256];
+
     int[] sendEvent = new int[256];
     /**
      * The regular configuration in which the message was sent or, if that is unknown, in or right after which it was
      * delivered.
      */
     int[] ring = new int[256];
+
     int[] seq = new int[256];
     boolean[] safe = new boolean[256];
     /** The length of the gap-free prefix of the ring's order that the sender had delivered when it sent the message. */

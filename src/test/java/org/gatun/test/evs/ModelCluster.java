@@ -45,8 +45,8 @@ final class ModelCluster {
         return settled(seed, changes, load, 1, 1);
     }
 
-    static Trace settled(final long seed, final int changes, final int load, final int firstSeq,
-        final int firstTokenSeq) {
+    static Trace settled(
+            final long seed, final int changes, final int load, final int firstSeq, final int firstTokenSeq) {
         final ModelCluster cluster = new ModelCluster(seed, 2 + (int) (seed % 5), firstSeq, firstTokenSeq);
         for (int i = 0; i < changes; i++) {
             cluster.change();
@@ -122,7 +122,9 @@ final class ModelCluster {
         for (int i = 0; i < parts; i++) {
             components.add(new ArrayList<>());
         }
-        nodes.stream().filter(node -> node.alive).forEach(node -> components.get(random.nextInt(parts)).add(node));
+        nodes.stream()
+                .filter(node -> node.alive)
+                .forEach(node -> components.get(random.nextInt(parts)).add(node));
         components.stream().filter(component -> !component.isEmpty()).forEach(component -> {
             final Set<ModelNode> dying = new LinkedHashSet<>();
             if (component.size() > 1 && random.nextInt(4) == 0) {
@@ -146,7 +148,7 @@ final class ModelCluster {
         final ModelRing next = ring(members);
         final Map<Object, List<ModelNode>> parts = new LinkedHashMap<>();
         members.forEach(node -> parts.computeIfAbsent(node.ring == null ? node : node.ring, key -> new ArrayList<>())
-            .add(node));
+                .add(node));
         parts.values().forEach(part -> leave(part, next, dying));
         members.stream().filter(node -> node.alive).forEach(node -> enter(node, next));
     }

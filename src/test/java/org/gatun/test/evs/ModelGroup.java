@@ -25,8 +25,8 @@ final class ModelGroup {
     /** A partition: the nodes of one ring, their clients, and their pending deliveries in order. */
     private static final class ModelPartition {
         final TreeSet<Integer> nodes = new TreeSet<>();
-        final TreeSet<Long> members =
-            new TreeSet<>(Comparator.comparing((Long id) -> MemberIds.nodeId(id)).thenComparing(MemberIds::pid));
+        final TreeSet<Long> members = new TreeSet<>(
+                Comparator.comparing((Long id) -> MemberIds.nodeId(id)).thenComparing(MemberIds::pid));
         final List<Runnable> pendingDeliveries = new ArrayList<>();
         int rep;
         long seq;
@@ -59,7 +59,8 @@ final class ModelGroup {
         model.change(1);
         model.load(load);
         model.partitions.forEach(ModelPartition::deliverAll);
-        model.partitions.forEach(partition -> partition.members.forEach(id -> model.client(id).settled()));
+        model.partitions.forEach(
+                partition -> partition.members.forEach(id -> model.client(id).settled()));
         return model.trace;
     }
 
@@ -109,12 +110,17 @@ final class ModelGroup {
         } else {
             client(id).end();
         }
-        view(partition, new long[] {MemberIds.withReason(id, byCall ? CpgMessages.REASON_LEAVE : CpgMessages.REASON_PROCESS_DOWN)},
-            new long[0]);
+        view(
+                partition,
+                new long[] {
+                    MemberIds.withReason(id, byCall ? CpgMessages.REASON_LEAVE : CpgMessages.REASON_PROCESS_DOWN)
+                },
+                new long[0]);
     }
 
     private void view(final ModelPartition partition, final long[] left, final long[] joined) {
-        final long[] members = partition.members.stream().mapToLong(Long::longValue).toArray();
+        final long[] members =
+                partition.members.stream().mapToLong(Long::longValue).toArray();
         for (final long id : members) {
             client(id).view(group, partition.rep, partition.seq, members, left, joined);
         }
@@ -126,7 +132,8 @@ final class ModelGroup {
             final long counter = client(id).size();
             final long hash = random.nextLong();
             client(id).accepted(group, counter, hash, false);
-            final long[] members = partition.members.stream().mapToLong(Long::longValue).toArray();
+            final long[] members =
+                    partition.members.stream().mapToLong(Long::longValue).toArray();
             partition.pendingDeliveries.add(() -> {
                 for (final long to : members) {
                     client(to).deliverToClient(group, MemberIds.nodeId(id), MemberIds.pid(id), counter, hash);
@@ -145,7 +152,9 @@ final class ModelGroup {
         if (random.nextInt(3) == 0) {
             final int node = 1 + random.nextInt(nodes);
             final ModelPartition partition = before.put(node, new ModelPartition());
-            partition.members.stream().filter(id -> MemberIds.nodeId(id) == node).forEach(id -> client(id).fail());
+            partition.members.stream()
+                    .filter(id -> MemberIds.nodeId(id) == node)
+                    .forEach(id -> client(id).fail());
         }
         final List<ModelPartition> next = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -164,17 +173,26 @@ final class ModelGroup {
 
     private void merge(final ModelPartition partition, final Map<Integer, ModelPartition> before) {
         for (final int node : partition.nodes) {
-            before.get(node).members.stream().filter(id -> MemberIds.nodeId(id) == node).forEach(partition.members::add);
+            before.get(node).members.stream()
+                    .filter(id -> MemberIds.nodeId(id) == node)
+                    .forEach(partition.members::add);
         }
         partition.nodes.stream().map(before::get).distinct().forEach(old -> {
-            final List<Long> stay = partition.members.stream().filter(old.members::contains)
-                    .filter(id -> before.get(MemberIds.nodeId(id)) == old).toList();
-            final long[] left = old.members.stream().filter(id -> !stay.contains(id))
-                    .mapToLong(id -> MemberIds.withReason(id, CpgMessages.REASON_NODE_DOWN)).toArray();
-            final long[] joined = partition.members.stream().filter(id -> !stay.contains(id))
-                    .mapToLong(id -> MemberIds.withReason(id, CpgMessages.REASON_NODE_UP)).toArray();
+            final List<Long> stay = partition.members.stream()
+                    .filter(old.members::contains)
+                    .filter(id -> before.get(MemberIds.nodeId(id)) == old)
+                    .toList();
+            final long[] left = old.members.stream()
+                    .filter(id -> !stay.contains(id))
+                    .mapToLong(id -> MemberIds.withReason(id, CpgMessages.REASON_NODE_DOWN))
+                    .toArray();
+            final long[] joined = partition.members.stream()
+                    .filter(id -> !stay.contains(id))
+                    .mapToLong(id -> MemberIds.withReason(id, CpgMessages.REASON_NODE_UP))
+                    .toArray();
             final long[] staying = stay.stream().mapToLong(Long::longValue).toArray();
-            final long[] all = partition.members.stream().mapToLong(Long::longValue).toArray();
+            final long[] all =
+                    partition.members.stream().mapToLong(Long::longValue).toArray();
             for (final long id : staying) {
                 client(id).refused(group, true);
                 if (left.length > 0) {

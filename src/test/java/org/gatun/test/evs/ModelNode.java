@@ -10,6 +10,7 @@ final class ModelNode {
     ModelRing ring;
     /** The messages received, by position in the ring's order. */
     BitSet received = new BitSet();
+
     private int delivered;
     private int passedAru;
     private boolean passed;
@@ -68,8 +69,13 @@ final class ModelNode {
     void retransmit(final int position) {
         if (received.get(position)) {
             final ModelRing.Message message = ring.messages.get(position);
-            trace.retransmit(message.sender().id, message.incarnation(), message.counter(), ring.rep,
-                ring.seq, ring.seqOf(position),
+            trace.retransmit(
+                    message.sender().id,
+                    message.incarnation(),
+                    message.counter(),
+                    ring.rep,
+                    ring.seq,
+                    ring.seqOf(position),
                     message.hash());
         }
     }
@@ -94,8 +100,8 @@ final class ModelNode {
 
     void deliverOne(final int position) {
         final ModelRing.Message message = ring.messages.get(position);
-        trace.deliver(message.sender().id, message.incarnation(), message.counter(),
-            ring.seqOf(position), message.hash());
+        trace.deliver(
+                message.sender().id, message.incarnation(), message.counter(), ring.seqOf(position), message.hash());
     }
 
     void fail() {

@@ -8,17 +8,18 @@ import java.util.Map;
 /** A ring of a {@link ModelCluster}, with all its messages in order. */
 final class ModelRing {
     /** A message in the ring's order. */
-    record Message(ModelNode sender, int incarnation, long counter, boolean safe, long hash) {
-    }
+    record Message(ModelNode sender, int incarnation, long counter, boolean safe, long hash) {}
 
     final int rep;
     final long seq;
     final List<ModelNode> members;
     /** The members that have installed the ring and not left it. */
     final List<ModelNode> present = new ArrayList<>();
+
     final List<Message> messages = new ArrayList<>();
     /** The sequence number of the circulating token. The next field is its aru. */
     int tokenSeq;
+
     int aru;
     private final int firstSeq;
     private int turn;
@@ -28,8 +29,8 @@ final class ModelRing {
      */
     private final Map<ModelNode, Integer> acknowledged = new LinkedHashMap<>();
 
-    ModelRing(final int rep, final long seq, final List<ModelNode> members, final int firstSeq,
-        final int firstTokenSeq) {
+    ModelRing(
+            final int rep, final long seq, final List<ModelNode> members, final int firstSeq, final int firstTokenSeq) {
         this.rep = rep;
         this.seq = seq;
         this.members = List.copyOf(members);
@@ -44,7 +45,12 @@ final class ModelRing {
 
     /** Returns the highest sequence number up to which all present members have received. */
     int received() {
-        return firstSeq - 1 + present.stream().mapToInt(node -> node.received.nextClearBit(0)).min().orElse(0);
+        return firstSeq
+                - 1
+                + present.stream()
+                        .mapToInt(node -> node.received.nextClearBit(0))
+                        .min()
+                        .orElse(0);
     }
 
     int highestSeq() {
@@ -69,7 +75,10 @@ final class ModelRing {
      */
     int deliverable(final int received) {
         present.forEach(node -> acknowledge(node, node.received.nextClearBit(0)));
-        final int stable = members.stream().mapToInt(node -> acknowledged.getOrDefault(node, 0)).min().orElse(0);
+        final int stable = members.stream()
+                .mapToInt(node -> acknowledged.getOrDefault(node, 0))
+                .min()
+                .orElse(0);
         int count = 0;
         while (count < received && (!messages.get(count).safe || count < stable)) {
             count++;

@@ -37,8 +37,12 @@ public final class ObservedTrace {
     private boolean ended;
     private String[] pending;
 
-    private ObservedTrace(final ProcessTrace client, final int group, final List<String> lines,
-        final Set<ConfigurationId> unreported, final Set<ConfigurationId> incomplete) {
+    private ObservedTrace(
+            final ProcessTrace client,
+            final int group,
+            final List<String> lines,
+            final Set<ConfigurationId> unreported,
+            final Set<ConfigurationId> incomplete) {
         this.unreported = unreported;
         this.incomplete = incomplete;
         this.client = client;
@@ -60,10 +64,13 @@ public final class ObservedTrace {
      *
      * @param engines which engines are Gatun, and the rings that are exempt from checks
      */
-    public static Trace read(final Path directory, final String group, final EngineExemptions engines) throws IOException {
+    public static Trace read(final Path directory, final String group, final EngineExemptions engines)
+            throws IOException {
         final List<Path> files;
         try (Stream<Path> all = Files.list(directory)) {
-            files = all.filter(file -> file.toString().endsWith(SUFFIX)).sorted().toList();
+            files = all.filter(file -> file.toString().endsWith(SUFFIX))
+                    .sorted()
+                    .toList();
         }
         final Trace trace = new Trace();
         trace.setCorosyncNodes(node -> !engines.gatun().contains(node));
@@ -74,8 +81,13 @@ public final class ObservedTrace {
             }
             final int node = Integer.parseInt(name.group(1));
             final ProcessTrace client = trace.client(node, Integer.parseInt(name.group(2)));
-            new ObservedTrace(client, trace.group(group), Files.readAllLines(file), rings(engines.unreported(), node),
-                rings(engines.incomplete(), node)).convert(file);
+            new ObservedTrace(
+                            client,
+                            trace.group(group),
+                            Files.readAllLines(file),
+                            rings(engines.unreported(), node),
+                            rings(engines.incomplete(), node))
+                    .convert(file);
         }
         return trace;
     }
@@ -103,8 +115,13 @@ public final class ObservedTrace {
                 pending = null;
                 client.refused(group, false);
             }
-            case "got" -> client.deliverToClient(group, Integer.parseInt(words[1]), Integer.parseInt(words[2]),
-                Long.parseLong(words[3]), hash(words[4]));
+            case "got" ->
+                client.deliverToClient(
+                        group,
+                        Integer.parseInt(words[1]),
+                        Integer.parseInt(words[2]),
+                        Long.parseLong(words[3]),
+                        hash(words[4]));
             case "view" -> view(line, words);
             case "ring" -> {
                 ring = ring(words);
@@ -113,8 +130,12 @@ public final class ObservedTrace {
                     markRingStart(ring);
                 }
                 ringBeganWithView = false;
-                client.ringChange(ring.rep(), ring.seq(),
-                    Arrays.stream(list(words[2])).mapToInt(Integer::parseUnsignedInt).toArray());
+                client.ringChange(
+                        ring.rep(),
+                        ring.seq(),
+                        Arrays.stream(list(words[2]))
+                                .mapToInt(Integer::parseUnsignedInt)
+                                .toArray());
             }
             case "quorum" -> client.quorumRing(ring(words).rep(), ring(words).seq());
             case "leave" -> {
@@ -142,12 +163,18 @@ public final class ObservedTrace {
     }
 
     private void view(final int line, final String[] words) {
-        final long[] members = Arrays.stream(list(words[1])).mapToLong(EventText::parseProcess).toArray();
-        final long[] left = Arrays.stream(list(words[2])).mapToLong(EventText::parseChange).toArray();
-        final long[] joined = Arrays.stream(list(words[3])).mapToLong(EventText::parseChange).toArray();
-        final boolean withRing = !knowsRing || Stream.of(left, joined).flatMapToLong(Arrays::stream)
-            .mapToInt(MemberIds::reason).anyMatch(reason -> reason == CpgMessages.REASON_NODE_DOWN
-            || reason == CpgMessages.REASON_NODE_UP);
+        final long[] members =
+                Arrays.stream(list(words[1])).mapToLong(EventText::parseProcess).toArray();
+        final long[] left =
+                Arrays.stream(list(words[2])).mapToLong(EventText::parseChange).toArray();
+        final long[] joined =
+                Arrays.stream(list(words[3])).mapToLong(EventText::parseChange).toArray();
+        final boolean withRing = !knowsRing
+                || Stream.of(left, joined)
+                        .flatMapToLong(Arrays::stream)
+                        .mapToInt(MemberIds::reason)
+                        .anyMatch(reason ->
+                                reason == CpgMessages.REASON_NODE_DOWN || reason == CpgMessages.REASON_NODE_UP);
         final ConfigurationId in = withRing ? nextRing(line) : ring;
         if (withRing) {
             markRingStart(in);
@@ -171,14 +198,18 @@ public final class ObservedTrace {
      * their ring.
      */
     private ConfigurationId nextRing(final int line) {
-        return lines.stream().skip(line).filter(next -> next.startsWith("ring ")).findFirst()
-            .map(next -> ring(next.split(" ")))
-            .orElse(ConfigurationId.regular(0, 0));
+        return lines.stream()
+                .skip(line)
+                .filter(next -> next.startsWith("ring "))
+                .findFirst()
+                .map(next -> ring(next.split(" ")))
+                .orElse(ConfigurationId.regular(0, 0));
     }
 
     private static Set<ConfigurationId> rings(final Map<Integer, Set<String>> names, final int node) {
-        return names.getOrDefault(node, Set.of()).stream().map(name -> ConfigurationId.parse("R:" + name))
-            .collect(Collectors.toSet());
+        return names.getOrDefault(node, Set.of()).stream()
+                .map(name -> ConfigurationId.parse("R:" + name))
+                .collect(Collectors.toSet());
     }
 
     private static ConfigurationId ring(final String[] words) {

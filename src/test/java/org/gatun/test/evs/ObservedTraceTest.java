@@ -92,15 +92,19 @@ final class ObservedTraceTest {
 
     @Test
     void shouldAssumeSendAcceptedWhenResultIsMissing() throws IOException {
-        check(ONE, TWO, "join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\nsend 0 c0\n").requireHeld();
-        assertEquals(Set.of(Property.C6),
-            check(ONE, TWO, THREE_LOST_WITH_ITS_ENGINE.replace("send 0 c0\n", "")).violated());
+        check(ONE, TWO, "join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\nsend 0 c0\n")
+                .requireHeld();
+        assertEquals(
+                Set.of(Property.C6),
+                check(ONE, TWO, THREE_LOST_WITH_ITS_ENGINE.replace("send 0 c0\n", ""))
+                        .violated());
     }
 
     @Test
     void shouldAssumeProcessExitedWhenRecordingIsTruncated() throws IOException {
         final String one = ONE.replace("got 2 22 0 b0\n", "got 2 22 0 b0\nview 1:11 2:22/5 -\n");
-        check(one, TWO.replace("got 1 11 1 a1\nsettled\n", ""), THREE_LOST_WITH_ITS_ENGINE).requireHeld();
+        check(one, TWO.replace("got 1 11 1 a1\nsettled\n", ""), THREE_LOST_WITH_ITS_ENGINE)
+                .requireHeld();
         assertTrue(check(one, TWO, THREE_LOST_WITH_ITS_ENGINE).violated().contains(Property.C2));
     }
 
@@ -141,8 +145,8 @@ final class ObservedTraceTest {
         """)
     void shouldReportFileAndLineOfInvalidEvent(final String line) throws IOException {
         final Path file = Files.writeString(directory.resolve("1-11.observed"), "join\n" + line + "\ntaken\n");
-        final String message =
-            assertThrows(IOException.class, () -> ObservedTrace.read(directory, "chaos")).getMessage();
+        final String message = assertThrows(IOException.class, () -> ObservedTrace.read(directory, "chaos"))
+                .getMessage();
         assertTrue(message.startsWith(file + ":"), message);
     }
 
@@ -155,25 +159,33 @@ final class ObservedTraceTest {
         return checkGap("view 1:11,3:33 - 3:33/1\nring 1.4 1,3\nring 1.8 1,2,3\n", ofOne, ofTwo);
     }
 
-    private CheckReport checkGap(final String untilTwoJoins, final String ofOne, final String ofTwo) throws IOException {
+    private CheckReport checkGap(final String untilTwoJoins, final String ofOne, final String ofTwo)
+            throws IOException {
         final String sent = "send 0 c0\ntaken\nsend 1 c1\ntaken\nsend 2 c2\ntaken\n";
-        return check(withMessages(untilTwoJoins + "view 1:11,2:22,3:33 - 2:22/1\n", ofOne),
-            withMessages("view 1:11,2:22,3:33 - 2:22/1\nring 1.8 1,2,3\n", ofTwo),
-            "join\nview 1:11,3:33 - 3:33/1\nring 1.8 1,2,3\nview 1:11,2:22,3:33 - 2:22/1\n"
-            + sent + "gone cpg_dispatch 2\n");
+        return check(
+                withMessages(untilTwoJoins + "view 1:11,2:22,3:33 - 2:22/1\n", ofOne),
+                withMessages("view 1:11,2:22,3:33 - 2:22/1\nring 1.8 1,2,3\n", ofTwo),
+                "join\nview 1:11,3:33 - 3:33/1\nring 1.8 1,2,3\nview 1:11,2:22,3:33 - 2:22/1\n" + sent
+                        + "gone cpg_dispatch 2\n");
     }
 
     @Test
     void shouldAllowGapBeforeFirstMessageFromMergedNode() throws IOException {
-        assertEquals(Set.of(), checkGap("got 3 33 0 c0\ngot 3 33 1 c1\n", "got 3 33 1 c1\n").violated());
+        assertEquals(
+                Set.of(),
+                checkGap("got 3 33 0 c0\ngot 3 33 1 c1\n", "got 3 33 1 c1\n").violated());
         assertEquals(Set.of(), checkGap("got 3 33 0 c0\n", "").violated());
     }
 
     @Test
     void shouldReportGapAfterFirstMessageFromNode() throws IOException {
-        assertEquals(EnumSet.of(Property.C5), checkGap("got 3 33 0 c0\ngot 3 33 1 c1\n", "got 3 33 0 c0\n").violated());
-        assertEquals(EnumSet.of(Property.C5),
-            checkGap("got 3 33 0 c0\ngot 3 33 2 c2\n", "got 3 33 0 c0\ngot 3 33 1 c1\ngot 3 33 2 c2\n").violated());
+        assertEquals(
+                EnumSet.of(Property.C5),
+                checkGap("got 3 33 0 c0\ngot 3 33 1 c1\n", "got 3 33 0 c0\n").violated());
+        assertEquals(
+                EnumSet.of(Property.C5),
+                checkGap("got 3 33 0 c0\ngot 3 33 2 c2\n", "got 3 33 0 c0\ngot 3 33 1 c1\ngot 3 33 2 c2\n")
+                        .violated());
     }
 
     /**
@@ -184,47 +196,77 @@ final class ObservedTraceTest {
     void shouldAssumeNoMergeOnlyWhenClientWouldHaveSeenIt() throws IOException {
         final String messages = "got 3 33 0 c0\ngot 3 33 1 c1\n";
         final String rings = "ring 1.4 1,2,3\nring 1.8 1,2,3\n";
-        assertEquals(Set.of(), checkGap("view 1:11,3:33 - 3:33/1\n" + rings, messages, "got 3 33 1 c1\n").violated());
+        assertEquals(
+                Set.of(),
+                checkGap("view 1:11,3:33 - 3:33/1\n" + rings, messages, "got 3 33 1 c1\n")
+                        .violated());
         Files.writeString(directory.resolve("2-21.observed"), "join\nleave\n");
         final String together = "view 1:11,2:21,3:33 - 3:33/1\n";
-        assertEquals(EnumSet.of(Property.C5), checkGap(together + rings + "view 1:11,3:33 2:21/2 -\n", messages,
-            "got 3 33 1 c1\n").violated());
-        assertEquals(Set.of(),
-            checkGap(together + "leave\nview 2:21,3:33 1:11/2 -\n" + rings + "join\nview 1:11,3:33 - 1:11/1\n",
-            messages, "got 3 33 1 c1\n").violated());
+        assertEquals(
+                EnumSet.of(Property.C5),
+                checkGap(together + rings + "view 1:11,3:33 2:21/2 -\n", messages, "got 3 33 1 c1\n")
+                        .violated());
+        assertEquals(
+                Set.of(),
+                checkGap(
+                                together + "leave\nview 2:21,3:33 1:11/2 -\n" + rings
+                                        + "join\nview 1:11,3:33 - 1:11/1\n",
+                                messages,
+                                "got 3 33 1 c1\n")
+                        .violated());
     }
 
     @Test
     void shouldReportMissingMessageFromOwnNode() throws IOException {
         final String seen =
-            "view 1:11 - 1:11/1\nring 1.4 1,3\nring 1.8 1,2,3\nview 1:11,3:33 - 3:33/1\nview 1:11,3:33,3:34 - 3:34/1\n";
+                "view 1:11 - 1:11/1\nring 1.4 1,3\nring 1.8 1,2,3\nview 1:11,3:33 - 3:33/1\nview 1:11,3:33,3:34 - 3:34/1\n";
         final String ofSender =
-            "join\nview 1:11,3:33 - 3:33/1\nring 1.8 1,2,3\nview 1:11,3:33,3:34 - 3:34/1\nsend 0 c0\ntaken\ngot 3 33 0 c0\n";
-        Files.writeString(directory.resolve("3-34.observed"),
-            "join\nview 1:11,3:33,3:34 - 3:34/1\nring 1.8 1,2,3\nview 1:11,3:34 3:33/2 -\nsettled\n");
-        assertEquals(EnumSet.of(Property.C5),
-            check("join\n" + seen + "got 3 33 0 c0\nview 1:11,3:34 3:33/2 -\nsettled\n", "join\nleave\n",
-            ofSender + "leave\n").violated());
+                "join\nview 1:11,3:33 - 3:33/1\nring 1.8 1,2,3\nview 1:11,3:33,3:34 - 3:34/1\nsend 0 c0\ntaken\ngot 3 33 0 c0\n";
+        Files.writeString(
+                directory.resolve("3-34.observed"),
+                "join\nview 1:11,3:33,3:34 - 3:34/1\nring 1.8 1,2,3\nview 1:11,3:34 3:33/2 -\nsettled\n");
+        assertEquals(
+                EnumSet.of(Property.C5),
+                check(
+                                "join\n" + seen + "got 3 33 0 c0\nview 1:11,3:34 3:33/2 -\nsettled\n",
+                                "join\nleave\n",
+                                ofSender + "leave\n")
+                        .violated());
     }
 
     @Test
     void shouldExemptViewChangeWithUnreportedDeparture() throws IOException {
         checkGap("got 3 33 0 c0\ngot 3 33 1 c1\n", "got 3 33 0 c0\n");
-        assertEquals(Set.of(), checkWith(new EngineExemptions(Map.of(2, Set.of("1.c")), Map.of(), Set.of())).violated());
-        assertEquals(EnumSet.of(Property.C5),
-            checkWith(new EngineExemptions(Map.of(2, Set.of("1.8")), Map.of(), Set.of())).violated());
+        assertEquals(
+                Set.of(),
+                checkWith(new EngineExemptions(Map.of(2, Set.of("1.c")), Map.of(), Set.of()))
+                        .violated());
+        assertEquals(
+                EnumSet.of(Property.C5),
+                checkWith(new EngineExemptions(Map.of(2, Set.of("1.8")), Map.of(), Set.of()))
+                        .violated());
     }
 
     @Test
     void shouldExemptGapsCausedByPrematureRecovery() throws IOException {
         checkGap("got 3 33 0 c0\ngot 3 33 1 c1\n", "got 3 33 0 c0\n");
-        assertEquals(Set.of(), checkWith(new EngineExemptions(Map.of(), Map.of(2, Set.of("1.c")), Set.of())).violated());
-        assertEquals(EnumSet.of(Property.C5),
-            checkWith(new EngineExemptions(Map.of(), Map.of(2, Set.of("1.8")), Set.of())).violated());
+        assertEquals(
+                Set.of(),
+                checkWith(new EngineExemptions(Map.of(), Map.of(2, Set.of("1.c")), Set.of()))
+                        .violated());
+        assertEquals(
+                EnumSet.of(Property.C5),
+                checkWith(new EngineExemptions(Map.of(), Map.of(2, Set.of("1.8")), Set.of()))
+                        .violated());
         checkStaleMember("send 0 b0\ntaken\n", "got 2 22 0 b0\n");
-        assertEquals(Set.of(), checkWith(new EngineExemptions(Map.of(), Map.of(3, Set.of("1.8")), Set.of())).violated());
-        assertEquals(EnumSet.of(Property.C7),
-            checkWith(new EngineExemptions(Map.of(), Map.of(1, Set.of("1.8")), Set.of())).violated());
+        assertEquals(
+                Set.of(),
+                checkWith(new EngineExemptions(Map.of(), Map.of(3, Set.of("1.8")), Set.of()))
+                        .violated());
+        assertEquals(
+                EnumSet.of(Property.C7),
+                checkWith(new EngineExemptions(Map.of(), Map.of(1, Set.of("1.8")), Set.of()))
+                        .violated());
     }
 
     private CheckReport checkWith(final EngineExemptions engines) throws IOException {
@@ -233,34 +275,49 @@ final class ObservedTraceTest {
 
     /** The client on node 3, which has just merged with the others, does not see the client on node 2 leave. */
     private CheckReport checkStaleMember(final String sent, final String got) throws IOException {
-        return check("join\nview 1:11,2:22 - 1:11/1\nring 1.4 1,2\nview 1:11,2:22,3:33 - 3:33/4\nring 1.8 1,2,3\n" + got
-                + "view 1:11,3:33 2:22/2 -\nsettled\n",
-            "join\nview 1:11,2:22 - 2:22/1\nring 1.4 1,2\nview 1:11,2:22,3:33 - 3:33/4\nring 1.8 1,2,3\n" + sent + got
-            + "leave\n", "join\nview 3:33 - 3:33/1\nring 3.4 3\nview 1:11,2:22,3:33 - 1:11/4,2:22/4\nring 1.8 1,2,3\n"
-            + got + "settled\n");
+        return check(
+                "join\nview 1:11,2:22 - 1:11/1\nring 1.4 1,2\nview 1:11,2:22,3:33 - 3:33/4\nring 1.8 1,2,3\n" + got
+                        + "view 1:11,3:33 2:22/2 -\nsettled\n",
+                "join\nview 1:11,2:22 - 2:22/1\nring 1.4 1,2\nview 1:11,2:22,3:33 - 3:33/4\nring 1.8 1,2,3\n" + sent
+                        + got + "leave\n",
+                "join\nview 3:33 - 3:33/1\nring 3.4 3\nview 1:11,2:22,3:33 - 1:11/4,2:22/4\nring 1.8 1,2,3\n" + got
+                        + "settled\n");
     }
 
     @Test
     void shouldAllowMissedChangeBeforeFirstMessageFromMergedNode() throws IOException {
         assertEquals(Set.of(), checkStaleMember("", "").violated());
-        assertEquals(EnumSet.of(Property.C7), checkStaleMember("send 0 b0\ntaken\n", "got 2 22 0 b0\n").violated());
+        assertEquals(
+                EnumSet.of(Property.C7),
+                checkStaleMember("send 0 b0\ntaken\n", "got 2 22 0 b0\n").violated());
     }
 
     /** C corosync reports the exit of any process, even one that has already left with its node. */
     @Test
     void shouldAllowCorosyncToReportExitOfNonMember() throws IOException {
-        check("join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\nview 1:11,2:22 3:33/3 -\nring 1.c 1,2\nview 1:11,2:22 3:33/5 -\nsettled\n",
-            "join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\nview 1:11,2:22 3:33/3 -\nring 1.c 1,2\nsettled\n",
-            "join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\n");
-        assertEquals(Set.of(), checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(2, 3))).violated());
-        assertEquals(EnumSet.of(Property.C1), checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(1))).violated());
+        check(
+                "join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\nview 1:11,2:22 3:33/3 -\nring 1.c 1,2\nview 1:11,2:22 3:33/5 -\nsettled\n",
+                "join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\nview 1:11,2:22 3:33/3 -\nring 1.c 1,2\nsettled\n",
+                "join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\n");
+        assertEquals(
+                Set.of(),
+                checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(2, 3)))
+                        .violated());
+        assertEquals(
+                EnumSet.of(Property.C1),
+                checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(1))).violated());
     }
 
     @Test
     void shouldReportMissedChangeSentByGatun() throws IOException {
         checkStaleMember("", "");
-        assertEquals(EnumSet.of(Property.C7), checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(2))).violated());
-        assertEquals(Set.of(), checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(1, 3))).violated());
+        assertEquals(
+                EnumSet.of(Property.C7),
+                checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(2))).violated());
+        assertEquals(
+                Set.of(),
+                checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(1, 3)))
+                        .violated());
     }
 
     /**
@@ -268,26 +325,34 @@ final class ObservedTraceTest {
      * leave and rejoin.
      */
     private Set<Property> violatedBySecondClient(final boolean again, final String sent, final String got)
-        throws IOException {
+            throws IOException {
         final String joins = "view 1:11,2:22,2:23,3:33 - 2:23/1\n";
         final String leaves = "view 1:11,2:22,3:33 2:23/2 -\n";
         final String changes = again ? leaves + joins : joins + leaves;
         final String with = again ? "1:11,2:22,2:23" : "1:11,2:22";
-        Files.writeString(directory.resolve("2-23.observed"), again
-                ? "join\nview 1:11,2:22,2:23 - 2:23/1\nring 1.4 1,2\nview 1:11,2:22,2:23,3:33 - 3:33/4\nring 1.8 1,2,3\n" + got + "leave\njoin\n" + joins + "settled\n"
-                : "join\nring 1.8 1,2,3\n" + joins + "leave\n");
-        return check("join\nview " + with + " - 1:11/1\nring 1.4 1,2\nview " + with + ",3:33 - 3:33/4\nring 1.8 1,2,3\n"
-            + got + changes + "settled\n", "join\nview " + with + " - 2:22/1\nring 1.4 1,2\nview " + with
-            + ",3:33 - 3:33/4\nring 1.8 1,2,3\n" + sent + got + changes + "settled\n",
-            "join\nview 3:33 - 3:33/1\nring 3.4 3\nview " + with + ",3:33 - 1:11/4,2:22/4" + (again ? ",2:23/4" : "")
-            + "\nring 1.8 1,2,3\n" + got
-                + (again ? joins : leaves) + "settled\n").violated();
+        Files.writeString(
+                directory.resolve("2-23.observed"),
+                again
+                        ? "join\nview 1:11,2:22,2:23 - 2:23/1\nring 1.4 1,2\nview 1:11,2:22,2:23,3:33 - 3:33/4\nring 1.8 1,2,3\n"
+                                + got + "leave\njoin\n" + joins + "settled\n"
+                        : "join\nring 1.8 1,2,3\n" + joins + "leave\n");
+        return check(
+                        "join\nview " + with + " - 1:11/1\nring 1.4 1,2\nview " + with
+                                + ",3:33 - 3:33/4\nring 1.8 1,2,3\n" + got + changes + "settled\n",
+                        "join\nview " + with + " - 2:22/1\nring 1.4 1,2\nview " + with
+                                + ",3:33 - 3:33/4\nring 1.8 1,2,3\n" + sent + got + changes + "settled\n",
+                        "join\nview 3:33 - 3:33/1\nring 3.4 3\nview " + with + ",3:33 - 1:11/4,2:22/4"
+                                + (again ? ",2:23/4" : "")
+                                + "\nring 1.8 1,2,3\n" + got
+                                + (again ? joins : leaves) + "settled\n")
+                .violated();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldAllowInconsistentViewsOnlyForMissableChanges(final boolean again) throws IOException {
         assertEquals(Set.of(), violatedBySecondClient(again, "", ""));
-        assertTrue(violatedBySecondClient(again, "send 0 b0\ntaken\n", "got 2 22 0 b0\n").contains(Property.C1));
+        assertTrue(violatedBySecondClient(again, "send 0 b0\ntaken\n", "got 2 22 0 b0\n")
+                .contains(Property.C1));
     }
 }

@@ -62,7 +62,7 @@ final class OrderCheck {
         final int[] best = new ShortestPath(graph.graph()).cycle(graph.graph().order());
         final List<String> lines = new ArrayList<>();
         lines.add("a cycle of " + best.length
-            + ": in each pair the first event is before the second, the next pair starts where it ends");
+                + ": in each pair the first event is before the second, the next pair starts where it ends");
         for (final int edge : best) {
             lines.add(graph.first(edge).line());
             lines.add("  -> " + graph.second(edge).line());

@@ -15,8 +15,7 @@ final class PrimaryCheck {
     private final int[] order;
 
     /** The first quorate report in a configuration. */
-    private record Primary(int configuration, EventRef reported, boolean override) {
-    }
+    private record Primary(int configuration, EventRef reported, boolean override) {}
 
     /**
      * Creates the check.
@@ -39,13 +38,22 @@ final class PrimaryCheck {
             for (int earlier = later - 1; earlier >= 0; earlier--) {
                 final Primary there = primaries.get(earlier);
                 if (isDisjoint(there, here)) {
-                    if (path.find(EventGraph.node(there.configuration), EventGraph.node(here.configuration),
-                        graph.nodes()).length == 0) {
-                        report.broken(Property.PRIMARY_UNIQUE, "two primary components at once",
-                            there.reported, here.reported);
+                    if (path.find(
+                                            EventGraph.node(there.configuration),
+                                            EventGraph.node(here.configuration),
+                                            graph.nodes())
+                                    .length
+                            == 0) {
+                        report.broken(
+                                Property.PRIMARY_UNIQUE,
+                                "two primary components at once",
+                                there.reported,
+                                here.reported);
                     } else if (earlier == later - 1 && !here.override) {
-                        report.broken(Property.PRIMARY_CONTINUOUS, "no member of the primary component before",
-                            there.reported,
+                        report.broken(
+                                Property.PRIMARY_CONTINUOUS,
+                                "no member of the primary component before",
+                                there.reported,
                                 here.reported);
                     }
                 }
@@ -65,7 +73,7 @@ final class PrimaryCheck {
                         final Primary before = found[configuration];
                         final boolean override = process.get(event, Field.OVERRIDE) == 1;
                         found[configuration] = before == null
-                            ? new Primary(configuration, new EventRef(process, event), override)
+                                ? new Primary(configuration, new EventRef(process, event), override)
                                 : new Primary(configuration, before.reported, override || before.override);
                     }
                 }

@@ -38,7 +38,7 @@ final class ProcessPass {
                 case DLV -> deliver(event);
                 case FAIL -> fail(event);
                 case QUORUM -> quorum(event);
-                default -> { }
+                default -> {}
             }
         }
         if (!failed && current != Trace.NONE) {
@@ -53,8 +53,11 @@ final class ProcessPass {
     private void checkIndex(final int event) {
         if (process.incarnation(event) != incarnation || event == 0) {
             if (event > 0 && (!failed || process.incarnation(event) < incarnation)) {
-                report.broken(Property.SEQUENTIAL, "an incarnation starts, but the one before has not failed",
-                        history.event(p, event - 1), history.event(p, event));
+                report.broken(
+                        Property.SEQUENTIAL,
+                        "an incarnation starts, but the one before has not failed",
+                        history.event(p, event - 1),
+                        history.event(p, event));
             }
             if (!failed) {
                 ring.close(false, event - 1);
@@ -75,18 +78,23 @@ final class ProcessPass {
         report.exercised(Property.CLAIMED_CONFIGURATION);
         final boolean needsOne = process.kind(event) != EventKind.FAIL;
         if (failed || process.configuration(event, Field.C) != current || current == Trace.NONE && needsOne) {
-            report.broken(Property.CLAIMED_CONFIGURATION, failed ? "after its failure" : "not its configuration",
-                    current == Trace.NONE ? new EventRef[] {history.event(p, event)}
-                            : new EventRef[] {history.event(p, history.installedAt[p][current]),
-                                history.event(p, event)});
+            report.broken(
+                    Property.CLAIMED_CONFIGURATION,
+                    failed ? "after its failure" : "not its configuration",
+                    current == Trace.NONE
+                            ? new EventRef[] {history.event(p, event)}
+                            : new EventRef[] {history.event(p, history.installedAt[p][current]), history.event(p, event)
+                            });
         }
     }
 
     private void quorum(final int event) {
         report.exercised(Property.CLAIMED_CONFIGURATION);
         if (failed || history.installedAt[p][process.configuration(event, Field.C)] == TraceIndex.NEVER) {
-            report.broken(Property.CLAIMED_CONFIGURATION, "reports on a configuration that it has not installed",
-                history.event(p, event));
+            report.broken(
+                    Property.CLAIMED_CONFIGURATION,
+                    "reports on a configuration that it has not installed",
+                    history.event(p, event));
         }
     }
 
@@ -95,11 +103,15 @@ final class ProcessPass {
         final long[] members = process.entries(event, Field.MEMBERS);
         report.exercised(Property.CLAIMED_CONFIGURATION);
         if (failed || process.configuration(event, Field.PREV) != current || !follows(next)) {
-            report.broken(Property.CLAIMED_CONFIGURATION, "a configuration that does not follow the one before",
-                history.event(p, event));
+            report.broken(
+                    Property.CLAIMED_CONFIGURATION,
+                    "a configuration that does not follow the one before",
+                    history.event(p, event));
         } else if (!TraceIndex.contains(members, process.id())) {
-            report.broken(Property.CLAIMED_CONFIGURATION, "installed by a process that is no member",
-                history.event(p, event));
+            report.broken(
+                    Property.CLAIMED_CONFIGURATION,
+                    "installed by a process that is no member",
+                    history.event(p, event));
         }
         checkAgreement(next, members, event);
         if (current != Trace.NONE) {
@@ -134,8 +146,10 @@ final class ProcessPass {
     private void checkAgreement(final int next, final long[] members, final int event) {
         report.exercised(Property.UNIQUE_CONFIGURATION);
         if (history.installedAt[p][next] != TraceIndex.NEVER) {
-            report.broken(Property.UNIQUE_CONFIGURATION, "installed twice",
-                history.event(p, history.installedAt[p][next]),
+            report.broken(
+                    Property.UNIQUE_CONFIGURATION,
+                    "installed twice",
+                    history.event(p, history.installedAt[p][next]),
                     history.event(p, event));
         } else {
             history.installedAt[p][next] = event;
@@ -146,8 +160,8 @@ final class ProcessPass {
         } else {
             report.exercised(Property.CONSENSUS);
             if (!Arrays.equals(history.members[next], members)) {
-                report.broken(Property.CONSENSUS, "two sets of members",
-                    history.installation[next], history.event(p, event));
+                report.broken(
+                        Property.CONSENSUS, "two sets of members", history.installation[next], history.event(p, event));
             }
         }
     }
@@ -181,8 +195,11 @@ final class ProcessPass {
         if (!messages.isSent(message)) {
             report.broken(Property.SENT, "delivered, but never sent", history.event(p, event));
         } else if (configuration != Trace.NONE && messages.ring[message] != history.trace.regularOf(configuration)) {
-            report.broken(Property.SENT, "delivered on another ring than sent",
-                history.send(message), history.event(p, event));
+            report.broken(
+                    Property.SENT,
+                    "delivered on another ring than sent",
+                    history.send(message),
+                    history.event(p, event));
             return;
         }
         ring.delivered(message, event, configuration != Trace.NONE && history.trace.isTransitional(configuration));

@@ -11,9 +11,11 @@ import java.util.BitSet;
 public final class ProcessTrace {
     /** Words per event: its kind, its position (incarnation and index), and its fields. */
     static final int WORDS = 8;
+
     static final int HEADER = 2;
     /** Number of bits of a message's counter. The epoch occupies the bits above. */
     private static final int COUNTER_BITS = 48;
+
     private static final long LOW = 0xffff_ffffL;
     private static final EventKind[] KINDS = EventKind.values();
 
@@ -25,6 +27,7 @@ public final class ProcessTrace {
     private int incompleteFrom = Integer.MAX_VALUE;
     /** Storage for list-valued fields, which events reference by start and length. */
     private long[] lists = new long[64];
+
     private int listsLength;
     private int incarnation;
     private int index;
@@ -156,8 +159,13 @@ public final class ProcessTrace {
         addToken(EventKind.PASS, rep, ringSeq, tokenSeq, seq, aru);
     }
 
-    private void addToken(final EventKind kind, final int rep, final long tokenRingSeq, final long tokenSeq, final long seq,
-        final long aru) {
+    private void addToken(
+            final EventKind kind,
+            final int rep,
+            final long tokenRingSeq,
+            final long tokenSeq,
+            final long seq,
+            final long aru) {
         final int at = add(kind);
         words[at + 2] = ring(rep, tokenRingSeq);
         words[at + 3] = tokenSeq & LOW;
@@ -166,8 +174,13 @@ public final class ProcessTrace {
     }
 
     /** Records the retransmission of any process's message. The parameters are as in {@link #deliver}. */
-    public void retransmit(final int origin, final int epoch, final long counter, final int rep,
-        final long ringSeq, final long seq,
+    public void retransmit(
+            final int origin,
+            final int epoch,
+            final long counter,
+            final int rep,
+            final long ringSeq,
+            final long seq,
             final long hash) {
         final int at = add(EventKind.REPEAT);
         words[at + 2] = Integer.toUnsignedLong(origin);
@@ -224,12 +237,22 @@ public final class ProcessTrace {
      * @param members the ids from {@link MemberIds#id}, in callback order
      * @param left the ids from {@link MemberIds#withReason}, in callback order, as for {@code joined}
      */
-    public void view(final int group, final int rep, final long ringSeq, final long[] members, final long[] left,
-        final long[] joined) {
+    public void view(
+            final int group,
+            final int rep,
+            final long ringSeq,
+            final long[] members,
+            final long[] left,
+            final long[] joined) {
         final long ofMembers = list(members);
         final long ofLeft = list(left);
-        words(EventKind.VIEW, group, rep == 0 && ringSeq == 0 ? Trace.NONE : ring(rep, ringSeq),
-            ofMembers, ofLeft, list(joined));
+        words(
+                EventKind.VIEW,
+                group,
+                rep == 0 && ringSeq == 0 ? Trace.NONE : ring(rep, ringSeq),
+                ofMembers,
+                ofLeft,
+                list(joined));
     }
 
     /** Marks the next event as the first after nodes left and rejoined without the client being notified. */
@@ -294,8 +317,8 @@ public final class ProcessTrace {
         System.arraycopy(fields, 0, words, at + HEADER, fields.length);
     }
 
-    private int addMessage(final EventKind kind, final long origin, final int epoch, final long counter,
-        final long seq) {
+    private int addMessage(
+            final EventKind kind, final long origin, final int epoch, final long counter, final long seq) {
         final int at = add(kind);
         words[at + 2] = origin;
         words[at + 3] = tag(epoch, counter);

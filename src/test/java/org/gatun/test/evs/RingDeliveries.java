@@ -44,14 +44,15 @@ final class RingDeliveries {
 
     void sent(final int message) {
         messages.prefixSeen[message] =
-            Math.min(prefix, Math.max(0, history.rings.position(messages.ring[message], messages.seq[message])));
+                Math.min(prefix, Math.max(0, history.rings.position(messages.ring[message], messages.seq[message])));
         messages.previousOwn[message] = own;
         own = message;
     }
 
     void delivered(final int message, final int event, final boolean transitional) {
         final int position = ring == Trace.NONE || messages.ring[message] != ring
-            ? -1 : history.rings.position(ring, messages.seq[message]);
+                ? -1
+                : history.rings.position(ring, messages.seq[message]);
         if (position < 0) {
             return;
         }
@@ -79,7 +80,8 @@ final class RingDeliveries {
     /**
      * Ends the ring and checks for gaps.
      *
-     * @param survived whether the process continues or has settled, in which case it must have delivered its own messages
+     * @param survived whether the process continues or has settled, in which case it must have delivered its own
+     *     messages
      * @param event the event that ends the ring
      */
     void close(final boolean survived, final int event) {
@@ -90,8 +92,11 @@ final class RingDeliveries {
             for (int message = own; message != MessageTable.NONE; message = messages.previousOwn[message]) {
                 report.exercised(Property.SELF_DELIVERY);
                 if (history.deliveredAt[p][message] == TraceIndex.NEVER) {
-                    report.broken(Property.SELF_DELIVERY, "not delivered to its sender",
-                        history.send(message), history.event(p, event));
+                    report.broken(
+                            Property.SELF_DELIVERY,
+                            "not delivered to its sender",
+                            history.send(message),
+                            history.event(p, event));
                 }
             }
         }
@@ -107,11 +112,13 @@ final class RingDeliveries {
             return;
         }
         final int transitional = history.processes[p].configuration(highestTransitionalEvent, Field.C);
-        for (int hole = Math.max(prefix, delivered.nextClearBit(highestRegular + 1)); hole < highestTransitional;
+        for (int hole = Math.max(prefix, delivered.nextClearBit(highestRegular + 1));
+                hole < highestTransitional;
                 hole = delivered.nextClearBit(hole + 1)) {
             final int missing = history.rings.messageAt(ring, hole);
-            if (missing != MessageTable.NONE && messages.isSent(missing)
-                && history.isMember(transitional, messages.origin(missing))) {
+            if (missing != MessageTable.NONE
+                    && messages.isSent(missing)
+                    && history.isMember(transitional, messages.origin(missing))) {
                 hole(Property.NO_HOLES_BUT_DEPARTED, hole, highestTransitionalEvent);
             }
         }
@@ -123,8 +130,10 @@ final class RingDeliveries {
         if (missing != MessageTable.NONE && messages.isSent(missing)) {
             report.broken(property, "a message is missing before a later one", history.send(missing), later);
         } else {
-            report.broken(property, "missing before a later one: seq="
-                    + Integer.toUnsignedString(history.rings.seqAt(ring, position)), later);
+            report.broken(
+                    property,
+                    "missing before a later one: seq=" + Integer.toUnsignedString(history.rings.seqAt(ring, position)),
+                    later);
         }
     }
 }

@@ -14,8 +14,7 @@ final class RotationCheck {
     private final List<List<Visit>> visits = new ArrayList<>();
     private int window = Integer.MAX_VALUE;
 
-    private record Visit(int tokenSeq, int process, int event, int messages) {
-    }
+    private record Visit(int tokenSeq, int process, int event, int messages) {}
 
     RotationCheck(final TraceIndex history, final CheckReport report) {
         this.history = history;
@@ -57,8 +56,10 @@ final class RotationCheck {
             final Visit visit = ofRing.get(i);
             report.exercised(Property.HOLDER_NUMBERS);
             if (before.tokenSeq == visit.tokenSeq && before.process != visit.process) {
-                report.broken(Property.HOLDER_NUMBERS, "two have the token at once",
-                    history.event(before.process, before.event),
+                report.broken(
+                        Property.HOLDER_NUMBERS,
+                        "two have the token at once",
+                        history.event(before.process, before.event),
                         history.event(visit.process, visit.event));
             }
         }
@@ -74,8 +75,9 @@ final class RotationCheck {
             total += visit.messages;
             report.exercised(Property.WINDOWS);
             if (total - upTo[visit.process] > window) {
-                report.broken(Property.WINDOWS, total - upTo[visit.process]
-                    + " messages in one rotation, which ends here",
+                report.broken(
+                        Property.WINDOWS,
+                        total - upTo[visit.process] + " messages in one rotation, which ends here",
                         history.event(visit.process, visit.event));
             }
             upTo[visit.process] = total;

@@ -35,18 +35,21 @@ final class SettledCheck {
         for (final long id : history.members[last]) {
             final int q = history.process(id);
             if (q < 0 || history.processes[q].size() == 0) {
-                report.broken(Property.LAST_CONFIGURATION, "a member has no trace: " + EventText.process(id),
-                    installed);
+                report.broken(
+                        Property.LAST_CONFIGURATION, "a member has no trace: " + EventText.process(id), installed);
             } else if (history.last[q] != last) {
-                report.broken(Property.LAST_CONFIGURATION, "a member does not end here: " + EventText.process(id),
-                    installed,
+                report.broken(
+                        Property.LAST_CONFIGURATION,
+                        "a member does not end here: " + EventText.process(id),
+                        installed,
                         history.event(q, history.processes[q].size() - 1));
             }
         }
     }
 
     private void safe(final int p, final int event, final int message, final int configuration) {
-        if (configuration == Trace.NONE || history.members[configuration] == null
+        if (configuration == Trace.NONE
+                || history.members[configuration] == null
                 || history.trace.regularOf(configuration) != messages.ring[message]) {
             return;
         }
@@ -59,8 +62,12 @@ final class SettledCheck {
                 broken(Property.SAFE, "not delivered by " + EventText.process(id), message, p, event);
             }
             if (ring == configuration && (q < 0 || history.installedAt[q][ring] == TraceIndex.NEVER)) {
-                broken(Property.SAFE_INSTALLED, "configuration not installed by " + EventText.process(id), message, p,
-                    event);
+                broken(
+                        Property.SAFE_INSTALLED,
+                        "configuration not installed by " + EventText.process(id),
+                        message,
+                        p,
+                        event);
             }
         }
     }

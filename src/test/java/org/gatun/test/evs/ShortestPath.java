@@ -12,6 +12,7 @@ final class ShortestPath {
     private final int[] queue;
     /** By node, the edge through which it was reached, or -1. */
     private final int[] reachedBy;
+
     private final int[] parent;
 
     ShortestPath(final Digraph graph) {

@@ -12,17 +12,20 @@ final class TokenCheck {
     private final ProcessTrace process;
     /** The event that started the current regular configuration, or -1. */
     private int regular = -1;
+
     private boolean alone = true;
     /** The event with which the process left the operational state, or -1. */
     private int between = -1;
     /** The event of the last accepted token, or -1. */
     private int token = -1;
+
     private boolean holding;
     private boolean operational;
     private int sent;
     private int retransmitted;
     /** The number of tokens forwarded on this ring. The next fields are the arus of the last two. */
     private int passes;
+
     private int aruBefore;
     private int aru;
     /**
@@ -30,6 +33,7 @@ final class TokenCheck {
      * forwarded.
      */
     private int discard = -1;
+
     private int visitMax = Integer.MAX_VALUE;
 
     TokenCheck(final TraceIndex history, final CheckReport report, final RotationCheck rotations, final int p) {
@@ -56,7 +60,7 @@ final class TokenCheck {
                 case DISCARD -> discard(event);
                 case LIMITS -> limits(event);
                 case FAIL -> stop();
-                case DLV, QUORUM, SETTLED -> { }
+                case DLV, QUORUM, SETTLED -> {}
             }
         }
     }
@@ -89,8 +93,11 @@ final class TokenCheck {
         if (regular >= 0) {
             report.exercised(Property.RINGS_GROW);
             if (Long.compareUnsigned(ringSeq(process.configuration(regular, Field.ID)), ringSeq(configuration)) >= 0) {
-                report.broken(Property.RINGS_GROW, "not above the ring before",
-                    history.event(p, regular), history.event(p, event));
+                report.broken(
+                        Property.RINGS_GROW,
+                        "not above the ring before",
+                        history.event(p, regular),
+                        history.event(p, event));
             }
         }
         regular = event;
@@ -107,8 +114,10 @@ final class TokenCheck {
 
     private void send(final int event) {
         if (between >= 0) {
-            report.broken(Property.NO_SEND_BETWEEN, "sent between two regular configurations",
-                history.event(p, between),
+            report.broken(
+                    Property.NO_SEND_BETWEEN,
+                    "sent between two regular configurations",
+                    history.event(p, between),
                     history.event(p, event));
         }
         sent++;
@@ -121,8 +130,10 @@ final class TokenCheck {
         if (!holding || process.configuration(token, Field.RING) != process.configuration(event, Field.C)) {
             report.broken(Property.HOLDER_NUMBERS, "numbered without the token", history.event(p, event));
         } else if (seq(event, Field.SEQ) != seq(token, Field.SEQ) + sent) {
-            report.broken(Property.HOLDER_NUMBERS, "number " + sent + " of a visit does not follow the token's",
-                history.event(p, token),
+            report.broken(
+                    Property.HOLDER_NUMBERS,
+                    "number " + sent + " of a visit does not follow the token's",
+                    history.event(p, token),
                     history.event(p, event));
         }
     }
@@ -132,8 +143,11 @@ final class TokenCheck {
         if (visitMax != Integer.MAX_VALUE && holding) {
             report.exercised(Property.WINDOWS);
             if (sent + retransmitted > visitMax) {
-                report.broken(Property.WINDOWS, sent + retransmitted + " messages on one visit",
-                    history.event(p, token), history.event(p, event));
+                report.broken(
+                        Property.WINDOWS,
+                        sent + retransmitted + " messages on one visit",
+                        history.event(p, token),
+                        history.event(p, event));
             }
         }
     }
@@ -143,24 +157,32 @@ final class TokenCheck {
         report.exercised(Property.TOKENS_GROW);
         if (token >= 0 && process.configuration(token, Field.RING) == process.configuration(event, Field.RING)) {
             if (seq(event, Field.TSEQ) - seq(token, Field.TSEQ) <= 0) {
-                report.broken(Property.TOKENS_GROW, "accepted, but not above the one before", history.event(p, token),
+                report.broken(
+                        Property.TOKENS_GROW,
+                        "accepted, but not above the one before",
+                        history.event(p, token),
                         history.event(p, event));
             }
         } else {
             passes = 0;
-            final int before = token >= 0 ? process.configuration(token, Field.RING)
+            final int before = token >= 0
+                    ? process.configuration(token, Field.RING)
                     : regular >= 0 ? process.configuration(regular, Field.ID) : Trace.NONE;
-            if (before != Trace.NONE && before != process.configuration(event, Field.RING)
+            if (before != Trace.NONE
+                    && before != process.configuration(event, Field.RING)
                     && Long.compareUnsigned(ringSeq(process.configuration(event, Field.RING)), ringSeq(before)) <= 0) {
-                report.broken(Property.TOKENS_GROW, "accepted, but of a ring that was left",
-                    history.event(p, token >= 0 ? token : regular),
+                report.broken(
+                        Property.TOKENS_GROW,
+                        "accepted, but of a ring that was left",
+                        history.event(p, token >= 0 ? token : regular),
                         history.event(p, event));
             }
         }
         checkAru(event);
         token = event;
         holding = true;
-        operational = regular >= 0 && between < 0
+        operational = regular >= 0
+                && between < 0
                 && process.configuration(event, Field.RING) == process.configuration(regular, Field.ID);
     }
 
@@ -173,12 +195,15 @@ final class TokenCheck {
 
     private void pass(final int event) {
         checkAru(event);
-        if (holding && operational && process.configuration(token, Field.RING) == process.configuration(event,
-            Field.RING)) {
+        if (holding
+                && operational
+                && process.configuration(token, Field.RING) == process.configuration(event, Field.RING)) {
             report.exercised(Property.HOLDER_NUMBERS);
             if (seq(event, Field.SEQ) != seq(token, Field.SEQ) + sent) {
-                report.broken(Property.HOLDER_NUMBERS, sent + " numbers given, the token says other",
-                    history.event(p, token),
+                report.broken(
+                        Property.HOLDER_NUMBERS,
+                        sent + " numbers given, the token says other",
+                        history.event(p, token),
                         history.event(p, event));
             }
         }
@@ -194,8 +219,8 @@ final class TokenCheck {
 
     private void endVisit() {
         if (token >= 0 && holding) {
-            rotations.visit(process.configuration(token, Field.RING),
-                seq(token, Field.TSEQ), p, token, sent + retransmitted);
+            rotations.visit(
+                    process.configuration(token, Field.RING), seq(token, Field.TSEQ), p, token, sent + retransmitted);
         }
         holding = false;
         sent = 0;
@@ -208,8 +233,11 @@ final class TokenCheck {
         if (token < 0 || process.configuration(token, Field.RING) != process.configuration(event, Field.RING)) {
             report.broken(Property.REQUESTS, "asked for on another ring than the token's", history.event(p, event));
         } else if (seq - seq(event, Field.ARU) <= 0 || seq - seq(token, Field.SEQ) > 0) {
-            report.broken(Property.REQUESTS, "asked for, but received or never sent",
-                history.event(p, token), history.event(p, event));
+            report.broken(
+                    Property.REQUESTS,
+                    "asked for, but received or never sent",
+                    history.event(p, token),
+                    history.event(p, event));
         }
     }
 
@@ -228,8 +256,11 @@ final class TokenCheck {
         report.exercised(Property.STABLE);
         final int lowest = aruBefore - aru < 0 ? aruBefore : aru;
         if (passes < 2 || seq(event, Field.SEQ) - lowest > 0) {
-            report.broken(Property.STABLE, "given up above the lowest aru of two visits: "
-                    + (passes < 2 ? "none" : Integer.toUnsignedString(lowest)), history.event(p, event));
+            report.broken(
+                    Property.STABLE,
+                    "given up above the lowest aru of two visits: "
+                            + (passes < 2 ? "none" : Integer.toUnsignedString(lowest)),
+                    history.event(p, event));
         }
     }
 

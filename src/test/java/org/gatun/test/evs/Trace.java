@@ -67,13 +67,15 @@ public final class Trace {
     }
 
     ProcessTrace[] ringProcesses() {
-        return processes.values().stream().filter(process -> MemberIds.pid(process.id()) == 0)
-            .toArray(ProcessTrace[]::new);
+        return processes.values().stream()
+                .filter(process -> MemberIds.pid(process.id()) == 0)
+                .toArray(ProcessTrace[]::new);
     }
 
     ProcessTrace[] clients() {
-        return processes.values().stream().filter(process -> MemberIds.pid(process.id()) != 0)
-            .toArray(ProcessTrace[]::new);
+        return processes.values().stream()
+                .filter(process -> MemberIds.pid(process.id()) != 0)
+                .toArray(ProcessTrace[]::new);
     }
 
     ProcessTrace process(final long id) {
@@ -96,7 +98,7 @@ public final class Trace {
         final ProcessTrace process = position.find() ? processes.get(EventText.parseProcess(position.group(1))) : null;
         for (int event = 0; process != null && event < process.size(); event++) {
             if (process.incarnation(event) == Integer.parseInt(position.group(2))
-                && process.index(event) == Integer.parseInt(position.group(3))) {
+                    && process.index(event) == Integer.parseInt(position.group(3))) {
                 return new EventRef(process, event);
             }
         }

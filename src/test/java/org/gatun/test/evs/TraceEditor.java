@@ -88,8 +88,10 @@ final class TraceEditor {
 
         private String line() {
             final StringBuilder line = new StringBuilder();
-            values.forEach((name, value) -> line.append(line.isEmpty() ? "" : " ").append(name)
-                .append('=').append(value));
+            values.forEach((name, value) -> line.append(line.isEmpty() ? "" : " ")
+                    .append(name)
+                    .append('=')
+                    .append(value));
             return line.toString();
         }
 
@@ -144,7 +146,8 @@ final class TraceEditor {
     }
 
     Event sendOf(final Event delivery) {
-        final List<Event> found = all(event -> event.is("send") && event.get("m").equals(delivery.get("m")));
+        final List<Event> found =
+                all(event -> event.is("send") && event.get("m").equals(delivery.get("m")));
         return found.isEmpty() ? null : found.get(0);
     }
 
@@ -153,7 +156,12 @@ final class TraceEditor {
         for (final List<Event> events : processes) {
             int index = 0;
             for (int at = 0; at < events.size(); at++) {
-                index = at > 0 && events.get(at).get("inc").equals(events.get(at - 1).get("inc")) ? index + 1 : 0;
+                index = at > 0
+                                && events.get(at)
+                                        .get("inc")
+                                        .equals(events.get(at - 1).get("inc"))
+                        ? index + 1
+                        : 0;
                 events.get(at).set("i", Integer.toString(index));
             }
         }

@@ -12,8 +12,7 @@ import java.util.stream.Stream;
 public final class TraceFiles {
     private static final String SUFFIX = ".trace";
 
-    private TraceFiles() {
-    }
+    private TraceFiles() {}
 
     /** Appends all events of all processes to the files in a directory, creating it if necessary. */
     public static void append(final Trace trace, final Path directory) throws IOException {
@@ -29,8 +28,8 @@ public final class TraceFiles {
      * @return the process's event count, from which to continue next time
      */
     public static int append(final ProcessTrace process, final int from, final Path file) throws IOException {
-        try (BufferedWriter writer = Files.newBufferedWriter(file, StandardOpenOption.CREATE,
-            StandardOpenOption.APPEND)) {
+        try (BufferedWriter writer =
+                Files.newBufferedWriter(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             for (int event = from; event < process.size(); event++) {
                 writer.append(process.line(event)).append('\n');
             }
@@ -46,7 +45,9 @@ public final class TraceFiles {
     public static Trace read(final Path directory) throws IOException {
         final List<Path> files;
         try (Stream<Path> all = Files.list(directory)) {
-            files = all.filter(file -> file.getFileName().toString().endsWith(SUFFIX)).sorted().toList();
+            files = all.filter(file -> file.getFileName().toString().endsWith(SUFFIX))
+                    .sorted()
+                    .toList();
         }
         final Trace trace = new Trace();
         for (final Path file : files) {

@@ -32,7 +32,9 @@ final class TraceFilesTest {
     private void requireSame(final Trace trace) throws IOException {
         TraceFiles.append(trace, directory);
         assertEquals(lines(trace), lines(TraceFiles.read(directory)));
-        assertEquals(Checker.check(trace).toString(), Checker.check(TraceFiles.read(directory)).toString());
+        assertEquals(
+                Checker.check(trace).toString(),
+                Checker.check(TraceFiles.read(directory)).toString());
     }
 
     @Test
@@ -44,8 +46,9 @@ final class TraceFilesTest {
         final int next = TraceFiles.append(process, 0, file);
         process.send(3, 4, -1, true, 0xabc);
         TraceFiles.append(process, next, file);
-        assertEquals(GOOD + "p=1 inc=0 i=1 ev=send m=1.3.4 c=R:1.2c seq=4294967295 svc=safe h=abc\n",
-            Files.readString(file));
+        assertEquals(
+                GOOD + "p=1 inc=0 i=1 ev=send m=1.3.4 c=R:1.2c seq=4294967295 svc=safe h=abc\n",
+                Files.readString(file));
     }
 
     @ParameterizedTest
@@ -64,7 +67,8 @@ final class TraceFilesTest {
         """)
     void shouldReportFileAndLineOfInvalidEvent(final String line, final String error) throws IOException {
         Files.writeString(directory.resolve("1.trace"), GOOD + line + '\n');
-        final String message = assertThrows(IOException.class, () -> TraceFiles.read(directory)).getMessage();
+        final String message = assertThrows(IOException.class, () -> TraceFiles.read(directory))
+                .getMessage();
         assertTrue(message.startsWith(directory.resolve("1.trace") + ":2: " + error), message);
     }
 

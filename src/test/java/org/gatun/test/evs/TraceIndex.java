@@ -35,11 +35,13 @@ final class TraceIndex {
      * installation.
      */
     final long[][] members;
+
     final EventRef[] installation;
     /** Whether every process that has not failed has settled. */
     final boolean settled;
     /** Whether the trace contains any token events. */
     final boolean hasTokens;
+
     private final long[] ids;
 
     TraceIndex(final Trace trace) {

@@ -47,7 +47,10 @@ final class ViewOrder {
 
     private int node(final int p, final int event) {
         return switch (clients.clients[p].kind(event)) {
-            case GOT -> clients.deliveredAt[p][clients.nodeOf[p][event]] == event ? clients.nodeOf[p][event] : ClientTraceIndex.NEVER;
+            case GOT ->
+                clients.deliveredAt[p][clients.nodeOf[p][event]] == event
+                        ? clients.nodeOf[p][event]
+                        : ClientTraceIndex.NEVER;
             case VIEW -> clients.messages.count() + clients.nodeOf[p][event];
             default -> ClientTraceIndex.NEVER;
         };

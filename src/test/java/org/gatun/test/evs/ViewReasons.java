@@ -15,6 +15,7 @@ final class ViewReasons {
     private final ProcessTrace client;
     /** Members that joined with their node and await the ring change. The next field is the view that awaits it. */
     private final List<Long> cameUp = new ArrayList<>();
+
     private int waiting = ClientTraceIndex.NEVER;
 
     ViewReasons(final ClientTraceIndex clients, final CheckReport report, final int p) {
@@ -46,8 +47,8 @@ final class ViewReasons {
                     cameUp.add(change);
                 }
                 case CpgMessages.REASON_JOIN -> checkReason(change, event);
-                default -> report.broken(Property.C2, "no reason to be among those who joined",
-                    clients.event(p, event));
+                default ->
+                    report.broken(Property.C2, "no reason to be among those who joined", clients.event(p, event));
             }
         }
     }
@@ -60,15 +61,19 @@ final class ViewReasons {
                 return;
             }
         }
-        report.broken(Property.C2, "it did nothing of the kind: " + EventText.process(MemberIds.withoutReason(change)),
-            clients.event(p, event));
+        report.broken(
+                Property.C2,
+                "it did nothing of the kind: " + EventText.process(MemberIds.withoutReason(change)),
+                clients.event(p, event));
     }
 
     /** Checks that no ring change is pending, since it must be reported before any message. */
     void message(final int event) {
         if (waiting != ClientTraceIndex.NEVER) {
-            report.broken(Property.C2, "nodes are said to have come or gone, without a ring change",
-                clients.event(p, waiting),
+            report.broken(
+                    Property.C2,
+                    "nodes are said to have come or gone, without a ring change",
+                    clients.event(p, waiting),
                     clients.event(p, event));
             reset();
         }
@@ -77,8 +82,10 @@ final class ViewReasons {
     void ringChange(final int event, final long[] nodes) {
         for (final long change : cameUp) {
             if (!TraceIndex.contains(nodes, MemberIds.id(MemberIds.nodeId(change), 0))) {
-                report.broken(Property.C2, "said to have come with its node, which is not in the ring",
-                    clients.event(p, waiting),
+                report.broken(
+                        Property.C2,
+                        "said to have come with its node, which is not in the ring",
+                        clients.event(p, waiting),
                         clients.event(p, event));
             }
         }

@@ -16,8 +16,7 @@ final class ViewTransitions {
     private final Map<Long, Step> steps = new HashMap<>();
 
     /** A client's events between two views. */
-    private record Step(int client, int from, int to) {
-    }
+    private record Step(int client, int from, int to) {}
 
     ViewTransitions(final ClientTraceIndex clients, final DroppedPackets dropped, final CheckReport report) {
         this.clients = clients;
@@ -44,9 +43,12 @@ final class ViewTransitions {
                 final EventRef message = missing == null ? firstMissing(transition, before) : missing;
                 final Step without = missing == null ? before : transition;
                 if (message != null) {
-                    report.broken(Property.C5, "one only of two who see the same views", message,
-                        clients.event(without.client,
-                            Math.min(without.to, clients.clients[without.client].size() - 1)));
+                    report.broken(
+                            Property.C5,
+                            "one only of two who see the same views",
+                            message,
+                            clients.event(
+                                    without.client, Math.min(without.to, clients.clients[without.client].size() - 1)));
                 }
             }
         }
@@ -63,7 +65,7 @@ final class ViewTransitions {
     /** Returns whether the event is the first delivery of a message. */
     private boolean isMessage(final int client, final int event) {
         return clients.clients[client].kind(event) == EventKind.GOT
-            && clients.deliveredAt[client][clients.nodeOf[client][event]] == event;
+                && clients.deliveredAt[client][clients.nodeOf[client][event]] == event;
     }
 
     private int nodeOfMessage(final int client, final int event) {
@@ -76,10 +78,11 @@ final class ViewTransitions {
                 boolean found = false;
                 for (int at = other.from; at < other.to && !found; at++) {
                     found = isMessage(other.client, at)
-                        && clients.nodeOf[other.client][at] == clients.nodeOf[one.client][event];
+                            && clients.nodeOf[other.client][at] == clients.nodeOf[one.client][event];
                 }
-                if (!found && !dropped.mayHaveMissed(other.client, other.to, nodeOfMessage(one.client, event),
-                    one.client, event)) {
+                if (!found
+                        && !dropped.mayHaveMissed(
+                                other.client, other.to, nodeOfMessage(one.client, event), one.client, event)) {
                     return clients.event(one.client, event);
                 }
             }

@@ -42,6 +42,7 @@ final class DeliveryProbe implements AutoCloseable {
     private volatile String gap = "";
     /** Guarded by this, so that no send is in progress when it is closed. */
     private Cpg cpg;
+
     private long sent;
 
     DeliveryProbe(final Host host) {
@@ -161,8 +162,8 @@ final class DeliveryProbe implements AutoCloseable {
 
     private final class Listener implements CpgListener {
         @Override
-        public void deliver(final int from, final int pid, final MemorySegment bytes, final long offset,
-            final int length) {
+        public void deliver(
+                final int from, final int pid, final MemorySegment bytes, final long offset, final int length) {
             final long number = bytes.get(ValueLayout.JAVA_LONG_UNALIGNED, offset);
             synchronized (numbers) {
                 final Long last = numbers.put(from, number);
@@ -173,13 +174,15 @@ final class DeliveryProbe implements AutoCloseable {
         }
 
         @Override
-        public void configurationChange(final List<CpgMember> members, final List<CpgMember> left,
-            final List<CpgMember> joined) {
+        public void configurationChange(
+                final List<CpgMember> members, final List<CpgMember> left, final List<CpgMember> joined) {
             synchronized (numbers) {
                 left.forEach(member -> numbers.remove(member.nodeId()));
                 joined.forEach(member -> numbers.remove(member.nodeId()));
             }
-            departures += (int) left.stream().filter(member -> member.reason() == CpgReason.NODE_DOWN).count();
+            departures += (int) left.stream()
+                    .filter(member -> member.reason() == CpgReason.NODE_DOWN)
+                    .count();
             view = members.stream().map(CpgMember::nodeId).collect(Collectors.toCollection(TreeSet::new));
         }
     }

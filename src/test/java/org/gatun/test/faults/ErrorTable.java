@@ -27,7 +27,9 @@ final class ErrorTable {
     ErrorTable() {
         lines("errors.txt").forEach(line -> {
             final String[] parts = line.split(":");
-            final List<String> names = parts.length == 1 ? List.of() : Arrays.asList(parts[1].strip().split(" "));
+            final List<String> names = parts.length == 1
+                    ? List.of()
+                    : Arrays.asList(parts[1].strip().split(" "));
             names.forEach(ErrorTable::number);
             errors.put(parts[0], names);
         });
@@ -35,8 +37,9 @@ final class ErrorTable {
 
     private static Stream<String> lines(final String name) {
         try (InputStream file = ErrorTable.class.getResourceAsStream(name)) {
-            return new String(file.readAllBytes(), StandardCharsets.UTF_8).lines()
-                .filter(line -> !line.startsWith("#"));
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.startsWith("#"));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -44,7 +47,8 @@ final class ErrorTable {
 
     /** Returns whether the engine may refuse to start if a call at this site fails. */
     boolean isVital(final NativeCallSite callSite) {
-        return vital.stream().anyMatch(pattern -> pattern.matcher(callSite.toString()).matches());
+        return vital.stream()
+                .anyMatch(pattern -> pattern.matcher(callSite.toString()).matches());
     }
 
     /** Returns the names of a function's possible errors. Fails if the function is not in the table. */

@@ -24,8 +24,8 @@ class ErrorTableTest {
     @Test
     void shouldListExactlyTheLinkedFunctions() throws IOException {
         final Set<String> linked = new TreeSet<>();
-        try (Stream<Path> sources = Files.walk(Layout.root()
-            .resolve("native-bindings/src/main/java/org/gatun/natives"))) {
+        try (Stream<Path> sources =
+                Files.walk(Layout.root().resolve("native-bindings/src/main/java/org/gatun/natives"))) {
             sources.filter(file -> file.toString().endsWith(".java")).forEach(file -> {
                 final Matcher names = LINKED.matcher(text(file));
                 while (names.find()) {

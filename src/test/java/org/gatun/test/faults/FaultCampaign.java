@@ -27,8 +27,7 @@ final class FaultCampaign {
     private static final int LINES = 15;
 
     /** Faults at different call sites in the same stage. */
-    private record Batch(Stage stage, List<Fault> faults) {
-    }
+    private record Batch(Stage stage, List<Fault> faults) {}
 
     private final ErrorTable errors = new ErrorTable();
     private final Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
@@ -36,6 +35,7 @@ final class FaultCampaign {
     private final Deque<Batch> waiting = new ArrayDeque<>();
     /** Faults that run alone: delays, and errors that may prevent the engine from starting. */
     private final List<Batch> soloBatches = new ArrayList<>();
+
     private final Deque<FileFault> files = new ArrayDeque<>();
     private int callSiteCount;
     private int functions;
@@ -50,11 +50,15 @@ final class FaultCampaign {
         final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         ring.explore();
         callSiteCount = ring.callSites().size();
-        functions = (int) ring.callSites().keySet().stream().map(NativeCallSite::function).distinct().count();
+        functions = (int) ring.callSites().keySet().stream()
+                .map(NativeCallSite::function)
+                .distinct()
+                .count();
         plan(ring.callSites(), filter);
         FileFault.all().stream().filter(fault -> filter.test(fault.toString())).forEach(files::add);
         while (!(waiting.isEmpty() && soloBatches.isEmpty()) && System.nanoTime() - endNs < 0) {
-            final boolean isSolo = !soloBatches.isEmpty() && (waiting.isEmpty() || runs % SOLO_RUN_INTERVAL == SOLO_RUN_INTERVAL - 1);
+            final boolean isSolo =
+                    !soloBatches.isEmpty() && (waiting.isEmpty() || runs % SOLO_RUN_INTERVAL == SOLO_RUN_INTERVAL - 1);
             run(ring, isSolo ? soloBatches.removeLast() : waiting.remove());
         }
         while (!files.isEmpty() && System.nanoTime() - endNs < 0) {
@@ -67,14 +71,19 @@ final class FaultCampaign {
     /** Plans each error once at each call site, then each error persistently, then a delay of each call. */
     private void plan(final Map<NativeCallSite, Stage> all, final Predicate<String> filter) {
         final List<BiFunction<NativeCallSite, String, Fault>> kinds = List.of(Fault::once, Fault::persistent);
-        final int most = all.keySet().stream().mapToInt(callSite -> errors.of(callSite.function()).size()).max().orElse(0);
+        final int most = all.keySet().stream()
+                .mapToInt(callSite -> errors.of(callSite.function()).size())
+                .max()
+                .orElse(0);
         for (final BiFunction<NativeCallSite, String, Fault> kind : kinds) {
             for (int i = 0; i < most; i++) {
                 for (final Stage stage : Stage.values()) {
                     final List<Fault> faults = new ArrayList<>();
                     for (final NativeCallSite callSite : new TreeSet<>(all.keySet())) {
-                        if (all.get(callSite) == stage && i < errors.of(callSite.function()).size()) {
-                            faults.add(kind.apply(callSite, errors.of(callSite.function()).get(i)));
+                        if (all.get(callSite) == stage
+                                && i < errors.of(callSite.function()).size()) {
+                            faults.add(kind.apply(
+                                    callSite, errors.of(callSite.function()).get(i)));
                         }
                     }
                     faults.removeIf(fault -> !filter.test(fault.toString()));
@@ -111,8 +120,12 @@ final class FaultCampaign {
         }
         left.removeAll(triggered);
         if (triggered.isEmpty()) {
-            count(left, outcome == Outcome.REFUSED_TO_START ? Outcome.EXITED : outcome.isGood()
-                ? Outcome.NOT_TRIGGERED : outcome, ring);
+            count(
+                    left,
+                    outcome == Outcome.REFUSED_TO_START
+                            ? Outcome.EXITED
+                            : outcome.isGood() ? Outcome.NOT_TRIGGERED : outcome,
+                    ring);
             return;
         }
         final boolean mayRefuse = triggered.stream().allMatch(fault -> errors.isVital(fault.callSite()));
@@ -144,12 +157,17 @@ final class FaultCampaign {
 
     @Override
     public String toString() {
-        final StringBuilder text =
-            new StringBuilder(String.format("%d functions called from %d places, %d faults in %d runs%n", functions,
-            callSiteCount, outcomes.values().stream().mapToInt(Integer::intValue).sum(), runs));
+        final StringBuilder text = new StringBuilder(String.format(
+                "%d functions called from %d places, %d faults in %d runs%n",
+                functions,
+                callSiteCount,
+                outcomes.values().stream().mapToInt(Integer::intValue).sum(),
+                runs));
         outcomes.forEach((outcome, count) -> text.append(String.format("%7d %s%n", count, outcome)));
-        final int left = files.size() + Stream.concat(waiting.stream(), soloBatches.stream())
-            .mapToInt(batch -> batch.faults().size()).sum();
+        final int left = files.size()
+                + Stream.concat(waiting.stream(), soloBatches.stream())
+                        .mapToInt(batch -> batch.faults().size())
+                        .sum();
         return text.append(String.format("%7d left%n", left)).toString();
     }
 }

@@ -9,22 +9,30 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Implements {@code bin/faults}, which injects errors and delays into each of an engine's native calls. */
-@Command(name = "faults", mixinStandardHelpOptions = true,
-    description = "Makes each native call of the engine fail or stall, one at a time; needs root.")
+@Command(
+        name = "faults",
+        mixinStandardHelpOptions = true,
+        description = "Makes each native call of the engine fail or stall, one at a time; needs root.")
 public final class FaultCommand implements Runnable {
-    @Option(names = "--seconds", paramLabel = "N",
-        description = "time limit; by default runs until every fault has been injected")
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "time limit; by default runs until every fault has been injected")
     private long seconds = Integer.MAX_VALUE;
 
     @Option(names = "--only", paramLabel = "REGEX", description = "only faults whose names match")
     private String only = "";
 
-    @Option(names = "--transport", paramLabel = "NAME",
-        description = "${COMPLETION-CANDIDATES}; by default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--transport",
+            paramLabel = "NAME",
+            description = "${COMPLETION-CANDIDATES}; by default ${DEFAULT-VALUE}")
     private Transport transport = Transport.UDPU_IPV4;
 
-    @Option(names = "--mix", paramLabel = "LETTERS",
-        description = "the three engines: GCC, or DCC with a dedicated ring thread")
+    @Option(
+            names = "--mix",
+            paramLabel = "LETTERS",
+            description = "the three engines: GCC, or DCC with a dedicated ring thread")
     private String mix = "GCC";
 
     private final FaultCampaign runs = new FaultCampaign();

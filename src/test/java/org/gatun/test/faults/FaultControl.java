@@ -35,6 +35,7 @@ final class FaultControl implements AutoCloseable {
     private final Consumer<NativeCallSite> onNewCallSite;
     /** The call sites at which a fault has triggered, in order of first occurrence. */
     private final Set<NativeCallSite> triggered = Collections.synchronizedSet(new LinkedHashSet<>());
+
     private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
     private SocketChannel engine;
     private Thread listener;
@@ -69,14 +70,15 @@ final class FaultControl implements AutoCloseable {
         triggered.clear();
         try {
             SocketChannel accepted = server.accept();
-            for (final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(RESPONSE_TIMEOUT_S); accepted == null;
-                accepted = server.accept()) {
+            for (final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(RESPONSE_TIMEOUT_S);
+                    accepted == null;
+                    accepted = server.accept()) {
                 if (!isRunning.getAsBoolean()) {
                     return;
                 }
                 if (System.nanoTime() - endNs > 0) {
                     throw new AssertionError(
-                        "the engine has no injector: is the image of another build than the tests?");
+                            "the engine has no injector: is the image of another build than the tests?");
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
             }
@@ -110,9 +112,10 @@ final class FaultControl implements AutoCloseable {
     void arm(final List<Fault> faults) {
         triggered.clear();
         for (final Fault fault : faults) {
-            command("arm " + fault.callSite().function() + " " + fault.callSite().site() + " " + fault.errno()
-                + " " + fault.delayMs() + " "
-                + fault.times());
+            command("arm " + fault.callSite().function() + " "
+                    + fault.callSite().site() + " " + fault.errno()
+                    + " " + fault.delayMs() + " "
+                    + fault.times());
         }
     }
 

@@ -19,13 +19,13 @@ final class FaultInjectionImage {
     private static final String PACKAGE = "org/gatun/natives/link/";
     private static final String JAR = "faults.jar";
 
-    private FaultInjectionImage() {
-    }
+    private FaultInjectionImage() {}
 
     /** Creates the image and returns the path of its {@code gatund}. */
     static Path gatund() {
         final Path image = Layout.gatund().getParent().getParent();
-        final Path faulty = Layout.work("faults/image-" + ProcessHandle.current().pid());
+        final Path faulty =
+                Layout.work("faults/image-" + ProcessHandle.current().pid());
         try {
             final Path libraries = Files.createDirectories(faulty.resolve("lib"));
             try (DirectoryStream<Path> files = Files.newDirectoryStream(image.resolve("lib"))) {
@@ -41,17 +41,19 @@ final class FaultInjectionImage {
             Files.delete(classPath);
             Files.writeString(classPath, jars + JAR + "\n");
             final Path gatund = Files.createDirectories(faulty.resolve("sbin")).resolve("gatund");
-            return Files.copy(Layout.gatund(), gatund, StandardCopyOption.REPLACE_EXISTING,
-                StandardCopyOption.COPY_ATTRIBUTES);
+            return Files.copy(
+                    Layout.gatund(), gatund, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private static void jar(final Path file) throws IOException {
-        final Path classes = Layout.root().resolve("src/test/target/test-classes").resolve(PACKAGE);
-        try (OutputStream out = Files.newOutputStream(file); JarOutputStream jar = new JarOutputStream(out);
-            DirectoryStream<Path> files = Files.newDirectoryStream(classes, "*.class")) {
+        final Path classes =
+                Layout.root().resolve("src/test/target/test-classes").resolve(PACKAGE);
+        try (OutputStream out = Files.newOutputStream(file);
+                JarOutputStream jar = new JarOutputStream(out);
+                DirectoryStream<Path> files = Files.newDirectoryStream(classes, "*.class")) {
             for (final Path type : files) {
                 jar.putNextEntry(new JarEntry(PACKAGE + type.getFileName()));
                 Files.copy(type, jar);

@@ -30,12 +30,14 @@ final class FaultRing implements AutoCloseable {
     private static final int RESTARTING = 3;
     /** A timeout that exceeds every normal operation, even on a busy machine. */
     private static final long TIMEOUT_MS = 30_000;
+
     private static final int STEP_MS = 2;
     private static final int MESSAGES = 10;
     /** How long calls keep failing under a persistent fault. */
     private static final long PERSISTENT_FAULT_MS = 500;
     /** Time within which the engine reaches the call sites of a stage. The next constant applies to startup. */
     private static final long REACH_MS = 300;
+
     private static final long START_MS = 5000;
     /** Maximum number of log lines per fault. */
     private static final int LINES_MAX = 60;
@@ -58,7 +60,9 @@ final class FaultRing implements AutoCloseable {
         wrap();
         cluster.engine(STEADY).start();
         cluster.engine(RESTARTING).start();
-        probes = cluster.engines().stream().map(engine -> new DeliveryProbe(engine.host())).toList();
+        probes = cluster.engines().stream()
+                .map(engine -> new DeliveryProbe(engine.host()))
+                .toList();
         transientClients = new HostThread(faulty.host());
     }
 
@@ -156,9 +160,11 @@ final class FaultRing implements AutoCloseable {
         wrap();
         enter(Stage.JOIN);
         try {
-            return !outcome.isGood() || outcome == Outcome.REFUSED_TO_START ? outcome
-                : Files.readString(log).matches("(?s).*\\((INJECTED|DELAYED)\\).*")
-                ? Outcome.CONTINUED : Outcome.NOT_TRIGGERED;
+            return !outcome.isGood() || outcome == Outcome.REFUSED_TO_START
+                    ? outcome
+                    : Files.readString(log).matches("(?s).*\\((INJECTED|DELAYED)\\).*")
+                            ? Outcome.CONTINUED
+                            : Outcome.NOT_TRIGGERED;
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -175,9 +181,11 @@ final class FaultRing implements AutoCloseable {
      */
     private void awaitFaults(final List<Fault> faults) {
         final long endNs =
-            System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(stage == Stage.START ? START_MS : REACH_MS);
-        while (control.triggered().size() < faults.size() && !hasStarted() && faulty.isRunning()
-            && System.nanoTime() - endNs < 0) {
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(stage == Stage.START ? START_MS : REACH_MS);
+        while (control.triggered().size() < faults.size()
+                && !hasStarted()
+                && faulty.isRunning()
+                && System.nanoTime() - endNs < 0) {
             pause(STEP_MS);
         }
         if (faults.stream().anyMatch(Fault::isPersistent)) {
@@ -223,7 +231,7 @@ final class FaultRing implements AutoCloseable {
 
     private void transientClients() {
         final CompletableFuture<Boolean> calls =
-            CompletableFuture.supplyAsync(() -> transientClients.call(ServiceCalls::makeAll));
+                CompletableFuture.supplyAsync(() -> transientClients.call(ServiceCalls::makeAll));
         try {
             calls.orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
         } catch (final CompletionException e) {
@@ -244,7 +252,11 @@ final class FaultRing implements AutoCloseable {
      */
     private int[] state() {
         probes.forEach(DeliveryProbe::clearGap);
-        return new int[] {probe(STEADY).departures(), probe(FAULTY).connections(), faulty.logOfLastRun().size()};
+        return new int[] {
+            probe(STEADY).departures(),
+            probe(FAULTY).connections(),
+            faulty.logOfLastRun().size()
+        };
     }
 
     private DeliveryProbe probe(final int nodeId) {
@@ -261,14 +273,17 @@ final class FaultRing implements AutoCloseable {
             return outcome.isGood() ? Outcome.NOT_TRIGGERED : outcome;
         }
         final int[] after = state();
-        if (stage != Stage.START && after[2] - before[2] > LINES_MAX * control.triggered().size()) {
+        if (stage != Stage.START
+                && after[2] - before[2] > LINES_MAX * control.triggered().size()) {
             return Outcome.FLOODED_LOG;
         }
         if (stage == Stage.START) {
             return outcome;
         }
         final int others = stage == Stage.LEAVE ? 1 : 0;
-        return after[0] > before[0] + others ? Outcome.RING_LEFT : after[1] > before[1] ? Outcome.CLIENT_DISCONNECTED : outcome;
+        return after[0] > before[0] + others
+                ? Outcome.RING_LEFT
+                : after[1] > before[1] ? Outcome.CLIENT_DISCONNECTED : outcome;
     }
 
     private Outcome end() {
@@ -278,8 +293,9 @@ final class FaultRing implements AutoCloseable {
             return Outcome.HANGS;
         }
         control.awaitDisconnect();
-        return faulty.exitStatus() != 0 ? classifyExit() : control.triggered().isEmpty()
-            ? Outcome.NOT_TRIGGERED : Outcome.CONTINUED;
+        return faulty.exitStatus() != 0
+                ? classifyExit()
+                : control.triggered().isEmpty() ? Outcome.NOT_TRIGGERED : Outcome.CONTINUED;
     }
 
     /** Waits until all running nodes form one ring and each receives messages from all. */
@@ -293,12 +309,17 @@ final class FaultRing implements AutoCloseable {
                 return classifyExit();
             }
             if (running.stream().allMatch(id -> probe(id).view().equals(running)) && isDeliveredEverywhere(running)) {
-                return probes.stream().allMatch(probe -> probe.gap().isEmpty()) ? Outcome.CONTINUED : Outcome.LOST_MESSAGES;
+                return probes.stream().allMatch(probe -> probe.gap().isEmpty())
+                        ? Outcome.CONTINUED
+                        : Outcome.LOST_MESSAGES;
             }
             pause(STEP_MS);
         }
-        return running.stream().filter(id -> id != FAULTY).allMatch(id -> probe(id).view().contains(STEADY))
-            ? Outcome.NEVER_REJOINED : Outcome.BROKE_OTHER_NODES;
+        return running.stream()
+                        .filter(id -> id != FAULTY)
+                        .allMatch(id -> probe(id).view().contains(STEADY))
+                ? Outcome.NEVER_REJOINED
+                : Outcome.BROKE_OTHER_NODES;
     }
 
     private boolean isDeliveredEverywhere(final Set<Integer> running) {
@@ -330,9 +351,10 @@ final class FaultRing implements AutoCloseable {
         if (status <= 0 || status >= 128 || log.isEmpty()) {
             return Outcome.EXITED_SILENTLY;
         }
-        return log.stream().anyMatch(line -> line.contains("because of an internal error") || line.contains("Exception"))
-            ? Outcome.EXITED
-            : Outcome.REFUSED_TO_START;
+        return log.stream()
+                        .anyMatch(line -> line.contains("because of an internal error") || line.contains("Exception"))
+                ? Outcome.EXITED
+                : Outcome.REFUSED_TO_START;
     }
 
     /** Returns the last lines of the faulty engine's log. */

@@ -38,8 +38,21 @@ record FileFault(String file, String calls, String action) {
 
     /** Returns a wrapper command that injects the fault and logs the affected calls to {@code log}. */
     String[] command(final String log, final String path) {
-        return Stream.of("strace", "-D", "-f", "-qq", "--seccomp-bpf", "-o", log, "-P", path,
-            "-e", "trace=" + calls, "-e", "inject=" + calls + ":" + action).toArray(String[]::new);
+        return Stream.of(
+                        "strace",
+                        "-D",
+                        "-f",
+                        "-qq",
+                        "--seccomp-bpf",
+                        "-o",
+                        log,
+                        "-P",
+                        path,
+                        "-e",
+                        "trace=" + calls,
+                        "-e",
+                        "inject=" + calls + ":" + action)
+                .toArray(String[]::new);
     }
 
     @Override

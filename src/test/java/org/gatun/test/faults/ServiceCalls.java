@@ -28,8 +28,7 @@ final class ServiceCalls {
         void run() throws CsException;
     }
 
-    private ServiceCalls() {
-    }
+    private ServiceCalls() {}
 
     /** Calls every service. Must run on a thread in the engine's network namespace. */
     static boolean makeAll() {
@@ -51,8 +50,8 @@ final class ServiceCalls {
     }
 
     private static void cpg() throws CsException {
-        try (Cpg cpg = Cpg.open(IpcEndpoint.abstractNames(), (nodeId, pid, message, offset, length) -> { }, true);
-            Arena arena = Arena.ofConfined()) {
+        try (Cpg cpg = Cpg.open(IpcEndpoint.abstractNames(), (nodeId, pid, message, offset, length) -> {}, true);
+                Arena arena = Arena.ofConfined()) {
             cpg.join("guests");
             cpg.multicast(arena.allocate(LENGTH), 0, LENGTH);
             cpg.groups();
@@ -63,7 +62,7 @@ final class ServiceCalls {
 
     private static void cmap() throws CsException {
         try (Cmap cmap = Cmap.open(IpcEndpoint.abstractNames(), CmapMap.ICMAP)) {
-            cmap.trackPrefix("faults.", EnumSet.allOf(Cmap.Event.class), (change, key, newValue, oldValue) -> { });
+            cmap.trackPrefix("faults.", EnumSet.allOf(Cmap.Event.class), (change, key, newValue, oldValue) -> {});
             cmap.set("faults.key", CmapValue.ofU64(1));
             cmap.find("faults.key");
             cmap.dispatch(Integer.MAX_VALUE, 0);
@@ -74,7 +73,7 @@ final class ServiceCalls {
     }
 
     private static void cfg() throws CsException {
-        try (Cfg cfg = Cfg.open(IpcEndpoint.abstractNames(), (kind, error) -> { })) {
+        try (Cfg cfg = Cfg.open(IpcEndpoint.abstractNames(), (kind, error) -> {})) {
             cfg.trackStart();
             cfg.nodeAddresses(1);
             cfg.nodeStatus(1);
@@ -83,14 +82,14 @@ final class ServiceCalls {
     }
 
     private static void quorum() throws CsException {
-        try (Quorum quorum = Quorum.open(IpcEndpoint.abstractNames(), QuorumModel.V1, new QuorumListener() { })) {
+        try (Quorum quorum = Quorum.open(IpcEndpoint.abstractNames(), QuorumModel.V1, new QuorumListener() {})) {
             quorum.trackStart(Tracking.CURRENT);
             quorum.isQuorate();
         }
     }
 
     private static void votequorum() throws CsException {
-        try (VoteQuorum votes = VoteQuorum.open(IpcEndpoint.abstractNames(), new VoteQuorumListener() { })) {
+        try (VoteQuorum votes = VoteQuorum.open(IpcEndpoint.abstractNames(), new VoteQuorumListener() {})) {
             votes.trackStart(Tracking.CURRENT, 1);
             votes.info(0);
         }

@@ -30,11 +30,11 @@ final class Guest implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     /** Ctrl-A c switches QEMU's standard input between the console and the monitor. */
     private static final String TOGGLE_MONITOR = "\u0001c";
+
     private static final int CABLE_PORT = 7000;
 
     /** A console line, with the {@link System#nanoTime()} at which it arrived. */
-    record Line(long timeNs, int node, String text) {
-    }
+    record Line(long timeNs, int node, String text) {}
 
     private final int node;
     private final Path log;
@@ -52,15 +52,37 @@ final class Guest implements AutoCloseable {
         this.node = host.index();
         this.log = log;
         qemu = new ProcessBuilder(host.onHost(List.of(
-            "qemu-system-x86_64", "-accel", "tcg", "-cpu", "Haswell", "-m", "1024", "-nodefaults", "-no-reboot",
-            "-display", "none", "-serial", "mon:stdio", "-kernel", "vmlinuz", "-initrd", "initrd",
-            "-append", "console=ttyS0 quiet panic=-1 mitigations=off no_timer_check cryptomgr.notests"
-                + " transparent_hugepage=never node=" + node + " engine=" + engine,
-            "-drive", "file=root.img,format=raw,if=virtio,snapshot=on",
-            "-drive", "file=gatun.img,format=raw,if=virtio,readonly=on",
-            "-netdev", "socket,id=cable,localaddr=%s:%d,udp=%s:%2$d".formatted(host.ipv4(), CABLE_PORT, peer.ipv4()),
-            "-device", "virtio-net-pci,netdev=cable,romfile=,mac=02:00:00:00:00:0" + node)))
-            .directory(disks().toFile()).redirectErrorStream(true).start();
+                        "qemu-system-x86_64",
+                        "-accel",
+                        "tcg",
+                        "-cpu",
+                        "Haswell",
+                        "-m",
+                        "1024",
+                        "-nodefaults",
+                        "-no-reboot",
+                        "-display",
+                        "none",
+                        "-serial",
+                        "mon:stdio",
+                        "-kernel",
+                        "vmlinuz",
+                        "-initrd",
+                        "initrd",
+                        "-append",
+                        "console=ttyS0 quiet panic=-1 mitigations=off no_timer_check cryptomgr.notests"
+                                + " transparent_hugepage=never node=" + node + " engine=" + engine,
+                        "-drive",
+                        "file=root.img,format=raw,if=virtio,snapshot=on",
+                        "-drive",
+                        "file=gatun.img,format=raw,if=virtio,readonly=on",
+                        "-netdev",
+                        "socket,id=cable,localaddr=%s:%d,udp=%s:%2$d".formatted(host.ipv4(), CABLE_PORT, peer.ipv4()),
+                        "-device",
+                        "virtio-net-pci,netdev=cable,romfile=,mac=02:00:00:00:00:0" + node)))
+                .directory(disks().toFile())
+                .redirectErrorStream(true)
+                .start();
         reader = Thread.ofPlatform().daemon().name("console-" + node).start(this::readConsole);
     }
 
@@ -73,19 +95,23 @@ final class Guest implements AutoCloseable {
         final Path script = Layout.root().resolve("src/test/resources/org/gatun/test/guests/build-disks.sh");
         final Path image = Layout.gatund().getParent().getParent();
         final Process build = new ProcessBuilder(script.toString(), disks().toString(), image.toString())
-            .redirectErrorStream(true).redirectOutput(log.toFile()).start();
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
         if (build.waitFor() != 0) {
             throw new IllegalStateException("cannot build the guests' disks:\n" + Files.readString(log));
         }
     }
 
     private void readConsole() {
-        try (BufferedReader console = qemu.inputReader(); Writer copy = Files.newBufferedWriter(log)) {
+        try (BufferedReader console = qemu.inputReader();
+                Writer copy = Files.newBufferedWriter(log)) {
             final long bootNs = System.nanoTime();
             for (String text = console.readLine(); text != null; text = console.readLine()) {
                 final long nowNs = System.nanoTime();
                 lines.add(new Line(nowNs, node, text));
-                copy.append("%7.2f %s%n".formatted((nowNs - bootNs) / 1e9, text)).flush();
+                copy.append("%7.2f %s%n".formatted((nowNs - bootNs) / 1e9, text))
+                        .flush();
             }
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
@@ -96,7 +122,9 @@ final class Guest implements AutoCloseable {
 
     /** Returns the lines that contain {@code text} and arrived after {@code sinceNs}, a {@link System#nanoTime()}. */
     List<Line> find(final String text, final long sinceNs) {
-        return lines.stream().filter(line -> line.timeNs() - sinceNs > 0 && line.text().contains(text)).toList();
+        return lines.stream()
+                .filter(line -> line.timeNs() - sinceNs > 0 && line.text().contains(text))
+                .toList();
     }
 
     /**
@@ -105,17 +133,22 @@ final class Guest implements AutoCloseable {
      */
     Line await(final String text, final long sinceNs, final Guest... others) {
         final String what = "node " + node + " prints \"" + text + "\"";
-        Await.until(what, TIMEOUT, () -> {
-            final Optional<Guest> exited =
-                Stream.concat(Stream.of(this), Stream.of(others)).filter(guest -> !guest.reader.isAlive()).findFirst();
-            if (!find(text, sinceNs).isEmpty()) {
-                return Optional.empty();
-            }
-            if (exited.isPresent()) {
-                throw new AssertionError("a guest exited before " + what + "; see " + exited.get().log);
-            }
-            return Optional.of("no such line");
-        }, () -> "see " + log);
+        Await.until(
+                what,
+                TIMEOUT,
+                () -> {
+                    final Optional<Guest> exited = Stream.concat(Stream.of(this), Stream.of(others))
+                            .filter(guest -> !guest.reader.isAlive())
+                            .findFirst();
+                    if (!find(text, sinceNs).isEmpty()) {
+                        return Optional.empty();
+                    }
+                    if (exited.isPresent()) {
+                        throw new AssertionError("a guest exited before " + what + "; see " + exited.get().log);
+                    }
+                    return Optional.of("no such line");
+                },
+                () -> "see " + log);
         return find(text, sinceNs).getFirst();
     }
 

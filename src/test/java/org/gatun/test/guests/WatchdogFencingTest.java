@@ -37,12 +37,12 @@ class WatchdogFencingTest {
     private static final String HEARTBEAT = "heartbeat of process";
     private static final String IDLE = "-> S_IDLE";
     private static final String REJECT = "nft 'add table inet f;"
-        + " add chain inet f i { type filter hook input priority 0; };"
-        + " add chain inet f o { type filter hook output priority 0; };"
-        + " add rule inet f i iif eth0 udp dport 5405 reject; add rule inet f o oif eth0 udp dport 5405 reject'";
+            + " add chain inet f i { type filter hook input priority 0; };"
+            + " add chain inet f o { type filter hook output priority 0; };"
+            + " add rule inet f i iif eth0 udp dport 5405 reject; add rule inet f o oif eth0 udp dport 5405 reject'";
     /** The console lines that a timeline shows. */
     private static final Pattern MILESTONE = Pattern.compile("Token has not|A processor failed|A new membership"
-        + "|primary component|Quorum lost|self-fence|was terminated|Servant \\w+ is outdated|" + Guest.EXITED);
+            + "|primary component|Quorum lost|self-fence|was terminated|Servant \\w+ is outdated|" + Guest.EXITED);
 
     private Path logs;
     private BridgedNetwork network;
@@ -91,12 +91,13 @@ class WatchdogFencingTest {
     }
 
     private void assertSafeFailover(final String name, final String engine, final Consumer<Guest> fault)
-        throws IOException {
+            throws IOException {
         final long bootNs = System.nanoTime();
         try (Guest victim = new Guest(network.host(2), network.host(1), engine, logs.resolve(name + ".log"))) {
             final long movedNs = victim.await(HEARTBEAT, bootNs, survivor).timeNs();
             // A fault during the transition would let pacemaker wait for the timeout of the start operation.
-            survivor.await(IDLE, survivor.await("heartbeat_start_0 on node2", bootNs).timeNs());
+            survivor.await(
+                    IDLE, survivor.await("heartbeat_start_0 on node2", bootNs).timeNs());
 
             final long faultNs = System.nanoTime();
             fault.accept(victim);
@@ -111,16 +112,19 @@ class WatchdogFencingTest {
         }
     }
 
-    private String timeline(final String name, final long faultNs, final Guest victim, final Line last,
-        final Line first) {
-        final Stream<Line> milestones = Stream.of(survivor, victim).flatMap(guest -> guest.find("", faultNs).stream())
-            .filter(line -> MILESTONE.matcher(line.text()).find());
-        final Stream<Line> resource = Stream.of(new Line(last.timeNs(), last.node(), "LAST HEARTBEAT"),
-            new Line(first.timeNs(), first.node(), "FIRST HEARTBEAT"));
+    private String timeline(
+            final String name, final long faultNs, final Guest victim, final Line last, final Line first) {
+        final Stream<Line> milestones = Stream.of(survivor, victim)
+                .flatMap(guest -> guest.find("", faultNs).stream())
+                .filter(line -> MILESTONE.matcher(line.text()).find());
+        final Stream<Line> resource = Stream.of(
+                new Line(last.timeNs(), last.node(), "LAST HEARTBEAT"),
+                new Line(first.timeNs(), first.node(), "FIRST HEARTBEAT"));
         final StringBuilder text = new StringBuilder(name + ", in seconds after the fault:\n");
-        Stream.concat(milestones, resource).sorted(Comparator.comparingLong(line -> line.timeNs() - faultNs)).forEach(
-            line -> text.append("%7.1f node %d: %s%n".formatted((line.timeNs() - faultNs) / 1e9, line.node(),
-                line.text())));
+        Stream.concat(milestones, resource)
+                .sorted(Comparator.comparingLong(line -> line.timeNs() - faultNs))
+                .forEach(line -> text.append(
+                        "%7.1f node %d: %s%n".formatted((line.timeNs() - faultNs) / 1e9, line.node(), line.text())));
         return text.toString();
     }
 }

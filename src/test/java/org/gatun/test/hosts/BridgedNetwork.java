@@ -15,13 +15,14 @@ public final class BridgedNetwork extends Network {
         bridgeNamespace = Namespaces.newName("sw");
         Namespaces.add(bridgeNamespace);
         final List<String> lines =
-            new ArrayList<>(List.of("link add br0 type bridge mcast_snooping 0", "link set br0 up"));
+                new ArrayList<>(List.of("link add br0 type bridge mcast_snooping 0", "link set br0 up"));
         for (final Host host : hosts()) {
             final String port = port(host);
             lines.add("link add " + port + " type veth peer name eth0 netns " + host.namespace());
             lines.add("link set " + port + " master br0 up");
         }
-        Commands.run(List.of("ip", "-n", bridgeNamespace, "-batch", "-"), String.join("\n", lines) + "\n").orThrow();
+        Commands.run(List.of("ip", "-n", bridgeNamespace, "-batch", "-"), String.join("\n", lines) + "\n")
+                .orThrow();
         configureHosts();
     }
 

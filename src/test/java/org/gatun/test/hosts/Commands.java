@@ -13,8 +13,7 @@ public final class Commands {
     /** Timeout for a command, in seconds. It is long because some commands run a dozen Java tools in sequence. */
     private static final long TIMEOUT_S = 90;
 
-    private Commands() {
-    }
+    private Commands() {}
 
     /**
      * The result of a finished command.
@@ -35,7 +34,7 @@ public final class Commands {
         public Result orThrow() {
             if (status != 0) {
                 throw new IllegalStateException(
-                    "command failed: status=" + status + ", command=" + String.join(" ", command) + "\n" + output);
+                        "command failed: status=" + status + ", command=" + String.join(" ", command) + "\n" + output);
             }
             return this;
         }
@@ -56,9 +55,10 @@ public final class Commands {
         try {
             output = Files.createTempFile("gatun-command", ".out");
             final ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+                    new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
             if (input.isEmpty()) {
-                builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
+                builder.redirectInput(
+                        ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
             } else {
                 stdin = Files.createTempFile("gatun-command", ".in");
                 Files.writeString(stdin, input);
@@ -68,7 +68,7 @@ public final class Commands {
             if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 throw new IllegalStateException("command did not end: timeoutS=" + TIMEOUT_S + ", command="
-                    + String.join(" ", command) + "\n" + text(output));
+                        + String.join(" ", command) + "\n" + text(output));
             }
             return new Result(command, process.exitValue(), text(output));
         } catch (final IOException e) {

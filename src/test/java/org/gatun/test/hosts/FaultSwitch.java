@@ -20,7 +20,7 @@ import org.gatun.natives.linux.Files;
  */
 final class FaultSwitch implements Runnable {
     private static final ValueLayout.OfShort NETWORK_SHORT =
-        ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
+            ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
     private static final int ETHER_TYPE_OFFSET = 12;
     private static final int IPV4_FRAGMENT = 14 + 6;
     private static final int IPV4_FRAGMENT_OFFSET = 0x1fff;
@@ -43,7 +43,7 @@ final class FaultSwitch implements Runnable {
 
     /** A delayed frame. Frames that are due at the same time keep their order. */
     private record Delayed(long dueNs, long order, int to, FaultLink link, byte[] frame)
-        implements Comparable<Delayed> {
+            implements Comparable<Delayed> {
         @Override
         public int compareTo(final Delayed other) {
             final int byTime = Long.signum(dueNs - other.dueNs);
@@ -99,8 +99,10 @@ final class FaultSwitch implements Runnable {
         final int epoll = Errno.check("epoll_create1", Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC));
         try (Arena arena = Arena.ofConfined()) {
             for (int i = 0; i < devices.size(); i++) {
-                Errno.check("epoll_ctl",
-                    Epoll.epollCtl(epoll, Epoll.EPOLL_CTL_ADD, devices.get(i).descriptor(), Epoll.EPOLLIN, i));
+                Errno.check(
+                        "epoll_ctl",
+                        Epoll.epollCtl(
+                                epoll, Epoll.EPOLL_CTL_ADD, devices.get(i).descriptor(), Epoll.EPOLLIN, i));
             }
             Errno.check("epoll_ctl", Epoll.epollCtl(epoll, Epoll.EPOLL_CTL_ADD, stopEvent, Epoll.EPOLLIN, STOP));
             loop(epoll, Epoll.allocateEvents(arena, devices.size() + 1), arena.allocate(FRAME_MAX, 8));
@@ -195,8 +197,9 @@ final class FaultSwitch implements Runnable {
     private static boolean isLaterFragment(final MemorySegment frame) {
         return switch (etherType(frame)) {
             case LinkFaults.IPV4 -> (frame.get(NETWORK_SHORT, IPV4_FRAGMENT) & IPV4_FRAGMENT_OFFSET) != 0;
-            case LinkFaults.IPV6 -> frame.get(ValueLayout.JAVA_BYTE, IPV6_NEXT_HEADER) == FRAGMENT_HEADER
-                && (frame.get(NETWORK_SHORT, IPV6_FRAGMENT) & IPV6_FRAGMENT_OFFSET) != 0;
+            case LinkFaults.IPV6 ->
+                frame.get(ValueLayout.JAVA_BYTE, IPV6_NEXT_HEADER) == FRAGMENT_HEADER
+                        && (frame.get(NETWORK_SHORT, IPV6_FRAGMENT) & IPV6_FRAGMENT_OFFSET) != 0;
             default -> false;
         };
     }
@@ -209,8 +212,9 @@ final class FaultSwitch implements Runnable {
     }
 
     private void forwardDueFrames(final MemorySegment buffer) {
-        for (Delayed next = delayed.peek(); next != null && next.dueNs() - System.nanoTime() <= 0;
-            next = delayed.peek()) {
+        for (Delayed next = delayed.peek();
+                next != null && next.dueNs() - System.nanoTime() <= 0;
+                next = delayed.peek()) {
             delayed.remove();
             MemorySegment.copy(next.frame(), 0, buffer, ValueLayout.JAVA_BYTE, 0, next.frame().length);
             write(next.to(), next.link(), buffer, next.frame().length);

@@ -34,7 +34,8 @@ public record Host(int index, String namespace) {
 
     /** Brings the interface up or down, to simulate plugging in or pulling the cable. */
     public void setInterfaceUp(final boolean up) {
-        Commands.run("ip", "-n", namespace, "link", "set", "eth0", up ? "up" : "down").orThrow();
+        Commands.run("ip", "-n", namespace, "link", "set", "eth0", up ? "up" : "down")
+                .orThrow();
     }
 
     /**
@@ -53,21 +54,21 @@ public record Host(int index, String namespace) {
      */
     List<String> configure(final int hostCount) {
         final List<String> lines = new ArrayList<>(List.of(
-            "link set lo up",
-            "link set eth0 address " + hardwareAddress(),
-            "addr add " + ipv4() + "/24 brd + dev eth0",
-            "link set eth0 up",
-            "addr add " + ipv6() + "/64 dev eth0 nodad",
-            "route add 224.0.0.0/4 dev eth0",
-            "route add 255.255.255.255/32 dev eth0"));
+                "link set lo up",
+                "link set eth0 address " + hardwareAddress(),
+                "addr add " + ipv4() + "/24 brd + dev eth0",
+                "link set eth0 up",
+                "addr add " + ipv6() + "/64 dev eth0 nodad",
+                "route add 224.0.0.0/4 dev eth0",
+                "route add 255.255.255.255/32 dev eth0"));
         // Neighbor entries are static, so an injected fault never stalls address resolution for seconds.
         for (int i = 1; i <= hostCount; i++) {
             if (i != index) {
                 final Host peer = new Host(i, "");
                 lines.add("neigh replace " + peer.ipv4() + " lladdr " + peer.hardwareAddress()
-                    + " dev eth0 nud permanent");
+                        + " dev eth0 nud permanent");
                 lines.add("neigh replace " + peer.ipv6() + " lladdr " + peer.hardwareAddress()
-                    + " dev eth0 nud permanent");
+                        + " dev eth0 nud permanent");
             }
         }
         return lines;

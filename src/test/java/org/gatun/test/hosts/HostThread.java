@@ -22,8 +22,8 @@ public final class HostThread implements AutoCloseable {
             return worker;
         });
         call(() -> {
-            final int fd =
-                Errno.check("open", Files.open("/run/netns/" + host.namespace(), Files.O_RDONLY | Files.O_CLOEXEC, 0));
+            final int fd = Errno.check(
+                    "open", Files.open("/run/netns/" + host.namespace(), Files.O_RDONLY | Files.O_CLOEXEC, 0));
             final int rc = Processes.setns(fd, Processes.CLONE_NEWNET);
             Files.close(fd);
             return Errno.check("setns", rc);

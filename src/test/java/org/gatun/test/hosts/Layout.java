@@ -10,8 +10,7 @@ import java.nio.file.Path;
  * searching the parent directories.
  */
 public final class Layout {
-    private Layout() {
-    }
+    private Layout() {}
 
     public static Path root() {
         final String given = System.getProperty("gatun.root");
@@ -20,8 +19,8 @@ public final class Layout {
             directory = directory.getParent();
         }
         if (directory == null) {
-            throw new IllegalStateException("no checkout of Gatun around "
-                + Path.of("").toAbsolutePath() + ": set -Dgatun.root");
+            throw new IllegalStateException(
+                    "no checkout of Gatun around " + Path.of("").toAbsolutePath() + ": set -Dgatun.root");
         }
         return directory;
     }
@@ -44,7 +43,8 @@ public final class Layout {
     /** Returns a work directory for test output under the module's build directory, creating it if necessary. */
     public static Path work(final String name) {
         try {
-            return Files.createDirectories(root().resolve("src/test/target/work").resolve(name));
+            return Files.createDirectories(
+                    root().resolve("src/test/target/work").resolve(name));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

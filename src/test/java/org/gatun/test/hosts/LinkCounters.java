@@ -11,8 +11,7 @@ public final class LinkCounters {
     private volatile long oversized;
     private volatile long refused;
 
-    LinkCounters() {
-    }
+    LinkCounters() {}
 
     /** Returns the number of frames written to the receiver's interface, including duplicates. */
     public long passed() {
@@ -85,7 +84,7 @@ public final class LinkCounters {
     @Override
     public String toString() {
         return "passed=" + passed + " lost=" + lost + " cut=" + cut + " duplicated="
-            + duplicated + " reordered=" + reordered
-            + " corrupted=" + corrupted + " oversized=" + oversized + " refused=" + refused;
+                + duplicated + " reordered=" + reordered
+                + " corrupted=" + corrupted + " oversized=" + oversized + " refused=" + refused;
     }
 }

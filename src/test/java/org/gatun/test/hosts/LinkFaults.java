@@ -15,8 +15,17 @@ package org.gatun.test.hosts;
  * @param cut true to drop all frames
  * @param etherType the frames that the faults apply to: {@link #IPV4}, {@link #IPV6} or {@link #ANY}
  */
-public record LinkFaults(double loss, double duplicate, double reorder, double corrupt, long delayNs, long jitterNs,
-    long reorderNs, int mtu, boolean cut, int etherType) {
+public record LinkFaults(
+        double loss,
+        double duplicate,
+        double reorder,
+        double corrupt,
+        long delayNs,
+        long jitterNs,
+        long reorderNs,
+        int mtu,
+        boolean cut,
+        int etherType) {
 
     /** Wildcard EtherType that matches all frames. */
     public static final int ANY = 0;
@@ -31,8 +40,8 @@ public record LinkFaults(double loss, double duplicate, double reorder, double c
     public static final LinkFaults NONE = new LinkFaults(0, 0, 0, 0, 0, 0, REORDER_NS, 0, false, ANY);
 
     public LinkFaults withLoss(final double probability) {
-        return new LinkFaults(probability, duplicate, reorder, corrupt, delayNs, jitterNs,
-            reorderNs, mtu, cut, etherType);
+        return new LinkFaults(
+                probability, duplicate, reorder, corrupt, delayNs, jitterNs, reorderNs, mtu, cut, etherType);
     }
 
     public LinkFaults withDuplicate(final double probability) {
@@ -40,7 +49,8 @@ public record LinkFaults(double loss, double duplicate, double reorder, double c
     }
 
     public LinkFaults withReorder(final double probability, final long maxDelayNs) {
-        return new LinkFaults(loss, duplicate, probability, corrupt, delayNs, jitterNs, maxDelayNs, mtu, cut, etherType);
+        return new LinkFaults(
+                loss, duplicate, probability, corrupt, delayNs, jitterNs, maxDelayNs, mtu, cut, etherType);
     }
 
     public LinkFaults withCorrupt(final double probability) {
@@ -56,8 +66,7 @@ public record LinkFaults(double loss, double duplicate, double reorder, double c
     }
 
     public LinkFaults withCut(final boolean dropAll) {
-        return new LinkFaults(loss, duplicate, reorder, corrupt, delayNs, jitterNs, reorderNs,
-            mtu, dropAll, etherType);
+        return new LinkFaults(loss, duplicate, reorder, corrupt, delayNs, jitterNs, reorderNs, mtu, dropAll, etherType);
     }
 
     /** Returns a copy whose faults apply only to frames of the given EtherType. */

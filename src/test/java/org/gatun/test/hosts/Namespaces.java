@@ -18,14 +18,16 @@ final class Namespaces {
 
     static {
         removeStale();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            exiting = true;
-            CREATED.forEach(Namespaces::remove);
-        }, "namespaces-clean-up"));
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> {
+                            exiting = true;
+                            CREATED.forEach(Namespaces::remove);
+                        },
+                        "namespaces-clean-up"));
     }
 
-    private Namespaces() {
-    }
+    private Namespaces() {}
 
     /** Returns a unique namespace name of the form "gatun-PID-COUNT-ROLE". */
     static String newName(final String role) {
@@ -53,8 +55,12 @@ final class Namespaces {
         final List<Long> pids = new ArrayList<>();
         final Commands.Result result = Commands.run("ip", "netns", "pids", name);
         if (result.isSuccess()) {
-            result.output().lines().map(String::strip).filter(line -> line.matches("[0-9]+"))
-                .map(Long::valueOf).forEach(pids::add);
+            result.output()
+                    .lines()
+                    .map(String::strip)
+                    .filter(line -> line.matches("[0-9]+"))
+                    .map(Long::valueOf)
+                    .forEach(pids::add);
         }
         return pids;
     }
@@ -67,8 +73,10 @@ final class Namespaces {
         for (final String line : result.output().split("\n")) {
             final String name = line.split(" ")[0];
             final String[] parts = name.split("-");
-            if (parts.length == 4 && parts[0].equals(PREFIX) && parts[1].matches("[0-9]+")
-                && ProcessHandle.of(Long.parseLong(parts[1])).isEmpty()) {
+            if (parts.length == 4
+                    && parts[0].equals(PREFIX)
+                    && parts[1].matches("[0-9]+")
+                    && ProcessHandle.of(Long.parseLong(parts[1])).isEmpty()) {
                 remove(name);
             }
         }

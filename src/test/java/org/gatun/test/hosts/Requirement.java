@@ -18,40 +18,66 @@ public enum Requirement {
     TAP("TAP devices (/dev/net/tun)", () -> Files.isWritable(Path.of("/dev/net/tun"))),
     C_COROSYNC("C corosync (package corosync)", () -> isInstalled("corosync") && isInstalled("corosync-quorumtool")),
     C_NOTIFYD("C corosync-notifyd (package corosync-notifyd)", () -> isInstalled("corosync-notifyd")),
-    C_QDEVICE("C corosync-qdevice and corosync-qnetd (packages of these names)", () -> isInstalled("corosync-qdevice")
-    && isInstalled("corosync-qnetd")), PACEMAKER("pacemaker (packages pacemaker, pacemaker-cli-utils)",
-    () -> isInstalled("pacemakerd") && isInstalled("crm_mon")),
+    C_QDEVICE(
+            "C corosync-qdevice and corosync-qnetd (packages of these names)",
+            () -> isInstalled("corosync-qdevice") && isInstalled("corosync-qnetd")),
+    PACEMAKER(
+            "pacemaker (packages pacemaker, pacemaker-cli-utils)",
+            () -> isInstalled("pacemakerd") && isInstalled("crm_mon")),
     PCS_AND_CRM("pcs and crm (packages pcs, crmsh)", () -> isInstalled("pcs") && isInstalled("crm")),
     FENCE_DUMMY("the fence agent that does nothing (package fence-agents)", () -> isInstalled("fence_dummy")),
     C_COMPILER("a C compiler (package gcc)", () -> isInstalled("gcc")),
     LIBCFG("libcfg headers (package libcfg-dev)", () -> Files.isReadable(Path.of("/usr/include/corosync/cfg.h"))),
     LIBCMAP("libcmap headers (package libcmap-dev)", () -> Files.isReadable(Path.of("/usr/include/corosync/cmap.h"))),
     LIBCPG("libcpg headers (package libcpg-dev)", () -> Files.isReadable(Path.of("/usr/include/corosync/cpg.h"))),
-    LIBQUORUM("libquorum headers (package libquorum-dev)",
-    () -> Files.isReadable(Path.of("/usr/include/corosync/quorum.h"))),
+    LIBQUORUM(
+            "libquorum headers (package libquorum-dev)",
+            () -> Files.isReadable(Path.of("/usr/include/corosync/quorum.h"))),
     LIBSAM("libsam headers (package libsam-dev)", () -> Files.isReadable(Path.of("/usr/include/corosync/sam.h"))),
-    LIBVOTEQUORUM("libvotequorum headers (package libvotequorum-dev)",
-        () -> Files.isReadable(Path.of("/usr/include/corosync/votequorum.h"))),
-    DPKG("Debian's dpkg, with corosync installed by it", () -> Commands.run("dpkg-query", "-L", "corosync").isSuccess()
-    && isInstalled("dpkg-deb")),
-    OVERLAY("overlay file systems",
-    () -> Commands.run("unshare", "-m", "sh", "-c", "mount -t tmpfs tmpfs /mnt && mkdir /mnt/a /mnt/b /mnt/c"
-        + " && mount -t overlay overlay -o lowerdir=/,upperdir=/mnt/a,workdir=/mnt/b /mnt/c").isSuccess()),
-    SNMP_AND_DBUS("snmptrap, dbus-send and dbus-daemon (packages snmp, dbus)",
-        () -> isInstalled("snmptrap") && isInstalled("dbus-send") && isInstalled("dbus-monitor") && isInstalled("dbus-daemon")),
+    LIBVOTEQUORUM(
+            "libvotequorum headers (package libvotequorum-dev)",
+            () -> Files.isReadable(Path.of("/usr/include/corosync/votequorum.h"))),
+    DPKG(
+            "Debian's dpkg, with corosync installed by it",
+            () -> Commands.run("dpkg-query", "-L", "corosync").isSuccess() && isInstalled("dpkg-deb")),
+    OVERLAY(
+            "overlay file systems",
+            () -> Commands.run(
+                            "unshare",
+                            "-m",
+                            "sh",
+                            "-c",
+                            "mount -t tmpfs tmpfs /mnt && mkdir /mnt/a /mnt/b /mnt/c"
+                                    + " && mount -t overlay overlay -o lowerdir=/,upperdir=/mnt/a,workdir=/mnt/b /mnt/c")
+                    .isSuccess()),
+    SNMP_AND_DBUS(
+            "snmptrap, dbus-send and dbus-daemon (packages snmp, dbus)",
+            () -> isInstalled("snmptrap")
+                    && isInstalled("dbus-send")
+                    && isInstalled("dbus-monitor")
+                    && isInstalled("dbus-daemon")),
     CHROMIUM("Chromium (package chromium)", () -> isInstalled("chromium")),
     PROMETHEUS("Prometheus (package prometheus)", () -> isInstalled("prometheus") && isInstalled("promtool")),
     SPIN("the Spin model checker (package spin)", () -> isInstalled("spin")),
     NFTABLES("nft (package nftables)", () -> isInstalled("nft")),
     QEMU_USER("the x86-64 emulator for programs (package qemu-user)", () -> isInstalled("qemu-x86_64")),
-    QEMU("QEMU and the tools that build its guests (packages qemu-system-x86, mmdebstrap, cpio, kmod, e2fsprogs)",
-        () -> isInstalled("qemu-system-x86_64") && isInstalled("mmdebstrap") && isInstalled("cpio") && isInstalled("depmod")
-            && isInstalled("mke2fs")),
+    QEMU(
+            "QEMU and the tools that build its guests (packages qemu-system-x86, mmdebstrap, cpio, kmod, e2fsprogs)",
+            () -> isInstalled("qemu-system-x86_64")
+                    && isInstalled("mmdebstrap")
+                    && isInstalled("cpio")
+                    && isInstalled("depmod")
+                    && isInstalled("mke2fs")),
     STRACE("strace (package strace)", () -> isInstalled("strace")),
-    SYSTEMD("systemd, and control groups of version 2 for it", () -> Files.isExecutable(Path.of("/lib/systemd/systemd"))
-        && Commands.run("unshare", "-m", "mount", "-t", "cgroup2", "cgroup2", "/mnt").isSuccess()),
-    UNSHARE("process namespaces (unshare of package util-linux)",
-        () -> Commands.run("unshare", "--pid", "--fork", "--mount-proc", "true").isSuccess()),
+    SYSTEMD(
+            "systemd, and control groups of version 2 for it",
+            () -> Files.isExecutable(Path.of("/lib/systemd/systemd"))
+                    && Commands.run("unshare", "-m", "mount", "-t", "cgroup2", "cgroup2", "/mnt")
+                            .isSuccess()),
+    UNSHARE(
+            "process namespaces (unshare of package util-linux)",
+            () -> Commands.run("unshare", "--pid", "--fork", "--mount-proc", "true")
+                    .isSuccess()),
     QB_BLACKBOX("qb-blackbox (package libqb-tools)", () -> isInstalled("qb-blackbox")),
     SHARED_MEMORY("a gigabyte of room in /dev/shm", () -> new File("/dev/shm").getUsableSpace() >= 1L << 30),
     GATUN_IMAGE("the image of this checkout (" + Layout.gatund() + ")", () -> Files.isExecutable(Layout.gatund()));

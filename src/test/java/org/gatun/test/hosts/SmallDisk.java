@@ -20,7 +20,7 @@ public final class SmallDisk implements AutoCloseable {
     static {
         removeStale();
         Runtime.getRuntime()
-            .addShutdownHook(new Thread(() -> MOUNTED.forEach(SmallDisk::unmount), "small-disks-clean-up"));
+                .addShutdownHook(new Thread(() -> MOUNTED.forEach(SmallDisk::unmount), "small-disks-clean-up"));
     }
 
     private final Path directory;
@@ -33,8 +33,15 @@ public final class SmallDisk implements AutoCloseable {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-        Commands.run("mount", "-t", "tmpfs", "-o", "size=" + kib + "k,mode=1777",
-            DEVICE + ProcessHandle.current().pid(), this.directory.toString()).orThrow();
+        Commands.run(
+                        "mount",
+                        "-t",
+                        "tmpfs",
+                        "-o",
+                        "size=" + kib + "k,mode=1777",
+                        DEVICE + ProcessHandle.current().pid(),
+                        this.directory.toString())
+                .orThrow();
         MOUNTED.add(this.directory);
     }
 
@@ -50,7 +57,8 @@ public final class SmallDisk implements AutoCloseable {
     public void fill() {
         full = true;
         final byte[] page = new byte[4096];
-        try (FileOutputStream ballast = new FileOutputStream(directory.resolve(BALLAST).toFile(), true)) {
+        try (FileOutputStream ballast =
+                new FileOutputStream(directory.resolve(BALLAST).toFile(), true)) {
             while (directory.toFile().getUsableSpace() > 0) {
                 ballast.write(page);
             }
@@ -87,7 +95,8 @@ public final class SmallDisk implements AutoCloseable {
             for (final String line : Files.readAllLines(Path.of("/proc/mounts"))) {
                 final String[] words = line.split(" ");
                 final String pid = words[0].startsWith(DEVICE) ? words[0].substring(DEVICE.length()) : "";
-                if (pid.matches("[0-9]+") && ProcessHandle.of(Long.parseLong(pid)).isEmpty()) {
+                if (pid.matches("[0-9]+")
+                        && ProcessHandle.of(Long.parseLong(pid)).isEmpty()) {
                     unmount(Path.of(words[1]));
                 }
             }

@@ -20,8 +20,8 @@ public final class SwitchedNetwork extends Network {
         final List<TapDevice> devices = new ArrayList<>();
         final List<String> lines = new ArrayList<>();
         for (final Host host : hosts()) {
-            final String device = "gt" + ProcessHandle.current().pid() % 1_000_000 + "x"
-                + NEXT_DEVICE.incrementAndGet();
+            final String device =
+                    "gt" + ProcessHandle.current().pid() % 1_000_000 + "x" + NEXT_DEVICE.incrementAndGet();
             devices.add(TapDevice.open(device));
             lines.add("link set " + device + " txqueuelen " + QUEUE_FRAMES);
             lines.add("link set " + device + " netns " + host.namespace() + " name eth0");
@@ -59,7 +59,7 @@ public final class SwitchedNetwork extends Network {
         for (final Host from : hosts()) {
             for (final Host to : hosts()) {
                 final boolean together =
-                    groups.stream().anyMatch(g -> g.contains(from.index()) && g.contains(to.index()));
+                        groups.stream().anyMatch(g -> g.contains(from.index()) && g.contains(to.index()));
                 setFaults(from.index(), to.index(), faults -> faults.withCut(!together && from.index() != to.index()));
             }
         }

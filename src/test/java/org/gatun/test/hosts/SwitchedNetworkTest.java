@@ -39,8 +39,12 @@ class SwitchedNetworkTest {
 
     /** Sends datagrams of the given size to port 9, which has no listener. */
     private static void send(final int from, final String address, final int count, final int bytes) {
-        network.host(from).run("bash", "-c", "p=$(printf '%*s' " + bytes + " x); for ((i = 0; i < " + count
-            + "; i++)); do printf %s \"$p\" >/dev/udp/" + address + "/9; done");
+        network.host(from)
+                .run(
+                        "bash",
+                        "-c",
+                        "p=$(printf '%*s' " + bytes + " x); for ((i = 0; i < " + count
+                                + "; i++)); do printf %s \"$p\" >/dev/udp/" + address + "/9; done");
     }
 
     /**
@@ -50,8 +54,12 @@ class SwitchedNetworkTest {
         assertTrue(actual >= expected && actual <= expected + 20, "expected about " + expected + ", was " + actual);
     }
 
-    private static long counterIncrease(final int from, final int to, final ToLongFunction<LinkCounters> counter,
-        final Runnable action, final LongPredicate enough) {
+    private static long counterIncrease(
+            final int from,
+            final int to,
+            final ToLongFunction<LinkCounters> counter,
+            final Runnable action,
+            final LongPredicate enough) {
         final long before = counter.applyAsLong(network.counters(from, to));
         action.run();
         final long deadline = System.nanoTime() + Duration.ofSeconds(5).toNanos();
@@ -66,72 +74,90 @@ class SwitchedNetworkTest {
     @Test
     void shouldForwardUnicastOnlyToDestination() {
         final long others = network.counters(1, 3).passed();
-        final long passed = counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT);
+        final long passed =
+                counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT);
         assertAbout(COUNT, passed);
         assertTrue(network.counters(1, 3).passed() - others < COUNT / 4, "flooded: " + network.counters(1, 3));
     }
 
     @Test
     void shouldPassIpv6WhenAddressIsUnicast() {
-        assertTrue(counterIncrease(2, 3, LinkCounters::passed, () -> send(2, "fd77::3", COUNT, 10), n -> n >= COUNT) >= COUNT);
+        assertTrue(counterIncrease(2, 3, LinkCounters::passed, () -> send(2, "fd77::3", COUNT, 10), n -> n >= COUNT)
+                >= COUNT);
     }
 
     @Test
     void shouldReachAllOtherHostsWhenDestinationIsMulticast() {
-        assertTrue(counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "239.255.77.1", COUNT, 10),
-            n -> n >= COUNT) >= COUNT);
-        assertTrue(counterIncrease(1, 3, LinkCounters::passed, () -> send(1, "239.255.77.1", COUNT, 10),
-            n -> n >= COUNT) >= COUNT);
+        assertTrue(
+                counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "239.255.77.1", COUNT, 10), n -> n >= COUNT)
+                        >= COUNT);
+        assertTrue(
+                counterIncrease(1, 3, LinkCounters::passed, () -> send(1, "239.255.77.1", COUNT, 10), n -> n >= COUNT)
+                        >= COUNT);
     }
 
     @Test
     void shouldDropConfiguredFractionWhenLinkHasLoss() {
         network.setFaults(1, 2, faults -> faults.withLoss(0.25));
-        final long lost = counterIncrease(1, 2, LinkCounters::lost, () -> send(1, "10.77.0.2", COUNT, 10), n -> n > COUNT / 6);
+        final long lost =
+                counterIncrease(1, 2, LinkCounters::lost, () -> send(1, "10.77.0.2", COUNT, 10), n -> n > COUNT / 6);
         assertTrue(lost > COUNT / 6 && lost < COUNT / 3, "lost " + lost + " of " + COUNT);
     }
 
     @Test
     void shouldPassTwiceWhenLinkDuplicates() {
         network.setFaults(1, 2, faults -> faults.withDuplicate(1));
-        assertAbout(2 * COUNT,
-            counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= 2 * COUNT));
+        assertAbout(
+                2 * COUNT,
+                counterIncrease(
+                        1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= 2 * COUNT));
     }
 
     @Test
     void shouldPassAllWhenLinkReordersAndDelays() {
         network.setFaults(1, 2, faults -> faults.withReorder(0.3, 2_000_000).withDelay(1_000_000, 500_000));
         final long reordered = network.counters(1, 2).reordered();
-        assertAbout(COUNT, counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT));
+        assertAbout(
+                COUNT,
+                counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT));
         assertTrue(network.counters(1, 2).reordered() - reordered > COUNT / 6);
     }
 
     @Test
     void shouldCorruptWhenLinkCorrupts() {
         network.setFaults(1, 2, faults -> faults.withCorrupt(1));
-        assertAbout(COUNT,
-            counterIncrease(1, 2, LinkCounters::corrupted, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT));
+        assertAbout(
+                COUNT,
+                counterIncrease(1, 2, LinkCounters::corrupted, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT));
     }
 
     @Test
     void shouldPassOneWayOnlyWhenOtherWayIsCut() {
         network.setFaults(1, 2, faults -> faults.withCut(true));
-        assertAbout(COUNT, counterIncrease(1, 2, LinkCounters::cut, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT));
-        assertTrue(counterIncrease(2, 1, LinkCounters::passed, () -> send(2, "10.77.0.1", COUNT, 10), n -> n >= COUNT) >= COUNT);
+        assertAbout(
+                COUNT,
+                counterIncrease(1, 2, LinkCounters::cut, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT));
+        assertTrue(counterIncrease(2, 1, LinkCounters::passed, () -> send(2, "10.77.0.1", COUNT, 10), n -> n >= COUNT)
+                >= COUNT);
     }
 
     @Test
     void shouldSeparateGroupsWhenPartitioned() {
         network.partition(List.of(List.of(1, 2), List.of(3)));
-        assertTrue(counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT) >= COUNT);
-        assertTrue(counterIncrease(3, 1, LinkCounters::cut, () -> send(3, "10.77.0.1", COUNT, 10), n -> n >= COUNT) >= COUNT);
+        assertTrue(counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT)
+                >= COUNT);
+        assertTrue(counterIncrease(3, 1, LinkCounters::cut, () -> send(3, "10.77.0.1", COUNT, 10), n -> n >= COUNT)
+                >= COUNT);
     }
 
     @Test
     void shouldDropLongerFramesWhenLinkHasSmallMtu() {
         network.setFaults(1, 2, faults -> faults.withMtu(600));
-        assertAbout(COUNT,
-            counterIncrease(1, 2, LinkCounters::oversized, () -> send(1, "10.77.0.2", COUNT, 1000), n -> n >= COUNT));
-        assertTrue(counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 500), n -> n >= COUNT) >= COUNT);
+        assertAbout(
+                COUNT,
+                counterIncrease(
+                        1, 2, LinkCounters::oversized, () -> send(1, "10.77.0.2", COUNT, 1000), n -> n >= COUNT));
+        assertTrue(counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 500), n -> n >= COUNT)
+                >= COUNT);
     }
 }

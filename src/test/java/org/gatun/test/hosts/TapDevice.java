@@ -38,8 +38,8 @@ final class TapDevice {
         if (bytes.length >= FLAGS_OFFSET) {
             throw new IllegalArgumentException("interface name longer than 15: name=" + name);
         }
-        final int fd = Errno.check("open /dev/net/tun",
-            Files.open("/dev/net/tun", Files.O_RDWR | Files.O_NONBLOCK | Files.O_CLOEXEC, 0));
+        final int fd = Errno.check(
+                "open /dev/net/tun", Files.open("/dev/net/tun", Files.O_RDWR | Files.O_NONBLOCK | Files.O_CLOEXEC, 0));
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment request = arena.allocate(IFREQ_SIZE, 8);
             MemorySegment.copy(bytes, 0, request, ValueLayout.JAVA_BYTE, 0, bytes.length);

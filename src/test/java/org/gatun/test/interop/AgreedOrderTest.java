@@ -25,6 +25,7 @@ class AgreedOrderTest extends RingScenario {
      * timeout.
      */
     private static final List<String> FULL_LOAD_WITH_LOSS = List.of("CGG");
+
     private static final int FULL = 100;
     private static final int REDUCED = 25;
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(180);
@@ -50,8 +51,9 @@ class AgreedOrderTest extends RingScenario {
         group().mark("done");
         group().assertSameSection("load", nodes());
         final String end = group().end(1, "load");
-        assertTrue(end.contains(" n=" + load.count() * mix().size() + " "),
-            mix() + ": not complete: " + load + ": " + end);
+        assertTrue(
+                end.contains(" n=" + load.count() * mix().size() + " "),
+                mix() + ": not complete: " + load + ": " + end);
     }
 
     @Test
@@ -67,7 +69,9 @@ class AgreedOrderTest extends RingScenario {
 
     @Test
     void shouldDeliverSameSequenceWhenNetworkReordersAndDuplicates() {
-        cluster().network().setFaults(faults -> faults.withReorder(0.05, 1_000_000).withDuplicate(0.05));
+        cluster()
+                .network()
+                .setFaults(faults -> faults.withReorder(0.05, 1_000_000).withDuplicate(0.05));
         assertAllDeliver(load(FULL_LOAD));
     }
 
@@ -87,7 +91,8 @@ class AgreedOrderTest extends RingScenario {
         group().mark("done");
         group().assertSameSection("load", survivors);
         final String end = group().end(1, "load");
-        survivors.forEach(id -> assertTrue(end.matches(".*[=,]" + id + ":" + load.count() + "(,.*)?"),
-            mix() + ": not all messages of survivor " + id + ": " + end));
+        survivors.forEach(id -> assertTrue(
+                end.matches(".*[=,]" + id + ":" + load.count() + "(,.*)?"),
+                mix() + ": not all messages of survivor " + id + ": " + end));
     }
 }

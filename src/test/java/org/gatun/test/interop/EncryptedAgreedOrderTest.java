@@ -25,7 +25,8 @@ class EncryptedAgreedOrderTest extends AgreedOrderTest {
 
     @Override
     ClusterSettings settings() {
-        return super.settings().withTransport(Transport.KNET_IPV4)
-            .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+        return super.settings()
+                .withTransport(Transport.KNET_IPV4)
+                .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
     }
 }

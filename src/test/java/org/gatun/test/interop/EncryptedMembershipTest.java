@@ -19,7 +19,8 @@ class EncryptedMembershipTest extends MembershipTest {
 
     @Override
     ClusterSettings settings() {
-        return super.settings().withTransport(Transport.KNET_IPV4)
-            .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+        return super.settings()
+                .withTransport(Transport.KNET_IPV4)
+                .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
     }
 }

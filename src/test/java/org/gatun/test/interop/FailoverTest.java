@@ -30,20 +30,27 @@ class FailoverTest {
     private static final int TOKEN_MS = 5000;
     private static final ClusterSettings SETTINGS = ClusterSettings.DEFAULT.withTokenMs(TOKEN_MS);
     private static final ClusterSettings ENCRYPTED =
-        SETTINGS.withTransport(Transport.KNET_IPV4).with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+            SETTINGS.withTransport(Transport.KNET_IPV4).with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
     /** The length of an injected fault. No event ends it, so the tests sleep for it. */
     private static final Duration OUTAGE = Duration.ofSeconds(2);
 
     @ParameterizedTest
     @EnumSource(names = {"KNET_IPV4", "UDPU_IPV4", "UDP_MULTICAST_IPV6"})
     void shouldExcludeAKilledOrStoppedEngineAtOnce(final Transport transport) {
-        try (ObservedRing ring = new ObservedRing(GATUN,
-            transport == Transport.KNET_IPV4 ? ENCRYPTED : SETTINGS.withTransport(transport))) {
+        try (ObservedRing ring = new ObservedRing(
+                GATUN, transport == Transport.KNET_IPV4 ? ENCRYPTED : SETTINGS.withTransport(transport))) {
             ring.restore();
-            assertEquals("", ring.engine(1).host().run("ss", "-H", "--tcp", "--all").orThrow().output().strip());
+            assertEquals(
+                    "",
+                    ring.engine(1)
+                            .host()
+                            .run("ss", "-H", "--tcp", "--all")
+                            .orThrow()
+                            .output()
+                            .strip());
             assertExcludedAtOnce(ring, 1, Engine::kill);
-            assertTrue(ring.logged(2, "member-exited") + ring.logged(3, "member-exited") > 0,
-                ring.cluster()::diagnosis);
+            assertTrue(
+                    ring.logged(2, "member-exited") + ring.logged(3, "member-exited") > 0, ring.cluster()::diagnosis);
             ring.restore();
             assertExcludedAtOnce(ring, 3, Engine::stop);
         }
@@ -53,18 +60,24 @@ class FailoverTest {
     void shouldSendTheNoticeOnALinkLocalSecondLinkWhenTheFirstIsDown() {
         try (ObservedRing ring = new ObservedRing(GATUN, SETTINGS.withTransport(Transport.KNET_TWO_LINKS))) {
             for (final Engine engine : ring.cluster().engines()) {
-                engine.host().run("ip", "address", "add", "fe80::77:" + engine.nodeId() + "/64", "dev", "eth0", "nodad")
-                    .orThrow();
+                engine.host()
+                        .run("ip", "address", "add", "fe80::77:" + engine.nodeId() + "/64", "dev", "eth0", "nodad")
+                        .orThrow();
                 engine.editConfiguration(text -> text.replace("fd77::", "fe80::77:"));
             }
             ring.restore();
             ring.closeFirewall(2, "accept", "meta nfproto ipv4 drop");
             assertExcludedAtOnce(ring, 2, Engine::kill);
             ring.await("the exit in the history, and that of node 1 on node 3", () -> {
-                ring.engine(3).run("corosync-cmapctl", "-s", HistoryKeys.REQUEST_KEY, "u8", "2").orThrow();
-                final String keys = ring.engine(3).run("corosync-cmapctl", "-m", "stats", HistoryKeys.KEYS).output();
-                return keys.contains(HistoryKeys.KEYS + 1) && keys.contains("ended 2") ? Optional.empty()
-                    : Optional.of(keys);
+                ring.engine(3)
+                        .run("corosync-cmapctl", "-s", HistoryKeys.REQUEST_KEY, "u8", "2")
+                        .orThrow();
+                final String keys = ring.engine(3)
+                        .run("corosync-cmapctl", "-m", "stats", HistoryKeys.KEYS)
+                        .output();
+                return keys.contains(HistoryKeys.KEYS + 1) && keys.contains("ended 2")
+                        ? Optional.empty()
+                        : Optional.of(keys);
             });
         }
     }
@@ -74,8 +87,10 @@ class FailoverTest {
     void shouldFollowAReloadAndReplaceAKilledCompanion() {
         try (ObservedRing ring = new ObservedRing(GATUN, SETTINGS)) {
             ring.restore();
-            ring.cluster().engines().forEach(engine -> engine.editConfiguration(text ->
-                text.replace("totem {\n", "totem {\ninterface {\nlinknumber: 0\nmcastport: 5406\n}\n")));
+            ring.cluster()
+                    .engines()
+                    .forEach(engine -> engine.editConfiguration(text ->
+                            text.replace("totem {\n", "totem {\ninterface {\nlinknumber: 0\nmcastport: 5406\n}\n")));
             ring.engine(1).run("corosync-cfgtool", "-R").orThrow();
             final ProcessHandle companion = ring.awaitCompanion(1, null);
             companion.destroyForcibly();
@@ -101,13 +116,22 @@ class FailoverTest {
                 ring.restore();
                 ring.engine(3).pause();
                 Processes.kill((int) old.pid(), Signals.SIGCONT);
-                ring.await("the old notice",
-                    () -> ring.noticesReceived(1) == 3 ? Optional.empty() : Optional.of("not all copies on node 1"));
+                ring.await(
+                        "the old notice",
+                        () -> ring.noticesReceived(1) == 3
+                                ? Optional.empty()
+                                : Optional.of("not all copies on node 1"));
             } finally {
                 old.destroyForcibly();
             }
-            ring.engine(3).host().run("bash", "-c", "printf " + new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text()
-                + " >/dev/udp/" + ring.engine(1).host().ipv4() + "/5405").orThrow();
+            ring.engine(3)
+                    .host()
+                    .run(
+                            "bash",
+                            "-c",
+                            "printf " + new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text() + " >/dev/udp/"
+                                    + ring.engine(1).host().ipv4() + "/5405")
+                    .orThrow();
             ring.closeFirewall(3, "reject", "accept");
             Thread.sleep(OUTAGE);
             ring.openFirewall(3);
@@ -123,8 +147,10 @@ class FailoverTest {
     @EnumSource(names = {"KNET_IPV4", "UDPU_IPV4"})
     void shouldKeepTwoNodesTogetherWhileAFirewallRejectsBriefly(final Transport transport) throws InterruptedException {
         try (ObservedRing ring = new ObservedRing(new Mix("GG"), SETTINGS.withTransport(transport))) {
-            ring.cluster().engines().forEach(engine ->
-                engine.editConfiguration(text -> text.replace("quorum {\n", "quorum {\ntwo_node: 1\n")));
+            ring.cluster()
+                    .engines()
+                    .forEach(engine ->
+                            engine.editConfiguration(text -> text.replace("quorum {\n", "quorum {\ntwo_node: 1\n")));
             ring.restore();
             ring.closeFirewall(2, "reject", "reject");
             Thread.sleep(OUTAGE);
@@ -137,8 +163,11 @@ class FailoverTest {
      * Asserts that a node is excluded within the token timeout. Detection by timeout takes 2.5 times as long.
      * {@code bin/bench failover} measures the actual time.
      */
-    private static void assertExcludedAtOnce(final ObservedRing ring, final int nodeId, final Consumer<Engine> terminate) {
+    private static void assertExcludedAtOnce(
+            final ObservedRing ring, final int nodeId, final Consumer<Engine> terminate) {
         final List<Long> timesMs = ring.terminate(nodeId, terminate);
-        assertTrue(timesMs.stream().allMatch(ms -> ms < TOKEN_MS), () -> timesMs + " ms\n" + ring.cluster().diagnosis());
+        assertTrue(
+                timesMs.stream().allMatch(ms -> ms < TOKEN_MS),
+                () -> timesMs + " ms\n" + ring.cluster().diagnosis());
     }
 }

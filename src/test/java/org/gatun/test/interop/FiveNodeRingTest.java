@@ -33,8 +33,9 @@ class FiveNodeRingTest extends RingScenario {
         group().mark("done");
         group().assertSameSection("load", nodes());
         final String end = group().end(1, "load");
-        assertTrue(end.contains(" n=" + load.count() * mix().size() + " "),
-            mix() + ": not complete: " + load + ": " + end);
+        assertTrue(
+                end.contains(" n=" + load.count() * mix().size() + " "),
+                mix() + ": not complete: " + load + ": " + end);
     }
 
     @Test

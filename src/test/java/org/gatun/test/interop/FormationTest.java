@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
@@ -46,13 +46,16 @@ class FormationTest {
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("mixes")
     void shouldFormOneRingAndShowItWithEveryToolWhenTwoLinksAreEncrypted(final Mix mix) {
-        assertFormsOneRing(mix, ClusterSettings.DEFAULT.withTransport(Transport.KNET_TWO_LINKS)
-            .with(ClusterSettings.crypto("openssl", "aes256", "sha256")));
+        assertFormsOneRing(
+                mix,
+                ClusterSettings.DEFAULT
+                        .withTransport(Transport.KNET_TWO_LINKS)
+                        .with(ClusterSettings.crypto("openssl", "aes256", "sha256")));
     }
 
     private static void assertFormsOneRing(final Mix mix, final ClusterSettings settings) {
         try (Cluster cluster = new Cluster(mix, settings, 1).start();
-            RecorderGroup group = new RecorderGroup(cluster, "formation").join(mix.nodeIds())) {
+                RecorderGroup group = new RecorderGroup(cluster, "formation").join(mix.nodeIds())) {
             group.mark("load");
             group.send(mix.nodeIds(), 3, "100:1:1400 3:1:100000");
             group.awaitSent(mix.nodeIds(), 1, Cluster.FORMATION);
@@ -91,9 +94,12 @@ class FormationTest {
             assertEquals(nodeList, tools.configuration(), () -> "corosync-cmapctl nodelist and totem of " + engine);
             assertEquals(members, tools.members(), () -> "corosync-cmapctl runtime.members of " + engine);
             assertEquals(cluster.mix().nodeIds(), tools.connectedNodes(), () -> "corosync-cfgtool -s of " + engine);
-            assertTrue(tools.reachableNodes()
-                .equals(cluster.mix().nodeIds().stream().filter(id -> id != engine.nodeId()).toList()),
-                () -> "corosync-cfgtool -n of " + engine + ": " + tools.reachableNodes());
+            assertTrue(
+                    tools.reachableNodes()
+                            .equals(cluster.mix().nodeIds().stream()
+                                    .filter(id -> id != engine.nodeId())
+                                    .toList()),
+                    () -> "corosync-cfgtool -n of " + engine + ": " + tools.reachableNodes());
         }
     }
 }

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.GarbageSender;
 import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.CorosyncTools;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -28,8 +28,10 @@ class GarbageTest extends GarbageScenario {
         group().mark("garbage");
         final int sent = sendWithoutGrowth(GarbageSender.Kind.HARMLESS, 100);
         assertMessagesFlow("after");
-        assertEquals(List.of(), group().changes(target().nodeId(), "garbage"),
-            () -> mix() + ": the ring noticed\n" + cluster().diagnosis());
+        assertEquals(
+                List.of(),
+                group().changes(target().nodeId(), "garbage"),
+                () -> mix() + ": the ring noticed\n" + cluster().diagnosis());
         final long counted = new CorosyncTools(target()).counter("stats.srp.rx_msg_dropped") - dropped;
         // A sixth of the frames have an unknown type. Frames that overflowed the socket buffer are not counted.
         assertTrue(counted > sent / 20, () -> target() + " counted " + counted + " of " + sent);

@@ -12,8 +12,8 @@ record Load(int small, int medium, int large) {
     /** Returns {@code percent} percent of the full load, scaled by {@code gatun.load}. */
     static Load of(final int percent) {
         final int scale = percent * Integer.getInteger("gatun.load", 100) / 100;
-        return new Load(Math.max(1, 20_000 * scale / 100), Math.max(1, 500 * scale / 100),
-            Math.max(1, 20 * scale / 100));
+        return new Load(
+                Math.max(1, 20_000 * scale / 100), Math.max(1, 500 * scale / 100), Math.max(1, 20 * scale / 100));
     }
 
     int count() {
@@ -23,7 +23,7 @@ record Load(int small, int medium, int large) {
     /** Returns the message counts and sizes as arguments for the recorder's send command. */
     String kinds() {
         return small + ":1:" + SMALL_MAX + " " + medium + ":" + (SMALL_MAX + 1) + ":" + MEDIUM_MAX
-            + " " + large + ":" + LARGE + ":"
-            + LARGE;
+                + " " + large + ":" + LARGE + ":"
+                + LARGE;
     }
 }

@@ -28,7 +28,8 @@ class MembershipTest extends RingScenario {
 
     /** The node that the fault is injected into. */
     enum Victim {
-        FIRST, LAST
+        FIRST,
+        LAST
     }
 
     static Stream<Mix> mixes() {
@@ -46,8 +47,9 @@ class MembershipTest extends RingScenario {
     }
 
     private void assertReported(final List<String> changes, final String what) {
-        assertTrue(changes.stream().anyMatch(change -> change.contains(what)),
-            () -> mix() + ": no " + what + " in " + changes);
+        assertTrue(
+                changes.stream().anyMatch(change -> change.contains(what)),
+                () -> mix() + ": no " + what + " in " + changes);
     }
 
     private void assertRejoins(final int id, final List<Integer> others) {
@@ -81,8 +83,10 @@ class MembershipTest extends RingScenario {
         final List<Integer> others = without(id);
         group().mark("stopped");
         cluster().engine(id).stop();
-        assertEquals(0, cluster().engine(id).exitStatus(),
-            () -> cluster().engine(id) + " ended\n" + cluster().diagnosis());
+        assertEquals(
+                0,
+                cluster().engine(id).exitStatus(),
+                () -> cluster().engine(id) + " ended\n" + cluster().diagnosis());
         group().removeExited(id);
         cluster().awaitRing(others, CHANGE);
         group().awaitMembers(others);
@@ -138,8 +142,10 @@ class MembershipTest extends RingScenario {
         assertReported(changes, " left=" + id + "/3");
         assertReported(changes, " joined=" + id + "/");
         assertFalse(group.changes(id, section).isEmpty());
-        assertEquals(group.changes(others.getFirst(), section).getLast().replaceAll(".* members=", ""),
-            group.changes(id, section).getLast().replaceAll(".* members=", ""), () -> mix() + ": last change");
+        assertEquals(
+                group.changes(others.getFirst(), section).getLast().replaceAll(".* members=", ""),
+                group.changes(id, section).getLast().replaceAll(".* members=", ""),
+                () -> mix() + ": last change");
         group.assertSameSection("merged", nodes());
     }
 }

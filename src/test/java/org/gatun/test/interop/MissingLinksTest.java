@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,9 @@ class MissingLinksTest {
     }
 
     private static List<Long> gatherCounts(final Cluster cluster) {
-        return cluster.engines().stream().map(engine -> new CorosyncTools(engine).counter("stats.srp.gather_entered")).toList();
+        return cluster.engines().stream()
+                .map(engine -> new CorosyncTools(engine).counter("stats.srp.gather_entered"))
+                .toList();
     }
 
     /**
@@ -45,8 +47,8 @@ class MissingLinksTest {
      */
     @Test
     void shouldSettleOnTheRingThatHasQuorum() throws InterruptedException {
-        try (Cluster cluster = new Cluster(new Mix("GGGG"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4),
-            131)) {
+        try (Cluster cluster =
+                new Cluster(new Mix("GGGG"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4), 131)) {
             startAndCut(cluster);
             Await.until("a ring of 2, 3 and 4", STEP, () -> cluster.ringProblem(List.of(2, 3, 4)), cluster::diagnosis);
             cluster.awaitRing(List.of(1), STEP);
@@ -54,10 +56,12 @@ class MissingLinksTest {
             Thread.sleep(6_000);
             assertEquals(settled, gatherCounts(cluster), cluster::diagnosis);
             for (final Engine engine : cluster.engines()) {
-                assertTrue(engine.log().stream()
-                    .anyMatch(line ->
-                    line.contains("down or lossy: 1-3 1-4. The best fully connected ring for this node is "
-                    + (engine.nodeId() == 1 ? "1." : "2 3 4."))), cluster::diagnosis);
+                assertTrue(
+                        engine.log().stream()
+                                .anyMatch(line -> line.contains(
+                                        "down or lossy: 1-3 1-4. The best fully connected ring for this node is "
+                                                + (engine.nodeId() == 1 ? "1." : "2 3 4."))),
+                        cluster::diagnosis);
             }
             cluster.network().heal();
             cluster.awaitRing(ALL, STEP);
@@ -67,8 +71,8 @@ class MissingLinksTest {
     /** A C node that reaches both sides keeps starting new rings until the links are restored. */
     @Test
     void shouldMergeAfterHealWhenBridgingNodeIsC() throws InterruptedException {
-        try (Cluster cluster = new Cluster(new Mix("GCGG"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4),
-            132)) {
+        try (Cluster cluster =
+                new Cluster(new Mix("GCGG"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4), 132)) {
             startAndCut(cluster);
             Thread.sleep(6_000);
             cluster.network().heal();

@@ -34,14 +34,18 @@ class NamesTest {
     @Test
     void shouldResolveHostNamesAgainOnReload() throws IOException {
         final Path names = Files.writeString(directory.resolve("hosts"), "10.77.0.1 member1\n10.77.0.2 member2\n");
-        final Path servers =
-            Files.writeString(directory.resolve("resolv.conf"), "nameserver 10.77.0.2\noptions timeout:3 attempts:1\n");
+        final Path servers = Files.writeString(
+                directory.resolve("resolv.conf"), "nameserver 10.77.0.2\noptions timeout:3 attempts:1\n");
         try (Cluster cluster = new Cluster(new Mix("GG"), ClusterSettings.QUICK, 36)) {
             for (final Engine engine : cluster.engines()) {
-                engine.setWrapper("sh", "-c", "mount --bind " + names + " /etc/hosts && mount --bind " + servers
-                    + " /etc/resolv.conf && exec \"$@\"", "engine");
+                engine.setWrapper(
+                        "sh",
+                        "-c",
+                        "mount --bind " + names + " /etc/hosts && mount --bind " + servers
+                                + " /etc/resolv.conf && exec \"$@\"",
+                        "engine");
                 engine.editConfiguration(text -> text.replaceAll("ring0_addr: 10\\.77\\.0\\.", "ring0_addr: member")
-                    .replace("ip_version: ipv4", "ip_version: ipv6-4"));
+                        .replace("ip_version: ipv4", "ip_version: ipv6-4"));
             }
             cluster.start();
             final Engine one = cluster.engine(1);
@@ -52,7 +56,7 @@ class NamesTest {
             Files.writeString(names, "10.77.0.1 member1\n");
             // The name server never replies, so the lookup blocks for three times the token timeout.
             try (HostThread host = new HostThread(cluster.engine(2).host());
-                DatagramSocket silent = host.call(() -> new DatagramSocket(53))) {
+                    DatagramSocket silent = host.call(() -> new DatagramSocket(53))) {
                 assertTrue(silent.isBound());
                 assertReloadRejected(one, "\"member2\" cannot be resolved");
             }
@@ -65,9 +69,17 @@ class NamesTest {
             one.editConfiguration(text -> text.replaceFirst(NODE_2, ""));
             reload(one).orThrow();
             Commands.run("ip", "-n", cluster.engine(2).host().namespace(), "addr", "del", "10.77.0.2/24", "dev", "eth0")
-                .orThrow();
-            Commands.run("ip", "-n", cluster.engine(2).host().namespace(), "addr", "add",
-                "10.77.0.22/24", "dev", "eth0").orThrow();
+                    .orThrow();
+            Commands.run(
+                            "ip",
+                            "-n",
+                            cluster.engine(2).host().namespace(),
+                            "addr",
+                            "add",
+                            "10.77.0.22/24",
+                            "dev",
+                            "eth0")
+                    .orThrow();
             Files.writeString(names, "10.77.0.1 member1\n10.77.0.22 member2\n");
             one.editConfiguration(text -> both);
             reload(one).orThrow();
@@ -82,9 +94,13 @@ class NamesTest {
 
     private static void assertReloadRejected(final Engine engine, final String reason) {
         assertTrue(!reload(engine).isSuccess(), "the reload was taken");
-        Await.until(engine + " says why", CHANGE,
-            () -> engine.log().stream().anyMatch(line -> line.contains("Unable to reload")
-            && line.contains(reason)) ? Optional.empty() : Optional.of(engine.lastLogLines(5)), () -> "");
+        Await.until(
+                engine + " says why",
+                CHANGE,
+                () -> engine.log().stream().anyMatch(line -> line.contains("Unable to reload") && line.contains(reason))
+                        ? Optional.empty()
+                        : Optional.of(engine.lastLogLines(5)),
+                () -> "");
     }
 
     /** The node's only interface has no carrier when it looks up its own nodelist entry. */
@@ -93,12 +109,18 @@ class NamesTest {
         try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 37)) {
             final Engine engine = cluster.engine(1);
             final String namespace = engine.host().namespace();
-            Commands.run("ip", "-n", namespace, "link", "add", "cut", "type", "veth", "peer", "name", "end").orThrow();
-            Commands.run("ip", "-n", namespace, "addr", "add", "10.78.0.1/24", "dev", "cut").orThrow();
+            Commands.run("ip", "-n", namespace, "link", "add", "cut", "type", "veth", "peer", "name", "end")
+                    .orThrow();
+            Commands.run("ip", "-n", namespace, "addr", "add", "10.78.0.1/24", "dev", "cut")
+                    .orThrow();
             Commands.run("ip", "-n", namespace, "link", "set", "cut", "up").orThrow();
             engine.editConfiguration(text -> text.replace("10.77.0.1", "10.78.0.1"));
-            final Commands.Result checked =
-                engine.host().run(Layout.gatund().toString(), "-t", "-c", engine.configuration().toString());
+            final Commands.Result checked = engine.host()
+                    .run(
+                            Layout.gatund().toString(),
+                            "-t",
+                            "-c",
+                            engine.configuration().toString());
             assertEquals(0, checked.status(), checked::output);
         }
     }

@@ -39,8 +39,10 @@ final class ObservedRing implements AutoCloseable {
     ObservedRing(final Mix mix, final ClusterSettings settings) {
         cluster = Cluster.bridged(mix, settings);
         for (final int id : mix.nodeIds()) {
-            nft(id, "table inet base { chain input { type filter hook input priority -1; meta l4proto tcp drop; "
-                + NOTICE_MATCH + " counter; }; }");
+            nft(
+                    id,
+                    "table inet base { chain input { type filter hook input priority -1; meta l4proto tcp drop; "
+                            + NOTICE_MATCH + " counter; }; }");
         }
     }
 
@@ -62,7 +64,8 @@ final class ObservedRing implements AutoCloseable {
 
     /** Starts the engines that do not run, waits until all nodes deliver messages in one ring, and sets the mark. */
     void restore() {
-        final List<Engine> stopped = cluster.engines().stream().filter(engine -> !engine.isRunning()).toList();
+        final List<Engine> stopped =
+                cluster.engines().stream().filter(engine -> !engine.isRunning()).toList();
         stopped.forEach(Engine::start);
         cluster.awaitRing(nodes(), Cluster.FORMATION);
         for (final Engine engine : stopped) {
@@ -81,14 +84,19 @@ final class ObservedRing implements AutoCloseable {
     /** Waits until every node has delivered a message that it sent after this call. */
     void awaitDeliveries() {
         final long sinceMs = RingProbe.nowMs();
-        await("a delivery on every node", () -> nodes().stream().filter(id -> !probes.get(id).hasDeliveredSince(sinceMs))
-            .findAny().map(id -> "none on node " + id));
+        await(
+                "a delivery on every node",
+                () -> nodes().stream()
+                        .filter(id -> !probes.get(id).hasDeliveredSince(sinceMs))
+                        .findAny()
+                        .map(id -> "none on node " + id));
     }
 
     /** Waits for the first view of a node since the mark that lacks a member. */
     View awaitLoss(final int nodeId) {
-        await("a smaller view on node " + nodeId,
-            () -> losses(nodeId).isEmpty() ? Optional.of(views(nodeId).toString()) : Optional.empty());
+        await(
+                "a smaller view on node " + nodeId,
+                () -> losses(nodeId).isEmpty() ? Optional.of(views(nodeId).toString()) : Optional.empty());
         return losses(nodeId).getFirst();
     }
 
@@ -99,11 +107,14 @@ final class ObservedRing implements AutoCloseable {
     List<Long> terminate(final int nodeId, final Consumer<Engine> action) {
         mark();
         action.accept(engine(nodeId));
-        return without(nodeId).stream().map(this::awaitLoss).map(view -> {
-            assertEquals(without(nodeId), view.members(), cluster::diagnosis);
-            assertTrue(view.quorate(), cluster::diagnosis);
-            return view.atMs();
-        }).toList();
+        return without(nodeId).stream()
+                .map(this::awaitLoss)
+                .map(view -> {
+                    assertEquals(without(nodeId), view.members(), cluster::diagnosis);
+                    assertTrue(view.quorate(), cluster::diagnosis);
+                    return view.atMs();
+                })
+                .toList();
     }
 
     /** Asserts that the ring works, and that no node has lost a member or its quorum since the mark. */
@@ -117,13 +128,18 @@ final class ObservedRing implements AutoCloseable {
     }
 
     private List<View> losses(final int nodeId) {
-        return views(nodeId).stream().filter(view -> !view.members().equals(nodes()) || !view.quorate()).toList();
+        return views(nodeId).stream()
+                .filter(view -> !view.members().equals(nodes()) || !view.quorate())
+                .toList();
     }
 
     /** Returns how often a node has logged the message with this id. */
     long logged(final int nodeId, final String messageId) {
-        return engine(nodeId).log().stream().map(line -> LogMessage.find(line.replaceFirst(".*?\\[[A-Z ]+] ", "")))
-            .filter(Objects::nonNull).filter(found -> found.message().id().equals(messageId)).count();
+        return engine(nodeId).log().stream()
+                .map(line -> LogMessage.find(line.replaceFirst(".*?\\[[A-Z ]+] ", "")))
+                .filter(Objects::nonNull)
+                .filter(found -> found.message().id().equals(messageId))
+                .count();
     }
 
     /** Returns the number of exit notices, valid or not, that have reached a host. */
@@ -140,10 +156,14 @@ final class ObservedRing implements AutoCloseable {
         await("a companion of node " + nodeId, () -> {
             // The engine's child is the shell that is about to fork the companion.
             found[0] = ProcessHandle.allProcesses()
-                .filter(process -> process.info().commandLine().orElse("").endsWith(arguments))
-                .filter(process -> !process.equals(previous)
-                    && process.parent().filter(parent -> parent.pid() == engine(nodeId).pid()).isEmpty())
-                .findAny().orElse(null);
+                    .filter(process -> process.info().commandLine().orElse("").endsWith(arguments))
+                    .filter(process -> !process.equals(previous)
+                            && process.parent()
+                                    .filter(parent ->
+                                            parent.pid() == engine(nodeId).pid())
+                                    .isEmpty())
+                    .findAny()
+                    .orElse(null);
             return found[0] == null ? Optional.of("none") : Optional.empty();
         });
         return found[0];
@@ -151,9 +171,11 @@ final class ObservedRing implements AutoCloseable {
 
     /** Applies firewall verdicts to a host's incoming and outgoing UDP, until {@link #openFirewall}. */
     void closeFirewall(final int nodeId, final String input, final String output) {
-        nft(nodeId, "table inet fault {\n"
-            + "chain input { type filter hook input priority 0; meta l4proto udp " + input + "; }\n"
-            + "chain output { type filter hook output priority 0; meta l4proto udp " + output + "; }\n}");
+        nft(
+                nodeId,
+                "table inet fault {\n"
+                        + "chain input { type filter hook input priority 0; meta l4proto udp " + input + "; }\n"
+                        + "chain output { type filter hook output priority 0; meta l4proto udp " + output + "; }\n}");
     }
 
     void openFirewall(final int nodeId) {

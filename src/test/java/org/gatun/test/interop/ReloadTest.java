@@ -78,10 +78,11 @@ class ReloadTest {
     /** Returns the log lines about the network interface and the transport's members. */
     private static List<String> transportLines(final Engine engine) {
         return engine.log().stream()
-            .filter(line ->
-            line.matches(".*\\[TOTEM \\] (Initializing transport|The network interface|Configuring|.* UDPU member).*"))
-            .map(line -> line.replaceFirst(".*\\[TOTEM \\] ", "")
-            .replaceFirst("(interface \\[.*)" + engine.nodeId() + "]", "$1N]")).toList();
+                .filter(line -> line.matches(
+                        ".*\\[TOTEM \\] (Initializing transport|The network interface|Configuring|.* UDPU member).*"))
+                .map(line -> line.replaceFirst(".*\\[TOTEM \\] ", "")
+                        .replaceFirst("(interface \\[.*)" + engine.nodeId() + "]", "$1N]"))
+                .toList();
     }
 
     @Execution(ExecutionMode.CONCURRENT)
@@ -94,14 +95,26 @@ class ReloadTest {
             for (final int id : mix.nodeIds()) {
                 assertTrue(key(cluster, id, "runtime.config.totem.token").contains("= 1700"));
                 assertTrue(key(cluster, id, "runtime.config.totem.consensus").contains("= 2040"));
-                cluster.engine(id).run("corosync-cmapctl", "-s", "totem.token", "u32", "1500").orThrow();
-                awaitOutput(cluster, id, text -> text.contains("= 1500"), "corosync-cmapctl", "-g",
-                    "runtime.config.totem.token");
+                cluster.engine(id)
+                        .run("corosync-cmapctl", "-s", "totem.token", "u32", "1500")
+                        .orThrow();
+                awaitOutput(
+                        cluster,
+                        id,
+                        text -> text.contains("= 1500"),
+                        "corosync-cmapctl",
+                        "-g",
+                        "runtime.config.totem.token");
                 if (mix.kind(id) == EngineKind.GATUN) {
                     // Gatun only: a C node reports even an invalid value as the effective one.
-                    cluster.engine(id).run("corosync-cmapctl", "-s", "totem.token", "u32", "10").orThrow();
-                    assertEquals("runtime.config.totem.token (u32) = 1500\n",
-                        cluster.engine(id).run("corosync-cmapctl", "-g", "runtime.config.totem.token").output());
+                    cluster.engine(id)
+                            .run("corosync-cmapctl", "-s", "totem.token", "u32", "10")
+                            .orThrow();
+                    assertEquals(
+                            "runtime.config.totem.token (u32) = 1500\n",
+                            cluster.engine(id)
+                                    .run("corosync-cmapctl", "-g", "runtime.config.totem.token")
+                                    .output());
                 }
             }
             assertEquals(ring, cluster.status(1).orElseThrow().ringId());
@@ -115,11 +128,17 @@ class ReloadTest {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 33).start()) {
             for (final Engine engine : cluster.engines()) {
                 assertFalse(hasDebugLine(engine));
-                engine.run("corosync-cmapctl", "-s", "logging.debug", "str", "on").orThrow();
-                Await.until(engine + " logs debug lines", CHANGE, () -> {
-                    engine.run("corosync-cmapctl", "-s", "runtime.force_gather", "str", "yes").orThrow();
-                    return hasDebugLine(engine) ? Optional.empty() : Optional.of("none yet");
-                }, cluster::diagnosis);
+                engine.run("corosync-cmapctl", "-s", "logging.debug", "str", "on")
+                        .orThrow();
+                Await.until(
+                        engine + " logs debug lines",
+                        CHANGE,
+                        () -> {
+                            engine.run("corosync-cmapctl", "-s", "runtime.force_gather", "str", "yes")
+                                    .orThrow();
+                            return hasDebugLine(engine) ? Optional.empty() : Optional.of("none yet");
+                        },
+                        cluster::diagnosis);
             }
         }
     }
@@ -133,17 +152,24 @@ class ReloadTest {
     @MethodSource("mixes")
     void shouldKeepConfigWhenReloadedFileIsInvalid(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 34).start()) {
-            final Engine gatun = cluster.engines().stream().filter(engine -> engine.kind() == EngineKind.GATUN)
-                .findFirst().orElseThrow();
+            final Engine gatun = cluster.engines().stream()
+                    .filter(engine -> engine.kind() == EngineKind.GATUN)
+                    .findFirst()
+                    .orElseThrow();
             final String keys = key(cluster, gatun.nodeId(), "totem.");
-            gatun.editConfiguration(text -> text.replace("token: 1000", "token: 7").replace("debug: off", "debug: on"));
+            gatun.editConfiguration(
+                    text -> text.replace("token: 1000", "token: 7").replace("debug: off", "debug: on"));
             assertFalse(gatun.run("corosync-cfgtool", "-R").isSuccess());
             assertEquals(keys, key(cluster, gatun.nodeId(), "totem."));
             assertFalse(hasDebugLine(gatun));
-            final String line =
-                gatun.log().stream().filter(text -> text.contains("Unable to reload")).findFirst().orElseThrow();
-            assertTrue(line.matches(".*totem\\.token.*corosync\\.conf.*")
-                || line.matches(".*corosync\\.conf.*totem\\.token.*"), line);
+            final String line = gatun.log().stream()
+                    .filter(text -> text.contains("Unable to reload"))
+                    .findFirst()
+                    .orElseThrow();
+            assertTrue(
+                    line.matches(".*totem\\.token.*corosync\\.conf.*")
+                            || line.matches(".*corosync\\.conf.*totem\\.token.*"),
+                    line);
             cluster.awaitRing(mix.nodeIds(), CHANGE);
         }
     }
@@ -153,14 +179,26 @@ class ReloadTest {
     @MethodSource("mixes")
     void shouldRefuseToStartSecondInstance(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 35).start()) {
-            final Engine gatun = cluster.engines().stream().filter(engine -> engine.kind() == EngineKind.GATUN)
-                .findFirst().orElseThrow();
-            final Commands.Result second = Commands.run("nsenter", "-m", "-n", "-t", Long.toString(gatun.pid()),
-                Layout.gatund().toString(), "-f", "-c", gatun.configuration().toString());
+            final Engine gatun = cluster.engines().stream()
+                    .filter(engine -> engine.kind() == EngineKind.GATUN)
+                    .findFirst()
+                    .orElseThrow();
+            final Commands.Result second = Commands.run(
+                    "nsenter",
+                    "-m",
+                    "-n",
+                    "-t",
+                    Long.toString(gatun.pid()),
+                    Layout.gatund().toString(),
+                    "-f",
+                    "-c",
+                    gatun.configuration().toString());
             assertEquals(ALREADY_RUNNING, second.status(), second::output);
             gatun.stop();
             assertEquals(0, gatun.exitStatus());
-            awaitMembers(cluster, mix.nodeIds().stream().filter(id -> id != gatun.nodeId()).toList());
+            awaitMembers(
+                    cluster,
+                    mix.nodeIds().stream().filter(id -> id != gatun.nodeId()).toList());
         }
     }
 
@@ -175,19 +213,30 @@ class ReloadTest {
         return cluster.engine(id).run("corosync-cmapctl", prefix).output();
     }
 
-    private static void awaitOutput(final Cluster cluster, final int id, final Predicate<String> condition,
-        final String... command) {
-        Await.until(String.join(" ", command) + " on node " + id, CHANGE, () -> {
-            final String text = cluster.engine(id).run(command).output();
-            return condition.test(text) ? Optional.empty() : Optional.of(text);
-        }, cluster::diagnosis);
+    private static void awaitOutput(
+            final Cluster cluster, final int id, final Predicate<String> condition, final String... command) {
+        Await.until(
+                String.join(" ", command) + " on node " + id,
+                CHANGE,
+                () -> {
+                    final String text = cluster.engine(id).run(command).output();
+                    return condition.test(text) ? Optional.empty() : Optional.of(text);
+                },
+                cluster::diagnosis);
     }
 
     private static void awaitMembers(final Cluster cluster, final List<Integer> nodes) {
         for (final int id : nodes) {
-            Await.until("node " + id + " has the members " + nodes, Cluster.FORMATION, () -> cluster.status(id)
-                .filter(status -> List.copyOf(status.members()).equals(nodes)).isPresent() ? Optional.empty()
-                : Optional.of("" + cluster.status(id)), cluster::diagnosis);
+            Await.until(
+                    "node " + id + " has the members " + nodes,
+                    Cluster.FORMATION,
+                    () -> cluster.status(id)
+                                    .filter(status ->
+                                            List.copyOf(status.members()).equals(nodes))
+                                    .isPresent()
+                            ? Optional.empty()
+                            : Optional.of("" + cluster.status(id)),
+                    cluster::diagnosis);
         }
     }
 }

@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,12 +43,17 @@ class SlowNetworkTest {
     @ParameterizedTest
     @MethodSource("mixes")
     void shouldBackOffInsteadOfLosingTokenWhenSocketBufferIsFull(final Mix mix) {
-        final ClusterSettings settings = ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4)
-            .with(List.of("knet_mtu: 1500")).with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+        final ClusterSettings settings = ClusterSettings.QUICK
+                .withTransport(Transport.KNET_IPV4)
+                .with(List.of("knet_mtu: 1500"))
+                .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
         try (Cluster cluster = Cluster.bridged(mix, settings)) {
             for (final Engine engine : cluster.engines()) {
-                engine.host().run("tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "100mbit", "burst",
-                    "16kb", "latency", "5s").orThrow();
+                engine.host()
+                        .run(
+                                "tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "100mbit", "burst", "16kb",
+                                "latency", "5s")
+                        .orThrow();
                 if (mix.letters().charAt(engine.nodeId() - 1) == 'G') {
                     engine.setWrapper("setpriv", "--bounding-set", "-net_admin");
                 }
@@ -78,8 +83,8 @@ class SlowNetworkTest {
      */
     @Test
     void shouldNotRetryForeverWhenShaperDropsPackets() {
-        try (Cluster cluster = Cluster.bridged(new Mix("GG"),
-            ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4))) {
+        try (Cluster cluster =
+                Cluster.bridged(new Mix("GG"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4))) {
             final Engine engine = cluster.engine(1);
             shape(engine, BURST_BYTES);
             cluster.start();
@@ -103,9 +108,12 @@ class SlowNetworkTest {
         try (Cluster cluster = Cluster.bridged(mix, ClusterSettings.QUICK.withTransport(transport))) {
             for (final Engine engine : cluster.engines()) {
                 engine.host().run("nft", "add table inet gatun").orThrow();
-                engine.host().run("nft", "add chain inet gatun in { type filter hook prerouting priority -300; }")
-                    .orThrow();
-                engine.host().run("nft", "add rule inet gatun in meta l4proto udp meta length > 1500 drop").orThrow();
+                engine.host()
+                        .run("nft", "add chain inet gatun in { type filter hook prerouting priority -300; }")
+                        .orThrow();
+                engine.host()
+                        .run("nft", "add rule inet gatun in meta l4proto udp meta length > 1500 drop")
+                        .orThrow();
             }
             cluster.start();
             try (RecorderGroup group = new RecorderGroup(cluster, "spoilt").join(mix.nodeIds())) {
@@ -123,15 +131,32 @@ class SlowNetworkTest {
     }
 
     private static void await(final Cluster cluster, final String statistic, final LongPredicate wanted) {
-        Await.until(statistic, PMTUD_TIMEOUT, () -> {
-            final long now = new CorosyncTools(cluster.engine(1)).counter(LINK + statistic);
-            return wanted.test(now) ? Optional.empty() : Optional.of(statistic + " is " + now);
-        }, cluster::diagnosis);
+        Await.until(
+                statistic,
+                PMTUD_TIMEOUT,
+                () -> {
+                    final long now = new CorosyncTools(cluster.engine(1)).counter(LINK + statistic);
+                    return wanted.test(now) ? Optional.empty() : Optional.of(statistic + " is " + now);
+                },
+                cluster::diagnosis);
     }
 
     private static void shape(final Engine engine, final int burst) {
-        engine.host().run("tc", "qdisc", "replace", "dev", "eth0", "root", "tbf", "rate", "100mbit", "burst",
-            Integer.toString(burst), "limit", "1mb")
-            .orThrow();
+        engine.host()
+                .run(
+                        "tc",
+                        "qdisc",
+                        "replace",
+                        "dev",
+                        "eth0",
+                        "root",
+                        "tbf",
+                        "rate",
+                        "100mbit",
+                        "burst",
+                        Integer.toString(burst),
+                        "limit",
+                        "1mb")
+                .orThrow();
     }
 }

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.hosts.SmallDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,14 +24,19 @@ class StuckHostTest {
     private static final int STATE_KIB = 64;
     /** Shell wrapper that runs a command with its standard error on a pipe that is already full. */
     private static final String BLOCKED_STDERR =
-        "mkfifo \"$0\" && exec 3<>\"$0\" && head -c 65536 /dev/zero >&3 && exec \"$@\" 2>&3 3>&-";
+            "mkfifo \"$0\" && exec 3<>\"$0\" && head -c 65536 /dev/zero >&3 && exec \"$@\" 2>&3 3>&-";
 
     @Test
     void shouldKeepTheRingWithFullDisksAndAFullStandardError() {
         try (Cluster cluster = new Cluster(new Mix("GGC"), ClusterSettings.QUICK, 94);
-            SmallDisk one = state(cluster.engine(1)); SmallDisk other = state(cluster.engine(2))) {
+                SmallDisk one = state(cluster.engine(1));
+                SmallDisk other = state(cluster.engine(2))) {
             final Engine stuck = cluster.engine(2);
-            stuck.setWrapper("sh", "-c", BLOCKED_STDERR, stuck.configuration().resolveSibling("unread").toString());
+            stuck.setWrapper(
+                    "sh",
+                    "-c",
+                    BLOCKED_STDERR,
+                    stuck.configuration().resolveSibling("unread").toString());
             cluster.start();
             one.fill();
             other.fill();
@@ -39,8 +44,10 @@ class StuckHostTest {
             final String ring = cluster.awaitRing(List.of(1, 2), STEP);
             stuck.run("corosync-cfgtool", "-R").orThrow();
             stuck.run("corosync-cfgtool", "-L").orThrow();
-            stuck.run("corosync-cmapctl", "-s", "runtime.blackbox.dump_state", "str", "now").orThrow();
-            stuck.run("corosync-cmapctl", "-s", "runtime.blackbox.dump_flight_data", "str", "now").orThrow();
+            stuck.run("corosync-cmapctl", "-s", "runtime.blackbox.dump_state", "str", "now")
+                    .orThrow();
+            stuck.run("corosync-cmapctl", "-s", "runtime.blackbox.dump_flight_data", "str", "now")
+                    .orThrow();
             assertEquals(ring, cluster.awaitRing(List.of(1, 2), STEP), cluster::diagnosis);
             assertTrue(new CorosyncTools(stuck).counter("stats.engine.max_cycle_time_us") > 0);
             stuck.stop();

@@ -25,8 +25,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TimeoutFailoverTest {
     private static final int TOKEN_MS = 2000;
     private static final int CONSENSUS_MS = 2400;
-    private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.withTokenMs(TOKEN_MS)
-        .withTransport(Transport.KNET_IPV4).with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+    private static final ClusterSettings SETTINGS = ClusterSettings.QUICK
+            .withTokenMs(TOKEN_MS)
+            .withTransport(Transport.KNET_IPV4)
+            .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
     /**
      * Maximum difference between the times at which nodes saw their last token, in milliseconds, including scheduling
      * delays.
@@ -68,8 +70,10 @@ class TimeoutFailoverTest {
             final List<Long> survivorsMs = ring.terminate(3, engine -> ring.closeFirewall(3, "reject", "drop"));
             final View isolated = ring.awaitLoss(3);
             assertFalse(isolated.quorate(), ring.cluster()::diagnosis);
-            assertTrue(survivorsMs.stream().allMatch(ms -> isolated.atMs() - ms < SKEW_MS),
-                () -> survivorsMs + " ms, but " + isolated + "\n" + ring.cluster().diagnosis());
+            assertTrue(
+                    survivorsMs.stream().allMatch(ms -> isolated.atMs() - ms < SKEW_MS),
+                    () -> survivorsMs + " ms, but " + isolated + "\n"
+                            + ring.cluster().diagnosis());
         }
     }
 
@@ -90,8 +94,9 @@ class TimeoutFailoverTest {
 
     private static void assertExcludedByTimeouts(final ObservedRing ring, final Consumer<Engine> fault) {
         final List<Long> timesMs = ring.terminate(1, fault);
-        assertTrue(timesMs.stream().allMatch(ms -> ms > TOKEN_MS + CONSENSUS_MS - SKEW_MS),
-            () -> timesMs + " ms\n" + ring.cluster().diagnosis());
+        assertTrue(
+                timesMs.stream().allMatch(ms -> ms > TOKEN_MS + CONSENSUS_MS - SKEW_MS),
+                () -> timesMs + " ms\n" + ring.cluster().diagnosis());
         assertEquals(List.of(0L, 0L), List.of(ring.noticesReceived(2), ring.noticesReceived(3)));
     }
 }

@@ -22,12 +22,14 @@ final class AbusiveClient implements AutoCloseable {
 
     /** Starts the process and waits until it reports that it is ready. */
     AbusiveClient(final Engine engine, final String mode, final String... arguments) {
-        final List<String> command = new ArrayList<>(List.of(CPrograms.ipcAbuse().toString(), mode));
+        final List<String> command =
+                new ArrayList<>(List.of(CPrograms.ipcAbuse().toString(), mode));
         command.addAll(List.of(arguments));
         try {
             // The libraries print to standard error while they wait.
-            process = new ProcessBuilder(engine.host().onHost(command)).redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
+            process = new ProcessBuilder(engine.host().onHost(command))
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

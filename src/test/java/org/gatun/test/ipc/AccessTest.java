@@ -23,7 +23,7 @@ class AccessTest {
     void shouldAdmitOnlyConfiguredUsers() {
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 52)) {
             cluster.engines()
-                .forEach(engine -> engine.editConfiguration(text -> text + "uidgid {\n    uid: nobody\n}\n"));
+                    .forEach(engine -> engine.editConfiguration(text -> text + "uidgid {\n    uid: nobody\n}\n"));
             cluster.start();
             for (final Engine engine : cluster.engines()) {
                 assertTrue(connectAs(engine, NOBODY, OTHER).isSuccess(), engine::toString);
@@ -49,7 +49,13 @@ class AccessTest {
     }
 
     private static Commands.Result connectAs(final Engine engine, final int uid, final int gid) {
-        return engine.run("setpriv", "--reuid", Integer.toString(uid), "--regid",
-            Integer.toString(gid), "--clear-groups", "corosync-cpgtool");
+        return engine.run(
+                "setpriv",
+                "--reuid",
+                Integer.toString(uid),
+                "--regid",
+                Integer.toString(gid),
+                "--clear-groups",
+                "corosync-cpgtool");
     }
 }

@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
+import org.gatun.test.engines.ClientSwarm;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.ClientSwarm;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.Mix;
@@ -41,6 +41,7 @@ class CrowdTest {
      * Number of clients for a C engine, which was seen to abort on an assertion in cpg.c when 200 clients sent at once.
      */
     private static final int C_ENGINE_CLIENTS = 50;
+
     private static final int KILLS = 200;
     private static final int JAVA_KILLS = 2;
     private static final int ROUNDS = 3;
@@ -50,15 +51,16 @@ class CrowdTest {
      * 200 processes, or a brief machine pause, cause up to half of this value.
      */
     private static final int WAIT_MAX_US = 2 * ClusterSettings.QUICK.tokenMs() * 1000;
-    private static final Pattern DONE =
-        Pattern.compile(
-        "done cpg=(\\d+) cmap=(\\d+) quorum=(\\d+) votequorum=(\\d+) cfg=(\\d+) allowed=(\\d+) refused=(\\d+)");
+
+    private static final Pattern DONE = Pattern.compile(
+            "done cpg=(\\d+) cmap=(\\d+) quorum=(\\d+) votequorum=(\\d+) cfg=(\\d+) allowed=(\\d+) refused=(\\d+)");
     private static final int RESPONSES_MIN = 100;
     /**
      * Allowed growth of resident memory, in KiB. The heap is reserved at startup but touched gradually, so live objects
      * are measured separately.
      */
     private static final long RESIDENT_GROWTH_KIB_MAX = 48 * 1024;
+
     private static final long HEAP_GROWTH_MAX = 1 << 20;
 
     static Stream<Mix> mixes() {
@@ -71,13 +73,15 @@ class CrowdTest {
         Requirement.require(Requirement.SHARED_MEMORY);
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 54)) {
             for (final Engine engine : cluster.engines()) {
-                final Path directory = Files.createDirectories(engine.configuration().resolveSibling("uidgid.d"));
+                final Path directory =
+                        Files.createDirectories(engine.configuration().resolveSibling("uidgid.d"));
                 Files.writeString(directory.resolve("crowd"), "uidgid {\n    uid: " + ALLOWED + "\n}\n");
             }
             cluster.start();
             final List<ClientSwarm> witnesses = new ArrayList<>();
             try {
-                cluster.engines().forEach(engine -> witnesses.add(ClientSwarm.latencyProbe(engine, cluster::diagnosis)));
+                cluster.engines()
+                        .forEach(engine -> witnesses.add(ClientSwarm.latencyProbe(engine, cluster::diagnosis)));
                 witnesses.forEach(witness -> witness.await("ready", ROUND));
                 rounds(cluster, witnesses);
             } finally {
@@ -95,10 +99,14 @@ class CrowdTest {
         final long resident = engine.residentKib();
         for (int round = 2; round <= (isGatun ? ROUNDS : 1); round++) {
             round(cluster, witnesses, round);
-            Await.until("the engine is as before", ROUND, () -> {
-                final EngineFootprint now = EngineFootprint.of(engine);
-                return now.equals(before) ? Optional.empty() : Optional.of(now + ", before: " + before);
-            }, cluster::diagnosis);
+            Await.until(
+                    "the engine is as before",
+                    ROUND,
+                    () -> {
+                        final EngineFootprint now = EngineFootprint.of(engine);
+                        return now.equals(before) ? Optional.empty() : Optional.of(now + ", before: " + before);
+                    },
+                    cluster::diagnosis);
         }
         if (isGatun) {
             heap = EngineFootprint.liveHeap(engine) - heap;
@@ -112,7 +120,8 @@ class CrowdTest {
         final Engine engine = cluster.engine(1);
         witnesses.forEach(ClientSwarm::maxLatencyUs);
         final int clients = engine.kind() == EngineKind.GATUN ? CLIENTS : C_ENGINE_CLIENTS;
-        try (ClientSwarm crowd = ClientSwarm.clients(engine, round, clients, KILLS, ALLOWED, REFUSED, cluster::diagnosis)) {
+        try (ClientSwarm crowd =
+                ClientSwarm.clients(engine, round, clients, KILLS, ALLOWED, REFUSED, cluster::diagnosis)) {
             crowd.await("ready", ROUND);
             for (int i = 0; i < JAVA_KILLS; i++) {
                 try (ClientSwarm java = ClientSwarm.ofJava(engine, JavaClients.class, cluster::diagnosis)) {
@@ -132,8 +141,9 @@ class CrowdTest {
             // Gatun only: an overloaded C engine has been seen to time out the token, which stalled clients on both
             // nodes for seconds.
             if (engine.kind() == EngineKind.GATUN) {
-                assertTrue(wait < WAIT_MAX_US, () -> "waited for " + wait + " us: " + witness
-                    + "\n" + cluster.diagnosis());
+                assertTrue(
+                        wait < WAIT_MAX_US,
+                        () -> "waited for " + wait + " us: " + witness + "\n" + cluster.diagnosis());
             }
         }
         engine.run("corosync-cmapctl", "-D", "crowd.").orThrow();

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
-import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.CorosyncTools;
+import org.gatun.test.engines.Engine;
 import org.gatun.test.hosts.Commands;
 
 /**
@@ -34,15 +34,21 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
         // Queried first, so that at most the tool's own connection is left when the rest is measured.
         final long connections = new CorosyncTools(engine).counter("stats.ipcs.global.active");
         final Path process = Path.of("/proc", Long.toString(engine.pid()));
-        return new EngineFootprint(connections, process.resolve("fd").toFile().list().length,
-            threads(process.resolve("task")),
-            lines(process.resolve("maps")).filter(line -> line.matches(".*/qb-\\d+-\\d+-.*")).count(),
-            new File("/dev/shm").list((directory, name) -> name.startsWith("qb-" + engine.pid() + "-")).length);
+        return new EngineFootprint(
+                connections,
+                process.resolve("fd").toFile().list().length,
+                threads(process.resolve("task")),
+                lines(process.resolve("maps"))
+                        .filter(line -> line.matches(".*/qb-\\d+-\\d+-.*"))
+                        .count(),
+                new File("/dev/shm").list((directory, name) -> name.startsWith("qb-" + engine.pid() + "-")).length);
     }
 
     private static long threads(final Path tasks) {
-        return Stream.of(tasks.toFile().list()).map(task -> text(tasks.resolve(task).resolve("comm")))
-            .filter(name -> !name.isEmpty() && !name.matches(TRANSIENT)).count();
+        return Stream.of(tasks.toFile().list())
+                .map(task -> text(tasks.resolve(task).resolve("comm")))
+                .filter(name -> !name.isEmpty() && !name.matches(TRANSIENT))
+                .count();
     }
 
     private static Stream<String> lines(final Path file) {
@@ -62,8 +68,12 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
 
     /** Returns the size of a Gatun engine's live objects after a full GC, in bytes. */
     static long liveHeap(final Engine engine) {
-        final String histogram = Commands.run(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-            Long.toString(engine.pid()), "GC.class_histogram").orThrow().output();
+        final String histogram = Commands.run(
+                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                        Long.toString(engine.pid()),
+                        "GC.class_histogram")
+                .orThrow()
+                .output();
         final Matcher sum = HISTOGRAM_SUM.matcher(histogram);
         if (!sum.find()) {
             throw new AssertionError("no sum: " + histogram);
@@ -77,12 +87,16 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
      */
     static EngineFootprint settled(final Engine engine) {
         final EngineFootprint[] last = {of(engine)};
-        Await.until("a settled footprint", TIMEOUT, () -> {
-            final EngineFootprint now = of(engine);
-            final boolean same = now.equals(last[0]) && now.directories == now.connections - 1;
-            last[0] = now;
-            return same ? Optional.empty() : Optional.of("" + now);
-        }, () -> engine.lastLogLines(20));
+        Await.until(
+                "a settled footprint",
+                TIMEOUT,
+                () -> {
+                    final EngineFootprint now = of(engine);
+                    final boolean same = now.equals(last[0]) && now.directories == now.connections - 1;
+                    last[0] = now;
+                    return same ? Optional.empty() : Optional.of("" + now);
+                },
+                () -> engine.lastLogLines(20));
         return last[0];
     }
 }

@@ -45,6 +45,7 @@ class HostileClientsTest {
      * MiB.
      */
     private static final long GROWTH_KIB_MAX = 48 * 1024;
+
     private static final int CROWD = 200;
 
     @Parameter
@@ -79,10 +80,14 @@ class HostileClientsTest {
             group.mark("after");
             group.assertSameSection("hostile", mix.nodeIds());
             assertEquals(List.of(), group.changes(1, "hostile"));
-            Await.until("the engine is as before", TIMEOUT, () -> {
-                final EngineFootprint now = EngineFootprint.of(engine());
-                return now.equals(before) ? Optional.empty() : Optional.of(now + ", before: " + before);
-            }, cluster::diagnosis);
+            Await.until(
+                    "the engine is as before",
+                    TIMEOUT,
+                    () -> {
+                        final EngineFootprint now = EngineFootprint.of(engine());
+                        return now.equals(before) ? Optional.empty() : Optional.of(now + ", before: " + before);
+                    },
+                    cluster::diagnosis);
         } finally {
             group.close();
             group = null;
@@ -113,7 +118,7 @@ class HostileClientsTest {
     void shouldSurviveClientsKilledMidRequest() {
         for (int round = 0; round < 10; round++) {
             try (AbusiveClient one = new AbusiveClient(engine(), "busy", "other");
-                AbusiveClient two = new AbusiveClient(engine(), "busy", "other")) {
+                    AbusiveClient two = new AbusiveClient(engine(), "busy", "other")) {
                 group.send(mix.nodeIds(), round, LOAD);
                 assertTrue(one.isAlive() && two.isAlive());
             }
@@ -124,7 +129,7 @@ class HostileClientsTest {
     @Test
     void shouldSurviveClientThatStopsReading() {
         try (AbusiveClient stalled = new AbusiveClient(engine(), "deaf", "busy");
-            AbusiveClient busy = new AbusiveClient(engine(), "busy", "busy")) {
+                AbusiveClient busy = new AbusiveClient(engine(), "busy", "busy")) {
             load(3);
             assertTrue(stalled.isAlive() && busy.isAlive());
         }
@@ -170,12 +175,15 @@ class HostileClientsTest {
 
     private void crowd() {
         try (AbusiveClient crowd = new AbusiveClient(engine(), "crowd", "other", Integer.toString(CROWD))) {
-            assertEquals(before.connections() + CROWD, EngineFootprint.of(engine()).connections());
+            assertEquals(
+                    before.connections() + CROWD, EngineFootprint.of(engine()).connections());
             crowd.closeInput();
             crowd.await("done");
         }
-        Await.until("all connections are gone", TIMEOUT,
-            () -> EngineFootprint.of(engine()).equals(before) ? Optional.empty() : Optional.of("not yet"),
-            cluster::diagnosis);
+        Await.until(
+                "all connections are gone",
+                TIMEOUT,
+                () -> EngineFootprint.of(engine()).equals(before) ? Optional.empty() : Optional.of("not yet"),
+                cluster::diagnosis);
     }
 }

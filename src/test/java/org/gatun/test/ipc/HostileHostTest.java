@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.gatun.test.engines.Await;
+import org.gatun.test.engines.ClientSwarm;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.ClientSwarm;
-import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.CorosyncTools;
+import org.gatun.test.engines.Mix;
 import org.gatun.test.hosts.Requirement;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +40,7 @@ class HostileHostTest {
      * causes longer delays.
      */
     private static final int WAIT_MAX_US = 100_000;
+
     private static final int STALL_US = ClusterSettings.QUICK.tokenMs() * 1000;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String RINGS = "stats.srp.operational_entered";
@@ -49,7 +50,7 @@ class HostileHostTest {
         Requirement.require(Requirement.SHARED_MEMORY);
         try (Cluster cluster = new Cluster(new Mix("GG"), ClusterSettings.QUICK.withRealTime(true), 55)) {
             final Path directory =
-                Files.createDirectories(cluster.engine(1).configuration().resolveSibling("uidgid.d"));
+                    Files.createDirectories(cluster.engine(1).configuration().resolveSibling("uidgid.d"));
             Files.writeString(directory.resolve("hostile"), "uidgid {\n    uid: " + ALLOWED + "\n}\n");
             cluster.start();
             final CorosyncTools tools = new CorosyncTools(cluster.engine(1));
@@ -58,21 +59,26 @@ class HostileHostTest {
                 final long rings = tools.counter(RINGS);
                 witness.maxLatencyUs();
                 final long[] waits = new long[SECONDS];
-                try (ClientSwarm hostile = ClientSwarm.hostile(cluster.engine(1), REFUSED, ALLOWED, cluster::diagnosis)) {
+                try (ClientSwarm hostile =
+                        ClientSwarm.hostile(cluster.engine(1), REFUSED, ALLOWED, cluster::diagnosis)) {
                     hostile.await("ready", TIMEOUT);
                     for (int second = 0; second < SECONDS; second++) {
                         final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
-                        Await.until("root is served all the time", TIMEOUT, () -> {
-                            assertEquals(rings, tools.counter(RINGS), cluster::diagnosis);
-                            return System.nanoTime() - endNs > 0 ? Optional.empty() : Optional.of("goes on");
-                        }, cluster::diagnosis);
+                        Await.until(
+                                "root is served all the time",
+                                TIMEOUT,
+                                () -> {
+                                    assertEquals(rings, tools.counter(RINGS), cluster::diagnosis);
+                                    return System.nanoTime() - endNs > 0 ? Optional.empty() : Optional.of("goes on");
+                                },
+                                cluster::diagnosis);
                         waits[second] = witness.maxLatencyUs();
                     }
                     assertEquals(List.of("ready"), hostile.reports());
                 }
                 Arrays.sort(waits);
-                final Supplier<String> message = () -> "waited each second for at most " + Arrays.toString(waits)
-                    + " us\n" + cluster.diagnosis();
+                final Supplier<String> message = () ->
+                        "waited each second for at most " + Arrays.toString(waits) + " us\n" + cluster.diagnosis();
                 assertTrue(waits[SECONDS / 2] < WAIT_MAX_US, message);
                 assertTrue(waits[SECONDS - 1] < STALL_US, message);
             }

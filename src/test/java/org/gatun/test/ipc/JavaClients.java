@@ -42,13 +42,12 @@ final class JavaClients {
 
     private static boolean isIterating;
 
-    private JavaClients() {
-    }
+    private JavaClients() {}
 
     public static void main(final String[] arguments) throws InterruptedException {
         isIterating = "1".equals(arguments[0]);
-        final List<Client> clients = List.of(JavaClients::cpg, JavaClients::cmap, JavaClients::quorum,
-            JavaClients::votequorum, JavaClients::cfg);
+        final List<Client> clients = List.of(
+                JavaClients::cpg, JavaClients::cmap, JavaClients::quorum, JavaClients::votequorum, JavaClients::cfg);
         final CountDownLatch connected = new CountDownLatch(clients.size() * CLIENTS_PER_SERVICE);
         for (final Client client : clients) {
             for (int i = 0; i < CLIENTS_PER_SERVICE; i++) {
@@ -100,8 +99,9 @@ final class JavaClients {
     }
 
     private static void cpg(final CountDownLatch connected) throws CsException {
-        final CpgListener noOpListener = (nodeId, pid, message, offset, length) -> { };
-        try (Cpg cpg = Cpg.open(IpcEndpoint.abstractNames(), noOpListener, false); Arena arena = Arena.ofConfined()) {
+        final CpgListener noOpListener = (nodeId, pid, message, offset, length) -> {};
+        try (Cpg cpg = Cpg.open(IpcEndpoint.abstractNames(), noOpListener, false);
+                Arena arena = Arena.ofConfined()) {
             // A process can join a group only once, so each thread needs its own group.
             final String group = "crowd-java-" + Thread.currentThread().threadId() + "-" + randomInt(GROUPS);
             final CsError joined = cpg.join(group);
@@ -119,7 +119,7 @@ final class JavaClients {
 
     private static void cmap(final CountDownLatch connected) throws CsException {
         try (Cmap cmap = Cmap.open(IpcEndpoint.abstractNames(), CmapMap.ICMAP)) {
-            cmap.trackPrefix("crowd.", EnumSet.allOf(Cmap.Event.class), (change, key, newValue, oldValue) -> { });
+            cmap.trackPrefix("crowd.", EnumSet.allOf(Cmap.Event.class), (change, key, newValue, oldValue) -> {});
             connected.countDown();
             for (int i = 0; i < ROUNDS; i++) {
                 final String key = "crowd.key" + randomInt(KEYS);
@@ -135,7 +135,7 @@ final class JavaClients {
     }
 
     private static void quorum(final CountDownLatch connected) throws CsException {
-        try (Quorum quorum = Quorum.open(IpcEndpoint.abstractNames(), QuorumModel.V1, new QuorumListener() { })) {
+        try (Quorum quorum = Quorum.open(IpcEndpoint.abstractNames(), QuorumModel.V1, new QuorumListener() {})) {
             check(quorum.trackStart(Tracking.CHANGES), CsError.OK);
             connected.countDown();
             for (int i = 0; i < ROUNDS; i++) {
@@ -147,7 +147,7 @@ final class JavaClients {
     }
 
     private static void votequorum(final CountDownLatch connected) throws CsException {
-        try (VoteQuorum votes = VoteQuorum.open(IpcEndpoint.abstractNames(), new VoteQuorumListener() { })) {
+        try (VoteQuorum votes = VoteQuorum.open(IpcEndpoint.abstractNames(), new VoteQuorumListener() {})) {
             check(votes.trackStart(Tracking.CHANGES, 1), CsError.OK);
             connected.countDown();
             for (int i = 0; i < ROUNDS; i++) {
@@ -159,7 +159,7 @@ final class JavaClients {
     }
 
     private static void cfg(final CountDownLatch connected) throws CsException {
-        try (Cfg cfg = Cfg.open(IpcEndpoint.abstractNames(), (kind, error) -> { })) {
+        try (Cfg cfg = Cfg.open(IpcEndpoint.abstractNames(), (kind, error) -> {})) {
             check(cfg.trackStart(), CsError.OK);
             connected.countDown();
             for (int i = 0; i < ROUNDS; i++) {

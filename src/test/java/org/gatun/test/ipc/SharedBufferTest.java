@@ -54,9 +54,9 @@ class SharedBufferTest {
     @MethodSource("mixes")
     void shouldDeliverOtherMessagesWhenZeroCopyBufferIsInvalid(final Mix mix) throws IOException {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 55).start();
-            RecorderGroup group = new RecorderGroup(cluster, "others").join(mix.nodeIds());
-            HostThread host = new HostThread(cluster.engine(1).host());
-            IpcClient client = host.call(() -> IpcClient.connect(IpcEndpoint.abstractNames(), "cpg"))) {
+                RecorderGroup group = new RecorderGroup(cluster, "others").join(mix.nodeIds());
+                HostThread host = new HostThread(cluster.engine(1).host());
+                IpcClient client = host.call(() -> IpcClient.connect(IpcEndpoint.abstractNames(), "cpg"))) {
             group.mark("hostile");
             join(client);
             for (int i = 0; i < ROUNDS; i++) {
@@ -76,7 +76,7 @@ class SharedBufferTest {
     private static CsError call(final IpcClient client, final MemorySegment request) {
         final MemorySegment response = MemorySegment.ofArray(new byte[CpgMessages.MEMBERSHIP_RESPONSE_LENGTH]);
         final int rc =
-            client.call(request, 0, (int)request.byteSize(), null, 0, 0, response, 0, (int)response.byteSize());
+                client.call(request, 0, (int) request.byteSize(), null, 0, 0, response, 0, (int) response.byteSize());
         return rc < 0 ? CsErrors.ofResult(rc) : CsError.of(ResponseHeader.error(response, 0));
     }
 
@@ -97,8 +97,12 @@ class SharedBufferTest {
 
     private static void join(final IpcClient client) {
         final MemorySegment request = MemorySegment.ofArray(new byte[CpgMessages.JOIN_LENGTH]);
-        CpgMessages.putJoin(request, 0, "hostile".getBytes(StandardCharsets.US_ASCII),
-            (int)ProcessHandle.current().pid(), 0);
+        CpgMessages.putJoin(
+                request,
+                0,
+                "hostile".getBytes(StandardCharsets.US_ASCII),
+                (int) ProcessHandle.current().pid(),
+                0);
         assertEquals(CsError.OK, callWithRetry(client, request));
     }
 
@@ -109,7 +113,8 @@ class SharedBufferTest {
         final int size = REQUEST + CpgMessages.MULTICAST_DATA + length;
         final Path file = Files.createTempFile(Path.of("/dev/shm"), "gatun-test-", "");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            final ByteBuffer view = channel.map(FileChannel.MapMode.READ_WRITE, 0, size).order(ByteOrder.nativeOrder());
+            final ByteBuffer view =
+                    channel.map(FileChannel.MapMode.READ_WRITE, 0, size).order(ByteOrder.nativeOrder());
             final MemorySegment allocate = request(CpgMessages.ZERO_COPY_ALLOC, CpgMessages.ALLOC_LENGTH);
             Marshal.putLong(allocate, CpgMessages.ALLOC_MAP_SIZE, size);
             Marshal.putText(allocate, CpgMessages.ALLOC_PATH, CpgMessages.ALLOC_PATH_CAPACITY, file.toString());

@@ -8,8 +8,7 @@ import org.gatun.test.engines.RecorderGroup;
 
 /** Asserts that a ring delivers messages of all sizes from every node to every node. */
 final class DeliveryAssertions {
-    private DeliveryAssertions() {
-    }
+    private DeliveryAssertions() {}
 
     /** Sends from every node and asserts that all nodes deliver all messages in the same order. */
     static void assertAllDelivered(final Cluster cluster) {

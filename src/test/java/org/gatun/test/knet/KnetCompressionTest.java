@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,12 +21,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("interop")
 class KnetCompressionTest {
-    private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4)
-        .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+    private static final ClusterSettings SETTINGS = ClusterSettings.QUICK
+            .withTransport(Transport.KNET_IPV4)
+            .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
 
     static Stream<Arguments> mixesAndModels() {
         return Stream.of(List.of("zlib", "lz4", "lzma"), List.of("zstd", "zstd", "zstd"))
-            .flatMap(models -> Mix.selected("GCL", "CGC").map(mix -> Arguments.of(mix, models)));
+                .flatMap(models -> Mix.selected("GCL", "CGC").map(mix -> Arguments.of(mix, models)));
     }
 
     @ParameterizedTest(name = "{0} {1}")
@@ -34,8 +35,10 @@ class KnetCompressionTest {
     void shouldDeliverCompressedMessages(final Mix mix, final List<String> models) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 24)) {
             for (final Engine engine : cluster.engines()) {
-                engine.editConfiguration(text -> text.replace("totem {\n", "totem {\n    knet_compression_model: "
-                    + models.get(engine.nodeId() - 1) + "\n    knet_compression_threshold: 200\n"));
+                engine.editConfiguration(text -> text.replace(
+                        "totem {\n",
+                        "totem {\n    knet_compression_model: " + models.get(engine.nodeId() - 1)
+                                + "\n    knet_compression_threshold: 200\n"));
             }
             cluster.start();
             DeliveryAssertions.assertAllDelivered(cluster);
@@ -44,8 +47,9 @@ class KnetCompressionTest {
                 for (final String direction : List.of("tx", "rx")) {
                     final String prefix = "stats.knet.handle." + direction + "_compressed_";
                     assertTrue(tools.counter(prefix + "packets") > 0, () -> engine + ": " + direction);
-                    assertTrue(tools.counter(prefix + "original_bytes") > tools.counter(prefix + "size_bytes"),
-                        () -> engine + ": " + direction);
+                    assertTrue(
+                            tools.counter(prefix + "original_bytes") > tools.counter(prefix + "size_bytes"),
+                            () -> engine + ": " + direction);
                 }
             }
         }

@@ -30,19 +30,19 @@ class KnetCryptoTest {
 
     static Stream<Arguments> suites() {
         return Stream.of(
-            Arguments.of("GCC", "nss", "aes128", "sha1"),
-            Arguments.of("CGG", "nss", "aes192", "sha384"),
-            Arguments.of("GCG", "openssl", "aes256", "sha512"),
-            Arguments.of("GGC", "openssl", "aes256", "md5"),
-            Arguments.of("GGG", "nss", "aes256", "sha256"));
+                Arguments.of("GCC", "nss", "aes128", "sha1"),
+                Arguments.of("CGG", "nss", "aes192", "sha384"),
+                Arguments.of("GCG", "openssl", "aes256", "sha512"),
+                Arguments.of("GGC", "openssl", "aes256", "md5"),
+                Arguments.of("GGG", "nss", "aes256", "sha256"));
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0} {1} {2} {3}")
     @MethodSource("suites")
     void shouldDeliverMessagesWhenEncrypted(final Mix mix, final String model, final String cipher, final String hash) {
-        try (Cluster cluster = new Cluster(mix, SETTINGS.with(ClusterSettings.crypto(model, cipher, hash)), 1)
-            .start()) {
+        try (Cluster cluster =
+                new Cluster(mix, SETTINGS.with(ClusterSettings.crypto(model, cipher, hash)), 1).start()) {
             DeliveryAssertions.assertAllDelivered(cluster);
         }
     }
@@ -51,8 +51,8 @@ class KnetCryptoTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
     void shouldDeliverMessagesWhenNodesUseDifferentLibraries(final Mix mix) {
-        try (Cluster cluster = new Cluster(mix, SETTINGS.with(ClusterSettings.crypto("openssl", "aes256", "sha256")),
-            2)) {
+        try (Cluster cluster =
+                new Cluster(mix, SETTINGS.with(ClusterSettings.crypto("openssl", "aes256", "sha256")), 2)) {
             cluster.engine(1).editConfiguration(text -> text.replace("crypto_model: openssl", "crypto_model: nss"));
             cluster.start();
             DeliveryAssertions.assertAllDelivered(cluster);
@@ -74,13 +74,20 @@ class KnetCryptoTest {
             cluster.awaitRing(others, Cluster.FORMATION);
             cluster.engine(3).start();
             for (final Engine engine : cluster.engines()) {
-                Await.until(engine + " says that it cannot open packets", REJECTION_TIMEOUT,
-                    () -> engine.log().stream()
-                    .anyMatch(line -> line.contains("Digest does not match. Check crypto key and configuration."))
-                        && engine.log().stream().anyMatch(line -> line.contains("Unable to decrypt packet from "))
-                        ? Optional.empty() : Optional.of(engine.lastLogLines(5)), cluster::diagnosis);
+                Await.until(
+                        engine + " says that it cannot open packets",
+                        REJECTION_TIMEOUT,
+                        () -> engine.log().stream()
+                                                .anyMatch(line -> line.contains(
+                                                        "Digest does not match. Check crypto key and configuration."))
+                                        && engine.log().stream()
+                                                .anyMatch(line -> line.contains("Unable to decrypt packet from "))
+                                ? Optional.empty()
+                                : Optional.of(engine.lastLogLines(5)),
+                        cluster::diagnosis);
             }
-            assertEquals(others, cluster.status(1).orElseThrow().members().stream().toList());
+            assertEquals(
+                    others, cluster.status(1).orElseThrow().members().stream().toList());
             cluster.engine(3).kill();
             cluster.engine(3).editConfiguration(text -> text.replace("wr0n", "k3y-"));
             cluster.engine(3).start();

@@ -29,12 +29,16 @@ class KnetLinksTest {
     private static final ClusterSettings PLAINTEXT = ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS);
     private static final ClusterSettings SETTINGS = PLAINTEXT.with(ClusterSettings.crypto("nss", "aes256", "sha256"));
     /** Settings with which libknet detects a dead link long before the token times out. */
-    private static final ClusterSettings LONG_TOKEN_TIMEOUT = SETTINGS.withTokenMs(6000).with(Stream.of(0, 1).map(link ->
-        "interface {\n        linknumber: " + link
-        + "\n        knet_ping_interval: 200\n        knet_ping_timeout: 400\n    }").toList());
+    private static final ClusterSettings LONG_TOKEN_TIMEOUT = SETTINGS.withTokenMs(6000)
+            .with(Stream.of(0, 1)
+                    .map(link -> "interface {\n        linknumber: " + link
+                            + "\n        knet_ping_interval: 200\n        knet_ping_timeout: 400\n    }")
+                    .toList());
+
     private static final Duration CHANGE = Duration.ofSeconds(20);
     /** Timeout for path MTU discovery, which is slow because each oversized probe has to time out. */
     private static final Duration DISCOVERY = Duration.ofSeconds(60);
+
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(60);
     private static final String LOAD = "150:1:1400 3:1:100000";
     private static final int LOAD_COUNT = 153;
@@ -47,7 +51,7 @@ class KnetLinksTest {
 
     static Stream<Arguments> mixesAndModes() {
         return mixes().flatMap(mix -> Stream.of("passive", mix.letters().startsWith("G") ? "active" : "rr")
-            .map(mode -> Arguments.of(mix, mode)));
+                .map(mode -> Arguments.of(mix, mode)));
     }
 
     @Execution(ExecutionMode.CONCURRENT)
@@ -57,13 +61,17 @@ class KnetLinksTest {
         try (Cluster cluster = new Cluster(mix, SETTINGS.with(List.of("link_mode: " + mode)), 4).start()) {
             awaitLinks(cluster, "33");
             assertDeliversWith(cluster, "clean", faults -> LinkFaults.NONE);
-            assertDeliversWith(cluster, "loss", faults -> faults.withOnly(LinkFaults.IPV6).withLoss(0.1));
+            assertDeliversWith(
+                    cluster, "loss", faults -> faults.withOnly(LinkFaults.IPV6).withLoss(0.1));
             cluster.network().heal();
-            cluster.network().setFaults(faults -> faults.withOnly(LinkFaults.IPV4).withCut(true));
+            cluster.network()
+                    .setFaults(faults -> faults.withOnly(LinkFaults.IPV4).withCut(true));
             awaitLinks(cluster, "13");
-            cluster.engines().forEach(engine -> assertTrue(
-                engine.log().stream().anyMatch(line -> line.matches(".*\\[KNET  \\] link: host: \\d link: 0 is down")),
-                () -> engine + "\n" + engine.lastLogLines(20)));
+            cluster.engines()
+                    .forEach(engine -> assertTrue(
+                            engine.log().stream()
+                                    .anyMatch(line -> line.matches(".*\\[KNET  \\] link: host: \\d link: 0 is down")),
+                            () -> engine + "\n" + engine.lastLogLines(20)));
             assertDeliversWith(cluster, "cut", faults -> faults);
             cluster.network().heal();
             awaitLinks(cluster, "33");
@@ -91,14 +99,15 @@ class KnetLinksTest {
         final List<Integer> nodes = mix.nodeIds();
         final int flaps = 4;
         try (Cluster cluster = new Cluster(mix, LONG_TOKEN_TIMEOUT, 7).start();
-            RecorderGroup group = new RecorderGroup(cluster, "flaps").join(nodes)) {
+                RecorderGroup group = new RecorderGroup(cluster, "flaps").join(nodes)) {
             awaitLinks(cluster, "33");
             group.mark("load");
             for (int flap = 0; flap < flaps; flap++) {
                 final boolean first = flap % 2 == 0;
                 group.send(nodes, flap, LOAD);
                 cluster.network()
-                    .setFaults(faults -> faults.withOnly(first ? LinkFaults.IPV4 : LinkFaults.IPV6).withCut(true));
+                        .setFaults(faults -> faults.withOnly(first ? LinkFaults.IPV4 : LinkFaults.IPV6)
+                                .withCut(true));
                 group.send(nodes, flaps + flap, LOAD);
                 awaitLinks(cluster, first ? "13" : "31");
                 cluster.network().heal();
@@ -108,8 +117,9 @@ class KnetLinksTest {
             group.awaitSent(nodes, 3 * flaps, SEND_TIMEOUT);
             group.mark("done");
             group.assertSameSection("load", nodes);
-            assertTrue(group.end(1, "load").contains(" n=" + 3 * flaps * LOAD_COUNT * nodes.size() + " "),
-                () -> group.end(1, "load"));
+            assertTrue(
+                    group.end(1, "load").contains(" n=" + 3 * flaps * LOAD_COUNT * nodes.size() + " "),
+                    () -> group.end(1, "load"));
             assertEquals(List.of(), group.changes(1, "load"));
         }
     }
@@ -119,7 +129,7 @@ class KnetLinksTest {
     void shouldLoseNothingWithinAConfigurationWhenBothLinksAreCutUnderLoad(final Mix mix) {
         final List<Integer> together = List.of(1, 2);
         try (Cluster cluster = new Cluster(mix, SETTINGS, 8).start();
-            RecorderGroup group = new RecorderGroup(cluster, "parted").join(mix.nodeIds())) {
+                RecorderGroup group = new RecorderGroup(cluster, "parted").join(mix.nodeIds())) {
             group.mark("load");
             group.watch(1, LONG_LOAD_COUNT / 4);
             group.send(mix.nodeIds(), 5, LONG_LOAD);
@@ -145,8 +155,9 @@ class KnetLinksTest {
 
     /** Asserts that a section has no corrupt message and exactly {@code count} messages from the sender. */
     private static void assertDelivered(final String end, final int sender, final int count) {
-        assertTrue(end.matches(".* bad=0 from=(.*,)?" + sender + ":" + count + "(,.*)?"),
-            () -> "sender " + sender + ": " + end);
+        assertTrue(
+                end.matches(".* bad=0 from=(.*,)?" + sender + ":" + count + "(,.*)?"),
+                () -> "sender " + sender + ": " + end);
     }
 
     @Execution(ExecutionMode.CONCURRENT)
@@ -154,15 +165,22 @@ class KnetLinksTest {
     @MethodSource("mixes")
     void shouldDiscoverPathMtu(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, PLAINTEXT, 6)) {
-            cluster.network().setFaults(faults -> faults.withOnly(LinkFaults.IPV4).withMtu(1300));
+            cluster.network()
+                    .setFaults(faults -> faults.withOnly(LinkFaults.IPV4).withMtu(1300));
             cluster.start();
             assertDeliversWith(cluster, "small", faults -> faults);
             for (final Engine engine : cluster.engines()) {
-                Await.until(engine + " has found the MTU", DISCOVERY, () -> {
-                    final String status = engine.run("corosync-cfgtool", "-n").output();
-                    return status.contains("mtu: 1246") && status.contains("mtu: 1426")
-                        ? Optional.empty() : Optional.of(status);
-                }, cluster::diagnosis);
+                Await.until(
+                        engine + " has found the MTU",
+                        DISCOVERY,
+                        () -> {
+                            final String status =
+                                    engine.run("corosync-cfgtool", "-n").output();
+                            return status.contains("mtu: 1246") && status.contains("mtu: 1426")
+                                    ? Optional.empty()
+                                    : Optional.of(status);
+                        },
+                        cluster::diagnosis);
             }
         }
     }
@@ -176,16 +194,19 @@ class KnetLinksTest {
     @MethodSource("mixes")
     void shouldDeliverEncryptedMessagesWhenOnePathHasSmallMtu(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 9)) {
-            final UnaryOperator<LinkFaults> cut = faults -> faults.withOnly(LinkFaults.IPV4).withCut(true);
+            final UnaryOperator<LinkFaults> cut =
+                    faults -> faults.withOnly(LinkFaults.IPV4).withCut(true);
             cluster.network().setFaults(1, 3, cut);
             cluster.network().setFaults(3, 1, cut);
             cluster.start();
-            final UnaryOperator<LinkFaults> narrow = faults -> faults.withCut(false).withMtu(1000);
+            final UnaryOperator<LinkFaults> narrow =
+                    faults -> faults.withCut(false).withMtu(1000);
             cluster.network().setFaults(1, 3, narrow);
             cluster.network().setFaults(3, 1, narrow);
             awaitLinks(cluster, "33");
             assertDeliversWith(cluster, "both", faults -> faults);
-            cluster.network().setFaults(2, 3, faults -> faults.withOnly(LinkFaults.IPV6).withCut(true));
+            cluster.network()
+                    .setFaults(2, 3, faults -> faults.withOnly(LinkFaults.IPV6).withCut(true));
             assertDeliversWith(cluster, "crossed", faults -> faults);
         }
     }
@@ -194,8 +215,8 @@ class KnetLinksTest {
      * Sends from all nodes under the given faults. Asserts that all nodes deliver every message in the same order and
      * that the membership does not change.
      */
-    private static void assertDeliversWith(final Cluster cluster, final String name,
-        final UnaryOperator<LinkFaults> faults) {
+    private static void assertDeliversWith(
+            final Cluster cluster, final String name, final UnaryOperator<LinkFaults> faults) {
         final List<Integer> nodes = cluster.mix().nodeIds();
         try (RecorderGroup group = new RecorderGroup(cluster, name).join(nodes)) {
             cluster.network().setFaults(faults);
@@ -204,8 +225,9 @@ class KnetLinksTest {
             group.awaitSent(nodes, 1, SEND_TIMEOUT);
             group.mark("done");
             group.assertSameSection("load", nodes);
-            assertTrue(group.end(1, "load").contains(" n=" + LOAD_COUNT * nodes.size() + " "),
-                () -> name + ": " + group.end(1, "load"));
+            assertTrue(
+                    group.end(1, "load").contains(" n=" + LOAD_COUNT * nodes.size() + " "),
+                    () -> name + ": " + group.end(1, "load"));
             assertEquals(List.of(), group.changes(1, "load"));
         }
     }
@@ -216,19 +238,25 @@ class KnetLinksTest {
      */
     private static void awaitLinks(final Cluster cluster, final String states) {
         for (final Engine engine : cluster.engines()) {
-            Await.until(engine + " has its links in the states " + states, CHANGE, () -> {
-                final String text = engine.run("corosync-cfgtool", "-s", "-b").output();
-                for (int link = 0; link < states.length(); link++) {
-                    final String expected = states.substring(link, link + 1).repeat(cluster.mix().size());
-                    final StringBuilder status = new StringBuilder(expected);
-                    status.setCharAt(engine.nodeId() - 1, 'n');
-                    if (!text.matches("(?s).*LINK ID " + link + " udp\\s+addr\\s+= \\S+\\s+status\\s+= " + status
-                        + "\\s.*")) {
-                        return Optional.of(text);
-                    }
-                }
-                return Optional.empty();
-            }, cluster::diagnosis);
+            Await.until(
+                    engine + " has its links in the states " + states,
+                    CHANGE,
+                    () -> {
+                        final String text =
+                                engine.run("corosync-cfgtool", "-s", "-b").output();
+                        for (int link = 0; link < states.length(); link++) {
+                            final String expected = states.substring(link, link + 1)
+                                    .repeat(cluster.mix().size());
+                            final StringBuilder status = new StringBuilder(expected);
+                            status.setCharAt(engine.nodeId() - 1, 'n');
+                            if (!text.matches("(?s).*LINK ID " + link + " udp\\s+addr\\s+= \\S+\\s+status\\s+= "
+                                    + status + "\\s.*")) {
+                                return Optional.of(text);
+                            }
+                        }
+                        return Optional.empty();
+                    },
+                    cluster::diagnosis);
         }
     }
 }

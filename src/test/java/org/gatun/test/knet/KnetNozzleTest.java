@@ -31,8 +31,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests the nozzle TAP device between Gatun and C nodes over encrypted links. */
 @Tag("interop")
 class KnetNozzleTest {
-    private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS)
-        .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+    private static final ClusterSettings SETTINGS = ClusterSettings.QUICK
+            .withTransport(Transport.KNET_TWO_LINKS)
+            .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
     private static final Duration CHANGE = Duration.ofSeconds(20);
     private static final int PORT = 7007;
     private static final int DATAGRAM = 4000;
@@ -40,7 +41,7 @@ class KnetNozzleTest {
     private static final String DEVICE = "noz0";
     private static final String IPV4 = "nozzle {\n    name: noz0\n    ipaddr: 172.31.7.0\n    ipprefix: 24\n}\n";
     private static final String IPV6 =
-        "nozzle {\n    name: noz0\n    ipaddr: fd77:1::\n    ipprefix: 64\n    macaddr: 02:aa:bb:cc:dd:ee\n}\n";
+            "nozzle {\n    name: noz0\n    ipaddr: fd77:1::\n    ipprefix: 64\n    macaddr: 02:aa:bb:cc:dd:ee\n}\n";
     private static final List<String> SCRIPTS = List.of("pre-up", "up", "down", "post-down");
 
     static Stream<Mix> mixes() {
@@ -77,10 +78,10 @@ class KnetNozzleTest {
     private static void setDown(final Engine engine, final Cluster cluster) {
         assertEquals(0, engine.run("ip", "link", "set", DEVICE, "down").status());
         try (HostThread receiving = new HostThread(cluster.engine(2).host());
-            DatagramSocket socket = receiving.call(() -> new DatagramSocket(PORT));
-            HostThread sending = new HostThread(cluster.engine(3).host());
-            DatagramSocket source = sending.call(() -> new DatagramSocket())) {
-            socket.setSoTimeout((int)CHANGE.toMillis());
+                DatagramSocket socket = receiving.call(() -> new DatagramSocket(PORT));
+                HostThread sending = new HostThread(cluster.engine(3).host());
+                DatagramSocket source = sending.call(() -> new DatagramSocket())) {
+            socket.setSoTimeout((int) CHANGE.toMillis());
             source.send(new DatagramPacket(new byte[1], 1, InetAddress.ofLiteral("172.31.7.255"), PORT));
             socket.receive(new DatagramPacket(new byte[1], 1));
         } catch (final IOException e) {
@@ -104,12 +105,20 @@ class KnetNozzleTest {
             assertIpConnectivity(cluster, "fd77:1::");
             reload(cluster, "");
             // The log line appears shortly after the device is removed.
-            cluster.engines().forEach(engine -> Await.until(engine + " has removed its device", CHANGE,
-                () -> link(engine).isEmpty() && nozzleLines(engine).getLast().equals(" Removed nozzle device")
-                ? Optional.empty() : Optional.of(link(engine) + nozzleLines(engine)), cluster::diagnosis));
+            cluster.engines()
+                    .forEach(engine -> Await.until(
+                            engine + " has removed its device",
+                            CHANGE,
+                            () -> link(engine).isEmpty()
+                                            && nozzleLines(engine).getLast().equals(" Removed nozzle device")
+                                    ? Optional.empty()
+                                    : Optional.of(link(engine) + nozzleLines(engine)),
+                            cluster::diagnosis));
             final List<String> expected = nozzleLines(cluster.engine(2));
-            final List<String> ran = expected.stream().filter(line -> line.contains("this is "))
-                .map(line -> line.split("this is ")[1]).toList();
+            final List<String> ran = expected.stream()
+                    .filter(line -> line.contains("this is "))
+                    .map(line -> line.split("this is ")[1])
+                    .toList();
             assertEquals(Stream.of(SCRIPTS, SCRIPTS).flatMap(List::stream).toList(), ran);
             cluster.engines().forEach(engine -> assertEquals(expected, nozzleLines(engine), engine.toString()));
         }
@@ -120,17 +129,20 @@ class KnetNozzleTest {
     @MethodSource("mixes")
     void shouldRunWithoutDeviceWhenSectionIsInvalid(final Mix mix) {
         final List<UnaryOperator<String>> mistakes = List.of(
-            text -> text.replaceAll("    ipaddr.*\n", ""),
-            text -> text.replaceAll("    ipprefix.*\n", ""),
-            text -> text.replace("ipprefix: 24", "ipprefix: 31"),
-            text -> text.replace("172.31.7.0", "elsewhere"),
-            text -> text.replace("172.31.7.0", "gg::"),
-            text -> text.replace("ipprefix", "macaddr: 54:54:01\n    ipprefix"),
-            text -> text.replace("noz0", "lo"));
+                text -> text.replaceAll("    ipaddr.*\n", ""),
+                text -> text.replaceAll("    ipprefix.*\n", ""),
+                text -> text.replace("ipprefix: 24", "ipprefix: 31"),
+                text -> text.replace("172.31.7.0", "elsewhere"),
+                text -> text.replace("172.31.7.0", "gg::"),
+                text -> text.replace("ipprefix", "macaddr: 54:54:01\n    ipprefix"),
+                text -> text.replace("noz0", "lo"));
         try (Cluster cluster = new Cluster(mix, SETTINGS, 23).start()) {
             // Without IPv6, new devices send no frames by themselves. See reloadInTurn.
-            cluster.engines().forEach(engine -> assertEquals(0,
-                engine.run("sh", "-c", "echo 1 >/proc/sys/net/ipv6/conf/default/disable_ipv6").status()));
+            cluster.engines()
+                    .forEach(engine -> assertEquals(
+                            0,
+                            engine.run("sh", "-c", "echo 1 >/proc/sys/net/ipv6/conf/default/disable_ipv6")
+                                    .status()));
             for (final UnaryOperator<String> mistake : mistakes) {
                 reload(cluster, mistake.apply(IPV4));
             }
@@ -166,12 +178,18 @@ class KnetNozzleTest {
      * edit could otherwise overtake another node's read.
      */
     private static void reload(final Cluster cluster) {
-        final List<Long> before = cluster.engines().stream().map(KnetNozzleTest::configurations).toList();
+        final List<Long> before =
+                cluster.engines().stream().map(KnetNozzleTest::configurations).toList();
         final String output = cluster.engine(1).run("corosync-cfgtool", "-R").output();
         assertTrue(output.contains("Done"), () -> output + cluster.diagnosis());
-        cluster.engines().forEach(engine -> Await.until(engine + " has read its file", CHANGE,
-            () -> configurations(engine) > before.get(engine.nodeId() - 1) ? Optional.empty()
-            : Optional.of(engine.lastLogLines(10)), cluster::diagnosis));
+        cluster.engines()
+                .forEach(engine -> Await.until(
+                        engine + " has read its file",
+                        CHANGE,
+                        () -> configurations(engine) > before.get(engine.nodeId() - 1)
+                                ? Optional.empty()
+                                : Optional.of(engine.lastLogLines(10)),
+                        cluster::diagnosis));
     }
 
     /**
@@ -179,17 +197,19 @@ class KnetNozzleTest {
      * file.
      */
     private static long configurations(final Engine engine) {
-        return engine.log().stream().filter(line -> line.contains("Configured link number 1")).count();
+        return engine.log().stream()
+                .filter(line -> line.contains("Configured link number 1"))
+                .count();
     }
 
     /** Installs up and down scripts that print their name and fail. Only the output of a failed script is logged. */
     private static void addScripts(final Engine engine) {
         try {
             for (final String script : SCRIPTS) {
-                final Path directory =
-                    Files.createDirectories(engine.configuration().resolveSibling("updown.d").resolve(script + ".d"));
-                final Path file =
-                    Files.writeString(directory.resolve(DEVICE), "#!/bin/sh\necho this is " + script + "\nexit 1\n");
+                final Path directory = Files.createDirectories(
+                        engine.configuration().resolveSibling("updown.d").resolve(script + ".d"));
+                final Path file = Files.writeString(
+                        directory.resolve(DEVICE), "#!/bin/sh\necho this is " + script + "\nexit 1\n");
                 Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
             }
         } catch (final IOException e) {
@@ -198,23 +218,30 @@ class KnetNozzleTest {
     }
 
     private static String link(final Engine engine) {
-        return engine.run("ip", "-o", "link", "show", "dev", DEVICE).output()
-            .replaceAll("Device .* does not exist.\\s*", "");
+        return engine.run("ip", "-o", "link", "show", "dev", DEVICE)
+                .output()
+                .replaceAll("Device .* does not exist.\\s*", "");
     }
 
     private static void awaitDevice(final Engine engine, final String address, final Cluster cluster) {
-        Await.until(engine + " has a device with " + address, CHANGE, () -> {
-            final String text = engine.run("ip", "-o", "addr", "show", "dev", DEVICE, "up").output();
-            return text.contains(" " + address + " ") && !text.contains("tentative")
-                ? Optional.empty() : Optional.of(text);
-        }, cluster::diagnosis);
+        Await.until(
+                engine + " has a device with " + address,
+                CHANGE,
+                () -> {
+                    final String text = engine.run("ip", "-o", "addr", "show", "dev", DEVICE, "up")
+                            .output();
+                    return text.contains(" " + address + " ") && !text.contains("tentative")
+                            ? Optional.empty()
+                            : Optional.of(text);
+                },
+                cluster::diagnosis);
     }
 
     /** Asserts that every host can ping every other and send it a datagram larger than one frame. */
     private static void assertIpConnectivity(final Cluster cluster, final String network) {
         for (final Engine to : cluster.engines()) {
             try (HostThread receiving = new HostThread(to.host());
-                DatagramSocket socket = receiving.call(() -> new DatagramSocket(PORT))) {
+                    DatagramSocket socket = receiving.call(() -> new DatagramSocket(PORT))) {
                 for (final Engine from : cluster.engines()) {
                     assertArrives(cluster, from, to, InetAddress.ofLiteral(network + to.nodeId()), socket);
                 }
@@ -223,28 +250,38 @@ class KnetNozzleTest {
     }
 
     /** Asserts that a ping and a datagram arrive. Retries, because the underlying transport may lose packets. */
-    private static void assertArrives(final Cluster cluster, final Engine from,
-        final Engine to, final InetAddress address, final DatagramSocket socket) {
-        final byte[] sent = (from + " to " + to + ' ').repeat(DATAGRAM).substring(0, DATAGRAM)
-            .getBytes(StandardCharsets.US_ASCII);
+    private static void assertArrives(
+            final Cluster cluster,
+            final Engine from,
+            final Engine to,
+            final InetAddress address,
+            final DatagramSocket socket) {
+        final byte[] sent = (from + " to " + to + ' ')
+                .repeat(DATAGRAM)
+                .substring(0, DATAGRAM)
+                .getBytes(StandardCharsets.US_ASCII);
         final DatagramPacket received = new DatagramPacket(new byte[DATAGRAM + 1], DATAGRAM + 1);
         try (HostThread sending = new HostThread(from.host());
-            DatagramSocket source = sending.call(() -> new DatagramSocket())) {
+                DatagramSocket source = sending.call(() -> new DatagramSocket())) {
             socket.setSoTimeout(REPLY_TIMEOUT_MS);
-            Await.until("IP from " + from + " to " + to, CHANGE, () -> {
-                try {
-                    if (!sending.call(() -> address.isReachable(REPLY_TIMEOUT_MS))) {
-                        return Optional.of("no answer to a ping");
-                    }
-                    source.send(new DatagramPacket(sent, DATAGRAM, address, PORT));
-                    socket.receive(received);
-                    return Arrays.equals(sent, Arrays.copyOf(received.getData(), received.getLength()))
-                        ? Optional.empty()
-                        : Optional.of("another datagram of " + received.getLength() + " bytes");
-                } catch (final IOException e) {
-                    return Optional.of(e.toString());
-                }
-            }, cluster::diagnosis);
+            Await.until(
+                    "IP from " + from + " to " + to,
+                    CHANGE,
+                    () -> {
+                        try {
+                            if (!sending.call(() -> address.isReachable(REPLY_TIMEOUT_MS))) {
+                                return Optional.of("no answer to a ping");
+                            }
+                            source.send(new DatagramPacket(sent, DATAGRAM, address, PORT));
+                            socket.receive(received);
+                            return Arrays.equals(sent, Arrays.copyOf(received.getData(), received.getLength()))
+                                    ? Optional.empty()
+                                    : Optional.of("another datagram of " + received.getLength() + " bytes");
+                        } catch (final IOException e) {
+                            return Optional.of(e.toString());
+                        }
+                    },
+                    cluster::diagnosis);
         } catch (final IOException e) {
             throw new AssertionError(e);
         }
@@ -252,10 +289,13 @@ class KnetNozzleTest {
 
     /** Returns the log lines about the nozzle device, with node-specific values masked. */
     private static List<String> nozzleLines(final Engine engine) {
-        return engine.log().stream().filter(line -> line.matches(".*\\[TOTEM \\].*(ozzle|Opened|this is ).*"))
-            .filter(line -> !line.contains("Can't find datafd"))
-            .map(line -> line.replaceAll(".*\\[TOTEM \\]", "").replaceAll(" fd \\d+", " fd N")
-            .replaceAll("/node\\d/", "/nodeN/")
-                .replaceAll("(00:0|7\\.|::)" + engine.nodeId() + "\\b", "$1N")).toList();
+        return engine.log().stream()
+                .filter(line -> line.matches(".*\\[TOTEM \\].*(ozzle|Opened|this is ).*"))
+                .filter(line -> !line.contains("Can't find datafd"))
+                .map(line -> line.replaceAll(".*\\[TOTEM \\]", "")
+                        .replaceAll(" fd \\d+", " fd N")
+                        .replaceAll("/node\\d/", "/nodeN/")
+                        .replaceAll("(00:0|7\\.|::)" + engine.nodeId() + "\\b", "$1N"))
+                .toList();
     }
 }

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.gatun.test.hosts.Commands;
 import org.junit.jupiter.api.Tag;
@@ -31,8 +31,10 @@ class KnetReloadTest {
     private static final Duration CHANGE = Duration.ofSeconds(20);
     /** Number of messages that each node sends during a change. */
     private static final int LOAD = 20_000;
+
     private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS);
-    private static final ClusterSettings ENCRYPTED = SETTINGS.with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+    private static final ClusterSettings ENCRYPTED =
+            SETTINGS.with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
 
     static Stream<Mix> mixes() {
         return Mix.selected("GCC", "CLG");
@@ -47,18 +49,33 @@ class KnetReloadTest {
     @MethodSource("mixesAndGatun")
     void shouldLoseNothingWhenCipherAndKeyChange(final Mix mix) {
         try (Cluster cluster = new Cluster(mix, ENCRYPTED.withTokenMs(5000), 7).start();
-            RecorderGroup group = new RecorderGroup(cluster, "rollover").join(mix.nodeIds());
-            RecorderGroup marks = new RecorderGroup(cluster, "marks").join(mix.nodeIds())) {
+                RecorderGroup group = new RecorderGroup(cluster, "rollover").join(mix.nodeIds());
+                RecorderGroup marks = new RecorderGroup(cluster, "marks").join(mix.nodeIds())) {
             // Changing only the cipher loses packets with libknet: the old HMAC still matches, so it does not try the
             // other configuration.
-            changeUnderLoad(cluster, group, marks, 1, "crypto reconfigured on index 2: openssl/aes128/sha512",
-                text -> text.replace("crypto_cipher: aes256", "crypto_cipher: aes128")
-                .replace("crypto_hash: sha256", "crypto_hash: sha512"));
-            changeUnderLoad(cluster, group, marks, 2, "crypto reconfigured on index 1: openssl/aes128/sha512",
-                text -> text.replace("k3y-", "n3w-"));
-            changeUnderLoad(cluster, group, marks, 3, "crypto reconfigured on index 2: openssl/none/none",
-                text -> text.replace("crypto_cipher: aes128", "crypto_cipher: none")
-                .replace("crypto_hash: sha512", "crypto_hash: none"));
+            changeUnderLoad(
+                    cluster,
+                    group,
+                    marks,
+                    1,
+                    "crypto reconfigured on index 2: openssl/aes128/sha512",
+                    text -> text.replace("crypto_cipher: aes256", "crypto_cipher: aes128")
+                            .replace("crypto_hash: sha256", "crypto_hash: sha512"));
+            changeUnderLoad(
+                    cluster,
+                    group,
+                    marks,
+                    2,
+                    "crypto reconfigured on index 1: openssl/aes128/sha512",
+                    text -> text.replace("k3y-", "n3w-"));
+            changeUnderLoad(
+                    cluster,
+                    group,
+                    marks,
+                    3,
+                    "crypto reconfigured on index 2: openssl/none/none",
+                    text -> text.replace("crypto_cipher: aes128", "crypto_cipher: none")
+                            .replace("crypto_hash: sha512", "crypto_hash: none"));
         }
     }
 
@@ -69,12 +86,13 @@ class KnetReloadTest {
         final Mix mix = new Mix(letters);
         final int tokenMs = 20_000;
         try (Cluster cluster = new Cluster(mix, ENCRYPTED.withTokenMs(tokenMs), 7).start();
-            RecorderGroup marks = new RecorderGroup(cluster, "marks").join(mix.nodeIds())) {
+                RecorderGroup marks = new RecorderGroup(cluster, "marks").join(mix.nodeIds())) {
             for (final List<String> keys : List.of(List.of("k3y-", "n3w-"), List.of("n3w-", "k3y-"))) {
                 final long startNs = System.nanoTime();
                 reload(cluster, text -> text.replace(keys.getFirst(), keys.getLast()));
                 awaitRollOver(marks, keys.getLast());
-                final long elapsedMs = Duration.ofNanos(System.nanoTime() - startNs).toMillis();
+                final long elapsedMs =
+                        Duration.ofNanos(System.nanoTime() - startNs).toMillis();
                 // A lost token is retransmitted after token / 4.2.
                 assertTrue(elapsedMs < tokenMs / 5, () -> elapsedMs + " ms\n" + cluster.diagnosis());
             }
@@ -82,8 +100,13 @@ class KnetReloadTest {
         }
     }
 
-    private static void changeUnderLoad(final Cluster cluster, final RecorderGroup group,
-        final RecorderGroup marks, final int number, final String logged, final UnaryOperator<String> edit) {
+    private static void changeUnderLoad(
+            final Cluster cluster,
+            final RecorderGroup group,
+            final RecorderGroup marks,
+            final int number,
+            final String logged,
+            final UnaryOperator<String> edit) {
         final List<Integer> ids = cluster.mix().nodeIds();
         final String section = "load" + number;
         group.mark(section);
@@ -92,8 +115,9 @@ class KnetReloadTest {
         group.awaitDelivered(1, section, LOAD / 10, CHANGE);
         reload(cluster, edit);
         awaitLog(cluster, logged);
-        assertTrue(ids.stream().anyMatch(id -> group.loadsSent(id) < number),
-            "all was sent before the settings were loaded");
+        assertTrue(
+                ids.stream().anyMatch(id -> group.loadsSent(id) < number),
+                "all was sent before the settings were loaded");
         awaitRollOver(marks, section);
         group.awaitSent(ids, number, Duration.ofSeconds(120));
         group.mark("end" + number);
@@ -109,9 +133,11 @@ class KnetReloadTest {
         try (Cluster cluster = new Cluster(new Mix(mix), ENCRYPTED.withTokenMs(5000), 10).start()) {
             for (final String suite : suites()) {
                 final String[] words = suite.split("/");
-                reload(cluster, text -> text.replaceAll("crypto_model: .*", "crypto_model: " + words[0])
-                    .replaceAll("crypto_cipher: .*", "crypto_cipher: " + words[1]).replaceAll("crypto_hash: .*",
-                    "crypto_hash: " + words[2]));
+                reload(
+                        cluster,
+                        text -> text.replaceAll("crypto_model: .*", "crypto_model: " + words[0])
+                                .replaceAll("crypto_cipher: .*", "crypto_cipher: " + words[1])
+                                .replaceAll("crypto_hash: .*", "crypto_hash: " + words[2]));
                 awaitLog(cluster, ": " + suite);
                 awaitQuiet(cluster);
                 DeliveryAssertions.assertAllDelivered(cluster);
@@ -126,8 +152,12 @@ class KnetReloadTest {
     private static List<String> suites() {
         final List<String> ciphers = List.of("aes128", "aes192", "aes256");
         final List<String> hashes = List.of("md5", "sha1", "sha256", "sha384", "sha512");
-        return IntStream.range(0, ciphers.size() * hashes.size()).mapToObj(i -> (i % 2 == 0 ? "nss/" : "openssl/")
-            + ciphers.get(i % ciphers.size()) + '/' + hashes.get(i % hashes.size())).toList();
+        return IntStream.range(0, ciphers.size() * hashes.size())
+                .mapToObj(i -> (i % 2 == 0 ? "nss/" : "openssl/")
+                        + ciphers.get(i % ciphers.size())
+                        + '/'
+                        + hashes.get(i % hashes.size()))
+                .toList();
     }
 
     @ParameterizedTest(name = "{0}")
@@ -151,14 +181,20 @@ class KnetReloadTest {
             cluster.awaitRing(mix.nodeIds(), Cluster.FORMATION);
             reload(cluster, text -> text.replaceAll("ring1_addr: .*", ""));
             awaitLinks(cluster, mix.nodeIds(), 1);
-            reload(cluster,
-                text -> text.replaceAll("(ring0_addr: 10\\.77\\.0\\.(\\d))", "$1\n        ring1_addr: fd77::$2")
-                .replace("totem {\n",
-                "totem {\n    interface {\n        linknumber: 1\n        knet_ping_interval: 333\n"
-                    + "        knet_ping_timeout: 2000\n    }\n"));
+            reload(
+                    cluster,
+                    text -> text.replaceAll("(ring0_addr: 10\\.77\\.0\\.(\\d))", "$1\n        ring1_addr: fd77::$2")
+                            .replace(
+                                    "totem {\n",
+                                    "totem {\n    interface {\n        linknumber: 1\n        knet_ping_interval: 333\n"
+                                            + "        knet_ping_timeout: 2000\n    }\n"));
             awaitLinks(cluster, mix.nodeIds(), 2);
-            cluster.engines().forEach(engine -> assertTrue(engine.run("corosync-cmapctl", "-g",
-                "runtime.config.totem.interface.1.knet_ping_interval").output().contains("= 333"), engine::toString));
+            cluster.engines()
+                    .forEach(engine -> assertTrue(
+                            engine.run("corosync-cmapctl", "-g", "runtime.config.totem.interface.1.knet_ping_interval")
+                                    .output()
+                                    .contains("= 333"),
+                            engine::toString));
         }
     }
 
@@ -172,7 +208,8 @@ class KnetReloadTest {
             assertFalse(gatun.run("corosync-cfgtool", "-R").isSuccess());
             awaitLog(cluster, gatun, "New config has different address for link 1");
             assertTrue(gatun.run("corosync-cmapctl", "-g", "nodelist.node.0.ring1_addr")
-                .output().endsWith("= fd77::1\n"));
+                    .output()
+                    .endsWith("= fd77::1\n"));
             awaitLinks(cluster, mix.nodeIds(), 2);
             assertEquals(ring, cluster.status(1).orElseThrow().ringId());
         }
@@ -180,15 +217,22 @@ class KnetReloadTest {
 
     /** Waits until no node has sent a message for a while. */
     private static void awaitQuiet(final Cluster cluster) {
-        final List<CorosyncTools> tools = cluster.engines().stream().map(CorosyncTools::new).toList();
+        final List<CorosyncTools> tools =
+                cluster.engines().stream().map(CorosyncTools::new).toList();
         final List<Long> last = new ArrayList<>();
-        Await.until("no more messages", CHANGE, () -> {
-            final List<Long> sent = tools.stream().map(node -> node.counter("stats.srp.mcast_tx")).toList();
-            final boolean same = sent.equals(last);
-            last.clear();
-            last.addAll(sent);
-            return same ? Optional.empty() : Optional.of("sent " + sent);
-        }, cluster::diagnosis);
+        Await.until(
+                "no more messages",
+                CHANGE,
+                () -> {
+                    final List<Long> sent = tools.stream()
+                            .map(node -> node.counter("stats.srp.mcast_tx"))
+                            .toList();
+                    final boolean same = sent.equals(last);
+                    last.clear();
+                    last.addAll(sent);
+                    return same ? Optional.empty() : Optional.of("sent " + sent);
+                },
+                cluster::diagnosis);
     }
 
     /**
@@ -218,29 +262,50 @@ class KnetReloadTest {
     }
 
     private static void awaitLog(final Cluster cluster, final Engine engine, final String words) {
-        Await.until(engine + " logs " + words, CHANGE,
-            () -> engine.log().stream().anyMatch(line -> line.contains(words))
-            ? Optional.empty() : Optional.of(engine.lastLogLines(10)), cluster::diagnosis);
+        Await.until(
+                engine + " logs " + words,
+                CHANGE,
+                () -> engine.log().stream().anyMatch(line -> line.contains(words))
+                        ? Optional.empty()
+                        : Optional.of(engine.lastLogLines(10)),
+                cluster::diagnosis);
     }
 
     private static void awaitMembers(final Cluster cluster, final List<Integer> nodes) {
         for (final int id : nodes) {
-            Await.until("node " + id + " has the members " + nodes, Cluster.FORMATION, () -> cluster.status(id)
-                .filter(status -> List.copyOf(status.members()).equals(nodes)).isPresent() ? Optional.empty()
-                : Optional.of("" + cluster.status(id)), cluster::diagnosis);
+            Await.until(
+                    "node " + id + " has the members " + nodes,
+                    Cluster.FORMATION,
+                    () -> cluster.status(id)
+                                    .filter(status ->
+                                            List.copyOf(status.members()).equals(nodes))
+                                    .isPresent()
+                            ? Optional.empty()
+                            : Optional.of("" + cluster.status(id)),
+                    cluster::diagnosis);
         }
     }
 
     /** Waits until every node is connected to all others by the given number of links. */
     private static void awaitLinks(final Cluster cluster, final List<Integer> nodes, final int links) {
         for (final int id : nodes) {
-            Await.until("node " + id + " has " + links + " links", CHANGE, () -> {
-                final String text = cluster.engine(id).run("corosync-cfgtool", "-n").output();
-                final long connected = text.lines().filter(line -> line.contains("enabled connected")).count();
-                final long all = text.lines().filter(line -> line.contains("LINK: ")).count();
-                return connected == (long)links * (nodes.size() - 1) && all == connected
-                    ? Optional.empty() : Optional.of(text);
-            }, cluster::diagnosis);
+            Await.until(
+                    "node " + id + " has " + links + " links",
+                    CHANGE,
+                    () -> {
+                        final String text =
+                                cluster.engine(id).run("corosync-cfgtool", "-n").output();
+                        final long connected = text.lines()
+                                .filter(line -> line.contains("enabled connected"))
+                                .count();
+                        final long all = text.lines()
+                                .filter(line -> line.contains("LINK: "))
+                                .count();
+                        return connected == (long) links * (nodes.size() - 1) && all == connected
+                                ? Optional.empty()
+                                : Optional.of(text);
+                    },
+                    cluster::diagnosis);
         }
     }
 }

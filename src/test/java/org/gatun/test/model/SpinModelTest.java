@@ -35,7 +35,8 @@ final class SpinModelTest {
         "token,     -DBUG_RETRANSMIT_TO_SUCCESSOR,              stored[at].seq>highestSeq",
         "token,     -DBUG_NO_RELAY,                             hops==",
         "exclusion, -DBUG_TRUST_ICMP -DOVERLAP_ONLY,            overlap<=skew",
-        "exclusion, -DBUG_CONSENSUS_FROM_GATHER -DOVERLAP_ONLY, overlap<=skew"})
+        "exclusion, -DBUG_CONSENSUS_FROM_GATHER -DOVERLAP_ONLY, overlap<=skew"
+    })
     void shouldFindCounterexampleForKnownBug(final String model, final String switches, final String assertion) {
         final String report = verify(model, switches);
         assertTrue(report.contains("assertion violated (" + assertion), report);
@@ -43,9 +44,15 @@ final class SpinModelTest {
 
     /** Generates, compiles and runs the verifier, and returns its report. */
     private String verify(final String model, final String switches) {
-        return Commands.run("sh", "-c",
-            "cd \"$1\" && cp \"$2\" model.pml && spin $3 -a model.pml && gcc -w -DSAFETY -o pan pan.c && ./pan -w20",
-            "sh", directory.toString(), Layout.root().resolve("src/test/spin/" + model + ".pml").toString(), switches)
-            .orThrow().output();
+        return Commands.run(
+                        "sh",
+                        "-c",
+                        "cd \"$1\" && cp \"$2\" model.pml && spin $3 -a model.pml && gcc -w -DSAFETY -o pan pan.c && ./pan -w20",
+                        "sh",
+                        directory.toString(),
+                        Layout.root().resolve("src/test/spin/" + model + ".pml").toString(),
+                        switches)
+                .orThrow()
+                .output();
     }
 }

@@ -29,10 +29,10 @@ final class PacemakerCluster implements AutoCloseable {
     private static final String STATE = "pacemaker";
     private static final String SUFFIX = ".state";
     private static final String DIRECTORIES = "install -d -o hacluster -g haclient /run/crm /run/resource-agents"
-        + " && mount --bind %s /etc/corosync/corosync.conf && mount --bind %s /var/lib/pacemaker"
-        + " && mount -t tmpfs tmpfs /var/log/pacemaker && cd /var/lib/pacemaker"
-        + " && install -d -o hacluster -g haclient -m 750 cib pengine blackbox cores /var/log/pacemaker/bundles"
-        + " && chown -R hacluster:haclient cib";
+            + " && mount --bind %s /etc/corosync/corosync.conf && mount --bind %s /var/lib/pacemaker"
+            + " && mount -t tmpfs tmpfs /var/log/pacemaker && cd /var/lib/pacemaker"
+            + " && install -d -o hacluster -g haclient -m 750 cib pengine blackbox cores /var/log/pacemaker/bundles"
+            + " && chown -R hacluster:haclient cib";
     /**
      * Template of the initial CIB. It lowers dc-deadtime, because the first node would otherwise wait 20 s for a
      * designated controller.
@@ -54,8 +54,9 @@ final class PacemakerCluster implements AutoCloseable {
           <status/>
         </cib>
         """;
+
     private static final Pattern ONLINE =
-        Pattern.compile("<node name=\"node(\\d)\" [^>]*online=\"true\" [^>]*pending=\"false\"");
+            Pattern.compile("<node name=\"node(\\d)\" [^>]*online=\"true\" [^>]*pending=\"false\"");
 
     private final Cluster cluster;
     private final Map<Integer, CompanionDaemon> daemons = new TreeMap<>();
@@ -81,8 +82,8 @@ final class PacemakerCluster implements AutoCloseable {
     /** Returns the XML of a Dummy resource, which creates a state file on the node where it runs. */
     static String dummy(final String name) {
         return "<primitive id=\"" + name + "\" class=\"ocf\" provider=\"pacemaker\" type=\"Dummy\">"
-            + "<instance_attributes id=\"" + name + "-attributes\"><nvpair id=\"" + name + "-state\" name=\"state\""
-            + " value=\"/var/lib/pacemaker/" + name + SUFFIX + "\"/></instance_attributes></primitive>";
+                + "<instance_attributes id=\"" + name + "-attributes\"><nvpair id=\"" + name + "-state\" name=\"state\""
+                + " value=\"/var/lib/pacemaker/" + name + SUFFIX + "\"/></instance_attributes></primitive>";
     }
 
     private static Path directory(final Engine engine) {
@@ -92,8 +93,15 @@ final class PacemakerCluster implements AutoCloseable {
     void start(final Collection<Integer> nodes) {
         for (final int node : nodes) {
             final Engine engine = cluster.engine(node);
-            daemons.put(node, new CompanionDaemon(engine, DIRECTORIES.formatted(engine.configuration(), directory(engine)),
-                "env", "PCMK_logfile=none", "PCMK_stderr=1", "pacemakerd"));
+            daemons.put(
+                    node,
+                    new CompanionDaemon(
+                            engine,
+                            DIRECTORIES.formatted(engine.configuration(), directory(engine)),
+                            "env",
+                            "PCMK_logfile=none",
+                            "PCMK_stderr=1",
+                            "pacemakerd"));
         }
     }
 
@@ -108,7 +116,8 @@ final class PacemakerCluster implements AutoCloseable {
         if (daemon != null) {
             daemon.close();
         }
-        Commands.run("find", directory(cluster.engine(node)).toString(), "-name", '*' + SUFFIX, "-delete").orThrow();
+        Commands.run("find", directory(cluster.engine(node)).toString(), "-name", '*' + SUFFIX, "-delete")
+                .orThrow();
     }
 
     /** Runs a command in pacemaker's environment on a node, without checking its exit status. */
@@ -122,17 +131,22 @@ final class PacemakerCluster implements AutoCloseable {
 
     /** Waits until each of the given nodes sees exactly these nodes online, and the cluster has no pending actions. */
     void awaitOnline(final Set<Integer> expected) {
-        Await.until("pacemaker sees the nodes " + expected, CHANGE, () -> {
-            for (final int node : expected) {
-                final String status = tryRun(node, "crm_mon", "--output-as=xml", "-1").output();
-                final Set<Integer> online = new TreeSet<>();
-                ONLINE.matcher(status).results().forEach(found -> online.add(Integer.valueOf(found.group(1))));
-                if (!online.equals(expected)) {
-                    return Optional.of("on node " + node + ": " + online + "\n" + status);
-                }
-            }
-            return Optional.empty();
-        }, cluster::diagnosis);
+        Await.until(
+                "pacemaker sees the nodes " + expected,
+                CHANGE,
+                () -> {
+                    for (final int node : expected) {
+                        final String status =
+                                tryRun(node, "crm_mon", "--output-as=xml", "-1").output();
+                        final Set<Integer> online = new TreeSet<>();
+                        ONLINE.matcher(status).results().forEach(found -> online.add(Integer.valueOf(found.group(1))));
+                        if (!online.equals(expected)) {
+                            return Optional.of("on node " + node + ": " + online + "\n" + status);
+                        }
+                    }
+                    return Optional.empty();
+                },
+                cluster::diagnosis);
         run(expected.iterator().next(), "crm_resource", "--wait");
     }
 
@@ -147,7 +161,7 @@ final class PacemakerCluster implements AutoCloseable {
                 for (final Path file : files) {
                     final BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
                     final Run run =
-                        new Run(engine.nodeId(), attributes.fileKey() + " " + attributes.lastModifiedTime());
+                            new Run(engine.nodeId(), attributes.fileKey() + " " + attributes.lastModifiedTime());
                     final Run other = runs.put(file.getFileName().toString().replace(SUFFIX, ""), run);
                     if (other != null) {
                         throw new AssertionError(file + " runs on two nodes: " + run + ", " + other);
@@ -161,8 +175,7 @@ final class PacemakerCluster implements AutoCloseable {
     }
 
     /** One activation of a resource on a node, from start to stop. */
-    record Run(int node, String start) {
-    }
+    record Run(int node, String start) {}
 
     @Override
     public void close() {

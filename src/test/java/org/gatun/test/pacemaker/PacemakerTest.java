@@ -37,16 +37,23 @@ class PacemakerTest {
     @MethodSource("mixes")
     void shouldFailOverResourceWhenItsNodeIsLost(final Mix mix) {
         Requirement.require(Requirement.PACEMAKER, Requirement.FENCE_DUMMY, Requirement.PCS_AND_CRM);
-        try (Cluster cluster = new Cluster(mix, ClusterSettings.DEFAULT.withTransport(Transport.KNET_TWO_LINKS)
-            .with(ClusterSettings.crypto("openssl", "aes256", "sha256")), 81).start();
-             PacemakerCluster pacemakers = new PacemakerCluster(cluster, "", FENCING + PacemakerCluster.dummy("probe"))) {
+        try (Cluster cluster = new Cluster(
+                                mix,
+                                ClusterSettings.DEFAULT
+                                        .withTransport(Transport.KNET_TWO_LINKS)
+                                        .with(ClusterSettings.crypto("openssl", "aes256", "sha256")),
+                                81)
+                        .start();
+                PacemakerCluster pacemakers =
+                        new PacemakerCluster(cluster, "", FENCING + PacemakerCluster.dummy("probe"))) {
             pacemakers.start(ALL);
             pacemakers.awaitOnline(ALL);
             final int first = resourceNode(pacemakers);
             for (final String tool : List.of("pcs", "crm")) {
                 final String status = pacemakers.run(first, tool, "status");
-                assertTrue(status.contains("Online: [ node1 node2 node3 ]") && status.contains("Started node" + first),
-                    status);
+                assertTrue(
+                        status.contains("Online: [ node1 node2 node3 ]") && status.contains("Started node" + first),
+                        status);
             }
             pacemakers.run(first, "crm_attribute", "-N", "node" + first, "-n", "standby", "-v", "on");
             pacemakers.run(first, "crm_resource", "--wait");

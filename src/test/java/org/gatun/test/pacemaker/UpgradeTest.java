@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 class UpgradeTest {
     private static final Set<Integer> ALL = Set.of(1, 2, 3);
     private static final String RESOURCES =
-        PacemakerCluster.dummy("address") + PacemakerCluster.dummy("disk") + PacemakerCluster.dummy("service");
+            PacemakerCluster.dummy("address") + PacemakerCluster.dummy("disk") + PacemakerCluster.dummy("service");
     /** About 500 messages per second from each node. */
     private static final String LOAD = "flow 2000";
 
@@ -44,12 +44,13 @@ class UpgradeTest {
     @Test
     void shouldUpgradeAndRollBackNodeByNode() {
         Requirement.require(Requirement.PACEMAKER, Requirement.GATUN_IMAGE);
-        final ClusterSettings settings = ClusterSettings.DEFAULT.withTransport(Transport.KNET_TWO_LINKS)
-            .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+        final ClusterSettings settings = ClusterSettings.DEFAULT
+                .withTransport(Transport.KNET_TWO_LINKS)
+                .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
         try (Cluster started = new Cluster(new Mix("CCC"), settings, 82).start();
-             PacemakerCluster resources = new PacemakerCluster(started,
-             "<nvpair id=\"stonith\" name=\"stonith-enabled\" value=\"false\"/>", RESOURCES);
-             RecorderGroup recorders = new RecorderGroup(started, "upgrade").join(ALL)) {
+                PacemakerCluster resources = new PacemakerCluster(
+                        started, "<nvpair id=\"stonith\" name=\"stonith-enabled\" value=\"false\"/>", RESOURCES);
+                RecorderGroup recorders = new RecorderGroup(started, "upgrade").join(ALL)) {
             cluster = started;
             pacemakers = resources;
             group = recorders;
@@ -91,7 +92,8 @@ class UpgradeTest {
 
     /** Stops a node's clients and engine gracefully, starts an engine of the given kind, and restarts the clients. */
     private void replaceEngine(final int node, final EngineKind kind) {
-        final List<Integer> others = ALL.stream().filter(id -> id != node).sorted().toList();
+        final List<Integer> others =
+                ALL.stream().filter(id -> id != node).sorted().toList();
         beginSection(node, "without-" + node + "-" + kind, ALL);
         group.recorder(node).command("quit");
         group.removeExited(node);
@@ -124,7 +126,8 @@ class UpgradeTest {
     private static void assertAlwaysQuorate(final Engine engine) {
         final List<String> log = engine.log();
         assertTrue(log.stream().anyMatch(line -> line.contains("within the primary component")), engine::toString);
-        assertFalse(log.stream().anyMatch(line -> line.contains("within the non-primary component")),
-            () -> engine + " lost quorum:\n" + String.join("\n", log));
+        assertFalse(
+                log.stream().anyMatch(line -> line.contains("within the non-primary component")),
+                () -> engine + " lost quorum:\n" + String.join("\n", log));
     }
 }

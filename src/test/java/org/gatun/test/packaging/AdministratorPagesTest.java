@@ -18,27 +18,36 @@ class AdministratorPagesTest {
     private static final String BOTH_ONLINE = "crm_mon -1 | grep -F 'Online: [ alpha beta ]'";
     /** Mounts a file over a sysctl, because the test hosts cannot change real kernel settings. */
     private static final String FAKE_SYSCTL =
-        "echo 1 >/run/timers && mount --bind /run/timers /proc/sys/kernel/timer_migration";
+            "echo 1 >/run/timers && mount --bind /run/timers /proc/sys/kernel/timer_migration";
 
     @BeforeAll
     static void require() {
-        Requirement.require(Requirement.ROOT, Requirement.DPKG, Requirement.OVERLAY, Requirement.UNSHARE,
-            Requirement.SYSTEMD, Requirement.C_COROSYNC, Requirement.PACEMAKER, Requirement.GATUN_IMAGE);
+        Requirement.require(
+                Requirement.ROOT,
+                Requirement.DPKG,
+                Requirement.OVERLAY,
+                Requirement.UNSHARE,
+                Requirement.SYSTEMD,
+                Requirement.C_COROSYNC,
+                Requirement.PACEMAKER,
+                Requirement.GATUN_IMAGE);
     }
 
     /** Starts from hosts that have no cluster engine installed. */
     @Test
     void shouldSetUpAndRunACluster() {
-        try (DocExampleHosts hosts = new DocExampleHosts("pages-new",
-            "[ $0 = gamma ] || dpkg --force-depends --purge "
-            + "corosync-notifyd corosync-qdevice corosync pacemaker pacemaker-cli-utils crmsh")) {
+        try (DocExampleHosts hosts = new DocExampleHosts(
+                "pages-new",
+                "[ $0 = gamma ] || dpkg --force-depends --purge "
+                        + "corosync-notifyd corosync-qdevice corosync pacemaker pacemaker-cli-utils crmsh")) {
             hosts.follow("INSTALL.md");
             final String version = hosts.run("alpha", "corosync -v");
             assertTrue(version.contains("Gatun"), version);
             hosts.await("beta", BOTH_ONLINE);
             hosts.follow("OPERATE.md");
             hosts.run("alpha", FAKE_SYSCTL);
-            List.of("TUNE.md", "TROUBLESHOOTING.md", "METRICS.md", "MESSAGES.md").forEach(hosts::follow);
+            List.of("TUNE.md", "TROUBLESHOOTING.md", "METRICS.md", "MESSAGES.md")
+                    .forEach(hosts::follow);
             final String votes = hosts.run("beta", "corosync-quorumtool");
             assertTrue(votes.contains("Expected votes:   2"), votes);
         }
@@ -50,7 +59,8 @@ class AdministratorPagesTest {
         try (DocExampleHosts hosts = new DocExampleHosts("pages-move", "")) {
             for (final DocStep step : DocStep.of("INSTALL.md")) {
                 if (step.file().filter(name -> name.endsWith("corosync.conf")).isPresent()
-                    || step.text().contains("corosync-keygen") || step.text().contains("bin/package")) {
+                        || step.text().contains("corosync-keygen")
+                        || step.text().contains("bin/package")) {
                     hosts.follow(step);
                 }
             }

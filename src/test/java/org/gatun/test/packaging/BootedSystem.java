@@ -45,10 +45,19 @@ final class BootedSystem implements AutoCloseable {
     BootedSystem(final SystemRoot root, final String unit, final Host host, final String name) {
         try {
             Files.writeString(root.file("/etc/hostname"), name + '\n');
-            process = new ProcessBuilder(host.onHost(List.of("unshare", "-m", "sh", "-c", START, "boot",
-                root.directory().toString(), unit)))
-                .redirectInput(Path.of("/dev/null").toFile()).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+            process = new ProcessBuilder(host.onHost(List.of(
+                            "unshare",
+                            "-m",
+                            "sh",
+                            "-c",
+                            START,
+                            "boot",
+                            root.directory().toString(),
+                            unit)))
+                    .redirectInput(Path.of("/dev/null").toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -61,25 +70,42 @@ final class BootedSystem implements AutoCloseable {
 
     /** Runs a command inside the system. */
     Commands.Result run(final String... command) {
-        final List<String> all =
-            new ArrayList<>(List.of("nsenter", "-t", initProcess().map(ProcessHandle::pid).orElse(0L).toString(), "-a",
-            "--root", "--wd", "env", "-i", "PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-            "timeout", "-k", "1", "80"));
+        final List<String> all = new ArrayList<>(List.of(
+                "nsenter",
+                "-t",
+                initProcess().map(ProcessHandle::pid).orElse(0L).toString(),
+                "-a",
+                "--root",
+                "--wd",
+                "env",
+                "-i",
+                "PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+                "timeout",
+                "-k",
+                "1",
+                "80"));
         all.addAll(List.of(command));
         return Commands.run(all, "");
     }
 
     /** Returns a unit's property from {@code systemctl show}. */
     String property(final String unit, final String name) {
-        return run("systemctl", "show", "--property=" + name, "--value", unit).output().strip();
+        return run("systemctl", "show", "--property=" + name, "--value", unit)
+                .output()
+                .strip();
     }
 
     /** Waits until a unit is active, which includes readiness if the unit notifies systemd of it. */
     void awaitActive(final String unit) {
-        Await.until(unit + " is active", BOOT, () -> {
-            final String state = run("systemctl", "is-active", unit).output().strip();
-            return state.equals("active") ? Optional.empty() : Optional.of(state);
-        }, () -> run("journalctl", "--no-pager", "--lines=100").output());
+        Await.until(
+                unit + " is active",
+                BOOT,
+                () -> {
+                    final String state =
+                            run("systemctl", "is-active", unit).output().strip();
+                    return state.equals("active") ? Optional.empty() : Optional.of(state);
+                },
+                () -> run("journalctl", "--no-pager", "--lines=100").output());
     }
 
     @Override

@@ -54,6 +54,7 @@ final class DocExampleHosts implements AutoCloseable {
         END
         chmod 755 /usr/local/bin/scp
         """;
+
     private static final String INDEX = """
         cd "$1" && for file in *.deb; do
           dpkg-deb -f "$file"; echo "Filename: ./$file"; stat -c 'Size: %s' "$file"; echo "SHA256: $(sha256sum <"$file" | cut -d' ' -f1)"; echo
@@ -80,7 +81,9 @@ final class DocExampleHosts implements AutoCloseable {
             roots.forEach((other, files) -> root.mount(files.directory(), "/mnt/" + other));
             root.run("sh", "-ec", PREPARE + prepare, host).orThrow();
             final int index = systems.size() + 1;
-            network.host(index).run("ip", "address", "add", "192.0.2." + index + "/24", "dev", "eth0").orThrow();
+            network.host(index)
+                    .run("ip", "address", "add", "192.0.2." + index + "/24", "dev", "eth0")
+                    .orThrow();
             systems.put(host, new BootedSystem(root, "basic.target", network.host(index), host));
         });
         systems.values().forEach(system -> system.awaitActive("basic.target"));
@@ -93,8 +96,9 @@ final class DocExampleHosts implements AutoCloseable {
     }
 
     void follow(final DocStep step) {
-        for (final String host : step.has("each") ? WITH_PACKAGE
-            : List.of(NAMES.stream().filter(step::has).findFirst().orElse("alpha"))) {
+        for (final String host : step.has("each")
+                ? WITH_PACKAGE
+                : List.of(NAMES.stream().filter(step::has).findFirst().orElse("alpha"))) {
             if (step.file().isPresent()) {
                 write(roots.get(host).file(step.file().get()), step.text());
             } else if (step.has("soon")) {
@@ -108,17 +112,22 @@ final class DocExampleHosts implements AutoCloseable {
     /** Runs shell commands in root's home directory on a host, asserts that they succeed, and returns their output. */
     String run(final String host, final String commands) {
         final Commands.Result result = tryRun(host, commands);
-        assertTrue(result.isSuccess(), () -> host + ": " + commands + "status " + result.status()
-            + '\n' + result.output() + journal(host));
+        assertTrue(
+                result.isSuccess(),
+                () -> host + ": " + commands + "status " + result.status() + '\n' + result.output() + journal(host));
         return result.output();
     }
 
     /** Retries commands on a host until they succeed. */
     void await(final String host, final String commands) {
-        Await.until(host + ": " + commands.strip(), TIMEOUT, () -> {
-            final Commands.Result result = tryRun(host, commands);
-            return result.isSuccess() ? Optional.empty() : Optional.of(result.output());
-        }, () -> journal(host));
+        Await.until(
+                host + ": " + commands.strip(),
+                TIMEOUT,
+                () -> {
+                    final Commands.Result result = tryRun(host, commands);
+                    return result.isSuccess() ? Optional.empty() : Optional.of(result.output());
+                },
+                () -> journal(host));
     }
 
     private String journal(final String host) {
@@ -126,8 +135,15 @@ final class DocExampleHosts implements AutoCloseable {
     }
 
     private Commands.Result tryRun(final String host, final String commands) {
-        return systems.get(host).run("env", "HOME=/root", "GATUN_PACKAGE_COMPRESSION=-Zzstd -z1",
-            "GATUN_JAVA_HOME=" + System.getProperty("java.home"), "bash", "-ec", "cd\n" + commands);
+        return systems.get(host)
+                .run(
+                        "env",
+                        "HOME=/root",
+                        "GATUN_PACKAGE_COMPRESSION=-Zzstd -z1",
+                        "GATUN_JAVA_HOME=" + System.getProperty("java.home"),
+                        "bash",
+                        "-ec",
+                        "cd\n" + commands);
     }
 
     /** Writes a file. In an existing {@code corosync.conf}, replaces only the sections that the text contains. */
@@ -137,8 +153,11 @@ final class DocExampleHosts implements AutoCloseable {
             if (file.endsWith("corosync.conf") && Files.exists(file)) {
                 after = Files.readString(file);
                 for (final MatchResult section : SECTION.matcher(text).results().toList()) {
-                    after = SECTION.matcher(after).replaceAll(before -> before.group(1).equals(section.group(1)) ? ""
-                        : Matcher.quoteReplacement(before.group())) + section.group();
+                    after = SECTION.matcher(after)
+                                    .replaceAll(before -> before.group(1).equals(section.group(1))
+                                            ? ""
+                                            : Matcher.quoteReplacement(before.group()))
+                            + section.group();
                 }
             }
             Files.writeString(file, after);

@@ -3,7 +3,6 @@ package org.gatun.test.packaging;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
@@ -29,7 +28,7 @@ import org.gatun.test.hosts.Layout;
  */
 record DocStep(String page, int line, List<String> tags, String text) {
     private static final Pattern BLOCK =
-        Pattern.compile("^( *)```(\\w+)((?: \\S+)*)\\n(.*?)\\n\\1```$", Pattern.MULTILINE | Pattern.DOTALL);
+            Pattern.compile("^( *)```(\\w+)((?: \\S+)*)\\n(.*?)\\n\\1```$", Pattern.MULTILINE | Pattern.DOTALL);
 
     /** Returns the steps of a page in order. */
     static List<DocStep> of(final String page) {
@@ -40,13 +39,18 @@ record DocStep(String page, int line, List<String> tags, String text) {
             throw new UncheckedIOException(e);
         }
         final Matcher blocks = BLOCK.matcher(text);
-        return blocks.results().map(block -> of(page, text, block))
-            .filter(step -> step.tags.getFirst().equals("sh") || step.file().isPresent()).toList();
+        return blocks.results()
+                .map(block -> of(page, text, block))
+                .filter(step -> step.tags.getFirst().equals("sh") || step.file().isPresent())
+                .toList();
     }
 
     private static DocStep of(final String page, final String text, final MatchResult block) {
-        return new DocStep(page, (int) text.substring(0, block.start()).lines().count() + 1,
-            List.of((block.group(2) + block.group(3)).split(" ")), block.group(4).stripIndent() + '\n');
+        return new DocStep(
+                page,
+                (int) text.substring(0, block.start()).lines().count() + 1,
+                List.of((block.group(2) + block.group(3)).split(" ")),
+                block.group(4).stripIndent() + '\n');
     }
 
     boolean has(final String tag) {

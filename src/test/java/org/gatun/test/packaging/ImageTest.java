@@ -42,24 +42,34 @@ class ImageTest {
     void shouldRunOnAnOlderCpu() {
         Requirement.require(Requirement.QEMU_USER);
         final Path emulated = Layout.work("image-emulated");
-        Commands.run("sh", "-ec", EMULATE, IMAGE.toString(), emulated.toString()).orThrow();
-        final String example =
-            Layout.root().resolve("packaging/debian/root/usr/share/doc/gatun/examples/corosync.conf").toString();
+        Commands.run("sh", "-ec", EMULATE, IMAGE.toString(), emulated.toString())
+                .orThrow();
+        final String example = Layout.root()
+                .resolve("packaging/debian/root/usr/share/doc/gatun/examples/corosync.conf")
+                .toString();
 
-        Commands.run(emulated.resolve("sbin/gatund").toString(), "-t", "-c", example).orThrow();
-        final String version = Commands.run(emulated.resolve("bin/gatun").toString(), "version").orThrow().output();
+        Commands.run(emulated.resolve("sbin/gatund").toString(), "-t", "-c", example)
+                .orThrow();
+        final String version = Commands.run(emulated.resolve("bin/gatun").toString(), "version")
+                .orThrow()
+                .output();
         assertTrue(version.startsWith("gatun "), version);
     }
 
     /** The class path of this test has the library versions that the build resolved. */
     @Test
     void shouldContainOnlyResolvedLibraries() throws IOException {
-        final List<String> resolved = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .map(entry -> new File(entry).getName()).toList();
+        final List<String> resolved = Stream.of(
+                        System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(entry -> new File(entry).getName())
+                .toList();
         final List<String> libraries = Files.readAllLines(IMAGE.resolve("lib/classpath")).stream()
-            .filter(jar -> !jar.startsWith("gatun-")).toList();
+                .filter(jar -> !jar.startsWith("gatun-"))
+                .toList();
 
         assertFalse(libraries.isEmpty());
-        assertEquals(List.of(), libraries.stream().filter(jar -> !resolved.contains(jar)).toList());
+        assertEquals(
+                List.of(),
+                libraries.stream().filter(jar -> !resolved.contains(jar)).toList());
     }
 }

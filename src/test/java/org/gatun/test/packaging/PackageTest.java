@@ -45,18 +45,22 @@ class PackageTest {
     private static final String CONFIGURATION = "/etc/corosync/corosync.conf";
     private static final String ENABLED = "/etc/systemd/system/multi-user.target.wants/" + UNIT;
     /** Files that belong to no package. */
-    private static final List<String> UNPACKAGED = List.of("/etc/corosync/authkey", "/etc/corosync/uidgid.d/operators",
-        "/var/lib/corosync/ringid_1", "/var/lib/corosync/ev_tracking");
+    private static final List<String> UNPACKAGED = List.of(
+            "/etc/corosync/authkey",
+            "/etc/corosync/uidgid.d/operators",
+            "/var/lib/corosync/ringid_1",
+            "/var/lib/corosync/ev_tracking");
     /**
      * Configuration files that corosync's packages also ship. The tests edit this group and leave the next one
      * unchanged.
      */
     private static final List<String> CHANGED = List.of(CONFIGURATION, "/etc/default/corosync-notifyd");
+
     private static final List<String> UNCHANGED = List.of("/etc/default/corosync", "/etc/logrotate.d/corosync");
 
     /** Files of corosync's packages that this package omits or renames. See {@code docs/DEVIATIONS.md}. */
     private static final Pattern MISSING =
-        Pattern.compile("/etc/init\\.d/.*|/usr/share/(augeas|corosync|doc|lintian)/.*");
+            Pattern.compile("/etc/init\\.d/.*|/usr/share/(augeas|corosync|doc|lintian)/.*");
     /**
      * Script that lists the names in the MIB with snmptranslate, using minimal stubs of the modules that the MIB
      * imports.
@@ -85,12 +89,20 @@ class PackageTest {
 
     @BeforeAll
     static void build() {
-        Requirement.require(Requirement.ROOT, Requirement.DPKG, Requirement.OVERLAY, Requirement.UNSHARE,
-            Requirement.C_COROSYNC, Requirement.GATUN_IMAGE);
+        Requirement.require(
+                Requirement.ROOT,
+                Requirement.DPKG,
+                Requirement.OVERLAY,
+                Requirement.UNSHARE,
+                Requirement.C_COROSYNC,
+                Requirement.GATUN_IMAGE);
         final Path directory = Layout.work("package");
         gatun = Packages.buildGatun(directory);
-        empty = Commands.run("sh", "-c", "ls \"$0\"/*+gatun_all.deb", directory.toString()).orThrow().output().lines()
-            .toList();
+        empty = Commands.run("sh", "-c", "ls \"$0\"/*+gatun_all.deb", directory.toString())
+                .orThrow()
+                .output()
+                .lines()
+                .toList();
         corosync = Packages.repackInstalled(directory, "corosync", "corosync-notifyd");
     }
 
@@ -132,7 +144,9 @@ class PackageTest {
                 Files.createDirectories(root.file(name).getParent());
                 Files.writeString(root.file(name), "kept");
             }
-            final List<String> names = Stream.of(CHANGED, UNCHANGED, UNPACKAGED).flatMap(List::stream).toList();
+            final List<String> names = Stream.of(CHANGED, UNCHANGED, UNPACKAGED)
+                    .flatMap(List::stream)
+                    .toList();
             final Map<String, String> before = read(root, names);
             final String dependencies = root.run("apt-get", "check").output();
             // No --force-depends: the package must satisfy the dependencies of other packages.
@@ -161,18 +175,30 @@ class PackageTest {
     }
 
     private static void assertHasCorosyncFiles(final SystemRoot root) {
-        assertEquals(List.of(), Commands.run("dpkg-query", "-L", "corosync", "corosync-notifyd").orThrow().output()
-            .lines().filter(name -> Files.isRegularFile(Path.of(name)) && !MISSING.matcher(name).matches())
-            .filter(name -> !root.run("test", "-e", name).isSuccess()).toList());
+        assertEquals(
+                List.of(),
+                Commands.run("dpkg-query", "-L", "corosync", "corosync-notifyd")
+                        .orThrow()
+                        .output()
+                        .lines()
+                        .filter(name -> Files.isRegularFile(Path.of(name))
+                                && !MISSING.matcher(name).matches())
+                        .filter(name -> !root.run("test", "-e", name).isSuccess())
+                        .toList());
     }
 
     private static void assertFormsRing(final SystemRoot root) {
-        try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.DEFAULT.withTransport(Transport.KNET_IPV4)
-            .with(ClusterSettings.crypto("openssl", "aes256", "sha256")), 91)) {
+        try (Cluster cluster = new Cluster(
+                new Mix("GC"),
+                ClusterSettings.DEFAULT
+                        .withTransport(Transport.KNET_IPV4)
+                        .with(ClusterSettings.crypto("openssl", "aes256", "sha256")),
+                91)) {
             final Engine engine = cluster.engine(1);
             engine.setWrapper(root.wrapperFor("/usr/sbin/corosync"));
             cluster.start();
-            final String nodes = engine.run(root.command("corosync-cfgtool", "-n")).orThrow().output();
+            final String nodes =
+                    engine.run(root.command("corosync-cfgtool", "-n")).orThrow().output();
             assertTrue(nodes.contains("nodeid: 2 reachable"), nodes);
             engine.stop();
         }
@@ -186,7 +212,8 @@ class PackageTest {
             dpkg(root, "--install", List.of(gatun));
             assertTrue(root.run("corosync", "-v").orThrow().output().contains("Gatun"));
             assertFalse(Files.exists(root.file(CONFIGURATION)), "the package has configured a cluster");
-            root.run("cp", "/usr/share/doc/gatun/examples/corosync.conf", CONFIGURATION).orThrow();
+            root.run("cp", "/usr/share/doc/gatun/examples/corosync.conf", CONFIGURATION)
+                    .orThrow();
             root.run("corosync", "-t").orThrow();
             editConffiles(root);
             final Map<String, String> changed = read(root, CHANGED);
@@ -204,13 +231,17 @@ class PackageTest {
             dpkg(root, "--purge", List.of("gatun"));
             assertEquals(changed, read(root, CHANGED), "both are purged");
             assertEquals(corosyncs, read(root, UNCHANGED), "the purge has removed files of corosync's package");
-            for (final String name : Stream.concat(CHANGED.stream(), UNCHANGED.stream()).toList()) {
+            for (final String name :
+                    Stream.concat(CHANGED.stream(), UNCHANGED.stream()).toList()) {
                 Files.delete(root.file(name));
             }
             try (Stream<Path> files = Files.walk(root.changes())) {
-                assertEquals(List.of(),
-                    files.filter(Files::isRegularFile).map(path -> root.changes().relativize(path).toString())
-                    .filter(name -> name.contains("corosync") || name.contains("gatun")).toList());
+                assertEquals(
+                        List.of(),
+                        files.filter(Files::isRegularFile)
+                                .map(path -> root.changes().relativize(path).toString())
+                                .filter(name -> name.contains("corosync") || name.contains("gatun"))
+                                .toList());
             }
         }
     }
@@ -225,14 +256,18 @@ class PackageTest {
             dpkg(root, "--install", List.of(gatun));
             assertFalse(Files.exists(root.file(CONFIGURATION)), "the package has configured a cluster");
             try (Network network = new BridgedNetwork(1);
-                 BootedSystem system = new BootedSystem(root, "basic.target", network.host(1), "node1")) {
+                    BootedSystem system = new BootedSystem(root, "basic.target", network.host(1), "node1")) {
                 system.awaitActive("basic.target");
-                system.run("systemctl", "start", UNIT, "corosync-notifyd.service").orThrow();
+                system.run("systemctl", "start", UNIT, "corosync-notifyd.service")
+                        .orThrow();
                 assertEquals("inactive", system.property(UNIT, "ActiveState"));
             }
 
-            final List<String> names = List.of(CONFIGURATION, "/etc/corosync/authkey", "/var/lib/corosync/ringid_1",
-                "/var/log/corosync/corosync.log");
+            final List<String> names = List.of(
+                    CONFIGURATION,
+                    "/etc/corosync/authkey",
+                    "/var/lib/corosync/ringid_1",
+                    "/var/log/corosync/corosync.log");
             for (final String name : names) {
                 Files.writeString(root.file(name), "kept");
             }
@@ -256,8 +291,9 @@ class PackageTest {
             root.run("dpkg", "--install", gatun).orThrow();
             assertFalse(Files.exists(root.file("/etc/default/corosync")), "what was removed has come back");
             root.run("dpkg", "--install", empty.getFirst(), empty.getLast()).orThrow();
-            final String plan =
-                root.run("apt-get", "--simulate", "install", "corosync", "corosync-notifyd").orThrow().output();
+            final String plan = root.run("apt-get", "--simulate", "install", "corosync", "corosync-notifyd")
+                    .orThrow()
+                    .output();
             assertTrue(plan.lines().noneMatch(line -> line.matches("(Inst|Remv) .*")), plan);
             assertTrue(root.run("corosync", "-v").orThrow().output().contains("Gatun"));
             root.run("dpkg", "--remove", "corosync", "corosync-notifyd").orThrow();
@@ -274,7 +310,7 @@ class PackageTest {
             Files.deleteIfExists(enabled);
             dpkg(root, "--unpack", List.of(gatun));
             root.run("env", "DPKG_MAINTSCRIPT_PACKAGE=gatun", "/var/lib/dpkg/info/gatun.postinst", "configure", "")
-                .orThrow();
+                    .orThrow();
             dpkg(root, "--configure", List.of("gatun"));
             assertFalse(Files.exists(enabled, LinkOption.NOFOLLOW_LINKS));
         }
@@ -282,8 +318,14 @@ class PackageTest {
 
     @Test
     void shouldBeReadableByAll() {
-        assertEquals(List.of(), Commands.run("dpkg-deb", "--contents", gatun).orThrow().output().lines()
-            .filter(line -> !line.matches("(l|d..xr.xr.x|[-h]..-r.-r.-|[-h]..xr.xr.x).*")).toList());
+        assertEquals(
+                List.of(),
+                Commands.run("dpkg-deb", "--contents", gatun)
+                        .orThrow()
+                        .output()
+                        .lines()
+                        .filter(line -> !line.matches("(l|d..xr.xr.x|[-h]..-r.-r.-|[-h]..xr.xr.x).*"))
+                        .toList());
     }
 
     /** The MIBs of both packages must give the traps the same names. */
@@ -291,24 +333,38 @@ class PackageTest {
     void shouldNameTrapsAsCorosyncDoes() {
         Requirement.require(Requirement.SNMP_AND_DBUS, Requirement.C_NOTIFYD);
         final String work = Layout.work("package-mib").toString();
-        final String names = Commands.run("sh", "-c", TRANSLATE, "", work).orThrow().output();
+        final String names =
+                Commands.run("sh", "-c", TRANSLATE, "", work).orThrow().output();
         assertTrue(names.contains("corosyncNoticesLinkStatus"), names);
-        assertEquals(names, Commands.run("sh", "-c", TRANSLATE, Layout.root().resolve("packaging/debian/root")
-            .toString(), work).orThrow().output());
+        assertEquals(
+                names,
+                Commands.run(
+                                "sh",
+                                "-c",
+                                TRANSLATE,
+                                Layout.root().resolve("packaging/debian/root").toString(),
+                                work)
+                        .orThrow()
+                        .output());
     }
 
     /** Boots the installed engine as a service and returns a summary of its startup time, memory use and disk use. */
     private static String measureService(final SystemRoot root, final String name) {
         try (Network network = new BridgedNetwork(1);
-             BootedSystem system = new BootedSystem(root, UNIT, network.host(1), "node1")) {
+                BootedSystem system = new BootedSystem(root, UNIT, network.host(1), "node1")) {
             system.awaitActive(UNIT);
             assertEquals("0", system.property(UNIT, "WatchdogUSec"), "ends it after the host stood still");
             final long startUs = Long.parseLong(system.property(UNIT, "ActiveEnterTimestampMonotonic"))
-                - Long.parseLong(system.property(UNIT, "ExecMainStartTimestampMonotonic"));
-            final String memory = system.run("sh", "-c",
-                "sed -n 's/^VmRSS:[^0-9]*//p' /proc/$(systemctl show -P MainPID " + UNIT + ")/status").output();
+                    - Long.parseLong(system.property(UNIT, "ExecMainStartTimestampMonotonic"));
+            final String memory = system.run(
+                            "sh",
+                            "-c",
+                            "sed -n 's/^VmRSS:[^0-9]*//p' /proc/$(systemctl show -P MainPID " + UNIT + ")/status")
+                    .output();
             return "is ready after " + startUs / 1000 + " ms, with " + memory.strip() + " of memory, and "
-                + root.run("dpkg-query", "-W", "-f", "${Installed-Size} kB on disk", name).orThrow().output();
+                    + root.run("dpkg-query", "-W", "-f", "${Installed-Size} kB on disk", name)
+                            .orThrow()
+                            .output();
         }
     }
 
@@ -322,28 +378,44 @@ class PackageTest {
             final Path extra = root.file("/etc/systemd/system/corosync.service.d/extra.conf");
             Files.createDirectories(extra.getParent());
             // Commands added by an administrator must have the same permissions as in corosync's unit.
-            Files.writeString(extra,
-                "[Service]\nWatchdogSec=2\nExecStartPre=touch /etc/corosync/written /root/written\n");
+            Files.writeString(
+                    extra, "[Service]\nWatchdogSec=2\nExecStartPre=touch /etc/corosync/written /root/written\n");
             try (Network network = new BridgedNetwork(1);
-                 BootedSystem system = new BootedSystem(root, "corosync-notifyd.service", network.host(1), "node1")) {
+                    BootedSystem system =
+                            new BootedSystem(root, "corosync-notifyd.service", network.host(1), "node1")) {
                 system.awaitActive("corosync-notifyd.service");
                 system.run("systemctl", "start", "pacemaker.service").orThrow();
-                Await.until("the engine outlasts the time of the watchdog", Duration.ofSeconds(30), () -> {
-                    final long aliveUs = Long.parseLong(system.property(UNIT, "WatchdogTimestampMonotonic"))
-                        - Long.parseLong(system.property(UNIT, "ActiveEnterTimestampMonotonic"));
-                    return aliveUs > 3_000_000 ? Optional.empty()
-                        : Optional.of("heard of it " + aliveUs + " us after its start");
-                }, () -> system.run("systemctl", "status", UNIT).output());
-                final String links = system.run("corosync-cfgtool", "-s").orThrow().output();
+                Await.until(
+                        "the engine outlasts the time of the watchdog",
+                        Duration.ofSeconds(30),
+                        () -> {
+                            final long aliveUs = Long.parseLong(system.property(UNIT, "WatchdogTimestampMonotonic"))
+                                    - Long.parseLong(system.property(UNIT, "ActiveEnterTimestampMonotonic"));
+                            return aliveUs > 3_000_000
+                                    ? Optional.empty()
+                                    : Optional.of("heard of it " + aliveUs + " us after its start");
+                        },
+                        () -> system.run("systemctl", "status", UNIT).output());
+                final String links =
+                        system.run("corosync-cfgtool", "-s").orThrow().output();
                 assertTrue(links.startsWith("Local node ID 1, transport knet"), links);
                 system.awaitActive("pacemaker.service");
                 assertEquals("5s", system.property("gatun-metrics.service", "RestartUSec"), "waits for its address");
                 system.run("systemctl", "start", "gatun-metrics.service").orThrow();
-                Await.until("metrics", Duration.ofSeconds(30), () -> {
-                    final String response = system.run("bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/19405 && "
-                        + "printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3 && cat <&3").output();
-                    return response.contains("\ncorosync_up 1") ? Optional.empty() : Optional.of(response);
-                }, () -> system.run("journalctl", "--no-pager", "-u", "gatun-metrics.service").output());
+                Await.until(
+                        "metrics",
+                        Duration.ofSeconds(30),
+                        () -> {
+                            final String response = system.run(
+                                            "bash",
+                                            "-c",
+                                            "exec 3<>/dev/tcp/127.0.0.1/19405 && "
+                                                    + "printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3 && cat <&3")
+                                    .output();
+                            return response.contains("\ncorosync_up 1") ? Optional.empty() : Optional.of(response);
+                        },
+                        () -> system.run("journalctl", "--no-pager", "-u", "gatun-metrics.service")
+                                .output());
                 system.run("systemctl", "stop", UNIT).orThrow();
                 for (final String unit : List.of(UNIT, "corosync-notifyd.service", "pacemaker.service")) {
                     assertEquals("inactive", system.property(unit, "ActiveState"), unit);

@@ -37,15 +37,23 @@ final class Packages {
           GATUN_PACKAGE_COMPRESSION=-Znone "$2/sources/package.sh" "$1" "$2"
         """;
 
-    private Packages() {
-    }
+    private Packages() {}
 
     /** Builds the Gatun package from this checkout and returns its path. */
     static String buildGatun(final Path directory) {
         // Compression is off, because the best compression takes a minute.
-        return Commands.run("sh", "-c", BUILD, Layout.root().toString(),
-            Layout.gatund().getParent().getParent().toString(), directory.toString()).orThrow().output()
-            .lines().toList().getLast();
+        return Commands.run(
+                        "sh",
+                        "-c",
+                        BUILD,
+                        Layout.root().toString(),
+                        Layout.gatund().getParent().getParent().toString(),
+                        directory.toString())
+                .orThrow()
+                .output()
+                .lines()
+                .toList()
+                .getLast();
     }
 
     /** Repacks the named packages that are installed on this machine and returns their paths. */
@@ -55,6 +63,8 @@ final class Packages {
         try (SystemRoot root = new SystemRoot(directory.getParent().getFileName() + "-repacked")) {
             root.run(command.toArray(String[]::new)).orThrow();
         }
-        return Stream.of(names).map(name -> directory.resolve(name + ".deb").toString()).toList();
+        return Stream.of(names)
+                .map(name -> directory.resolve(name + ".deb").toString())
+                .toList();
     }
 }

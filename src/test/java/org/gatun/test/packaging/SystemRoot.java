@@ -54,8 +54,12 @@ final class SystemRoot implements AutoCloseable {
     /** Bind-mounts a directory of this machine into the root. */
     void mount(final Path directory, final String name) {
         try {
-            Commands.run("mount", "--bind", directory.toString(), Files.createDirectories(file(name)).toString())
-                .orThrow();
+            Commands.run(
+                            "mount",
+                            "--bind",
+                            directory.toString(),
+                            Files.createDirectories(file(name)).toString())
+                    .orThrow();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -77,8 +81,15 @@ final class SystemRoot implements AutoCloseable {
     private Path mountCopy(final Path directory, final Path at, final String name) throws IOException {
         final Path upper = Files.createDirectory(disk.directory().resolve(name));
         final Path work = Files.createDirectory(disk.directory().resolve(name + "-work"));
-        Commands.run("mount", "-t", "overlay", "system-root", "-o",
-            "lowerdir=" + directory + ",upperdir=" + upper + ",workdir=" + work, at.toString()).orThrow();
+        Commands.run(
+                        "mount",
+                        "-t",
+                        "overlay",
+                        "system-root",
+                        "-o",
+                        "lowerdir=" + directory + ",upperdir=" + upper + ",workdir=" + work,
+                        at.toString())
+                .orThrow();
         return upper;
     }
 
@@ -99,8 +110,8 @@ final class SystemRoot implements AutoCloseable {
 
     /** Runs a command inside the root. It gets its own PID namespace, because package scripts kill services by name. */
     Commands.Result run(final String... command) {
-        return Commands.run(chrootCommand(List.of("unshare", "-m", "--pid", "--fork", "--mount-proc"),
-            command).toArray(String[]::new));
+        return Commands.run(chrootCommand(List.of("unshare", "-m", "--pid", "--fork", "--mount-proc"), command)
+                .toArray(String[]::new));
     }
 
     /** Wraps a command so that it runs inside the root, in the machine's PID namespace and without forking. */

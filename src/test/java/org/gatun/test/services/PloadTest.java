@@ -37,14 +37,22 @@ class PloadTest {
             set(first, "pload.start", "str", "no");
             set(first, "pload.start", "str", CONSENT);
             for (final Engine engine : cluster.engines()) {
-                Await.until("end of " + engine, LOAD, () -> engine.isRunning() ? Optional.of("runs") : Optional.empty(),
-                    cluster::diagnosis);
+                Await.until(
+                        "end of " + engine,
+                        LOAD,
+                        () -> engine.isRunning() ? Optional.of("runs") : Optional.empty(),
+                        cluster::diagnosis);
                 assertEquals(99, engine.exitStatus(), cluster::diagnosis);
-                final List<String> lines = engine.log().stream().filter(line -> line.contains("[PLOAD ]"))
-                    .map(line -> line.replaceFirst(".*?(\\w+ +\\[PLOAD \\].*)", "$1")).toList();
+                final List<String> lines = engine.log().stream()
+                        .filter(line -> line.contains("[PLOAD ]"))
+                        .map(line -> line.replaceFirst(".*?(\\w+ +\\[PLOAD \\].*)", "$1"))
+                        .toList();
                 assertEquals(engine == first ? 3 : 2, lines.size(), lines::toString);
-                assertTrue(lines.get(lines.size() - 2).matches("notice  \\[PLOAD \\] +" + count + " Writes " + size
-                    + " bytes per write +[0-9.]+ seconds runtime, +[0-9.]+ TP/S, +[0-9.]+ MB/S\\."), lines::toString);
+                assertTrue(
+                        lines.get(lines.size() - 2)
+                                .matches("notice  \\[PLOAD \\] +" + count + " Writes " + size
+                                        + " bytes per write +[0-9.]+ seconds runtime, +[0-9.]+ TP/S, +[0-9.]+ MB/S\\."),
+                        lines::toString);
                 assertEquals("warning [PLOAD ] Stopping corosync the hard way", lines.getLast());
                 engine.kill();
             }
@@ -53,7 +61,8 @@ class PloadTest {
 
     private static void set(final Engine engine, final String key, final String type, final String value) {
         // The engine may exit before it replies.
-        final int status = engine.run("corosync-cmapctl", "-s", key, type, value).status();
+        final int status =
+                engine.run("corosync-cmapctl", "-s", key, type, value).status();
         assertTrue(status == 0 || value.equals(CONSENT), key);
     }
 }

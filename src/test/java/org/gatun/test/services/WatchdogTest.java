@@ -46,44 +46,56 @@ class WatchdogTest {
     /** Returns the log lines of the two services and of service loading, without timestamps. */
     private static List<String> lines(final Engine engine) {
         return engine.log().stream()
-            .filter(line -> line.matches(".*\\[(MON|WD) +\\].*|.*\\[SERV  \\] Service engine loaded(?!: gatun).*"))
-            .map(line -> line.replaceFirst("^\\S+ +\\S+ \\S+ ", "")).toList();
+                .filter(line -> line.matches(".*\\[(MON|WD) +\\].*|.*\\[SERV  \\] Service engine loaded(?!: gatun).*"))
+                .map(line -> line.replaceFirst("^\\S+ +\\S+ \\S+ ", ""))
+                .toList();
     }
 
     private static List<String> keys(final Engine engine) {
-        return engine.run("corosync-cmapctl", "resources.").orThrow().output().lines()
-            .map(line -> line.replaceFirst("(\\.(current|last_updated) \\(\\w+\\) =).*", "$1")).toList();
+        return engine.run("corosync-cmapctl", "resources.")
+                .orThrow()
+                .output()
+                .lines()
+                .map(line -> line.replaceFirst("(\\.(current|last_updated) \\(\\w+\\) =).*", "$1"))
+                .toList();
     }
 
     private static void awaitLine(final Cluster cluster, final Engine engine, final String text) {
-        Await.until(text + " in the log of " + engine, FAILURE,
-            () -> engine.log().stream().anyMatch(line -> line.contains(text))
-            ? Optional.empty() : Optional.of("no such line"), cluster::diagnosis);
+        Await.until(
+                text + " in the log of " + engine,
+                FAILURE,
+                () -> engine.log().stream().anyMatch(line -> line.contains(text))
+                        ? Optional.empty()
+                        : Optional.of("no such line"),
+                cluster::diagnosis);
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @Test
     void shouldLogAndShowTheSameForTheSameKeys() {
         final List<List<String>> steps = List.of(
-            List.of("-s", "resources.system.memory_used.max", "str", "0"),
-            List.of("-s", "resources.system.memory_used.max", "str", "99"),
-            List.of("-s", "resources.system.memory_used.poll_period", "u64", "1000"),
-            List.of("-s", "resources.system.memory_used.poll_period", "str", "1000"),
-            List.of("-s", "resources.system.memory_used.poll_period", "str", "499"),
-            List.of("-s", "resources.system.memory_used.max", "str", "none"),
-            List.of("-s", "resources.system.memory_used.max", "str", "0.5"),
-            List.of("-d", "resources.system.memory_used.max"),
-            List.of("-s", "resources.system.memory_used.max", "str", "98"),
-            List.of("-s", "resources.watchdog_timeout", "u32", "8"),
-            List.of("-s", "resources.watchdog_timeout", "u32", "121"),
-            List.of("-s", "resources.process.4711.recovery", "str", "none"),
-            List.of("-s", "resources.process.4711.state", "str", "running"),
-            List.of("-d", "resources.process.4711.state"),
-            List.of("-s", "resources.system.load_15min.max", "str", "1e-9"),
-            List.of("-s", "resources.system.load_15min.recovery", "str", "quit"));
+                List.of("-s", "resources.system.memory_used.max", "str", "0"),
+                List.of("-s", "resources.system.memory_used.max", "str", "99"),
+                List.of("-s", "resources.system.memory_used.poll_period", "u64", "1000"),
+                List.of("-s", "resources.system.memory_used.poll_period", "str", "1000"),
+                List.of("-s", "resources.system.memory_used.poll_period", "str", "499"),
+                List.of("-s", "resources.system.memory_used.max", "str", "none"),
+                List.of("-s", "resources.system.memory_used.max", "str", "0.5"),
+                List.of("-d", "resources.system.memory_used.max"),
+                List.of("-s", "resources.system.memory_used.max", "str", "98"),
+                List.of("-s", "resources.watchdog_timeout", "u32", "8"),
+                List.of("-s", "resources.watchdog_timeout", "u32", "121"),
+                List.of("-s", "resources.process.4711.recovery", "str", "none"),
+                List.of("-s", "resources.process.4711.state", "str", "running"),
+                List.of("-d", "resources.process.4711.state"),
+                List.of("-s", "resources.system.load_15min.max", "str", "1e-9"),
+                List.of("-s", "resources.system.load_15min.recovery", "str", "quit"));
         try (Cluster cluster = new Cluster(new Mix("CG"), ClusterSettings.QUICK.withDebug(true), 72)) {
-            cluster.engines().forEach(engine -> configure(engine, "watchdog_timeout: 200\n"
-                + system("memory_used", "max: 99\npoll_period: 700") + system("load_15min", "max: 1000000\n")));
+            cluster.engines()
+                    .forEach(engine -> configure(
+                            engine,
+                            "watchdog_timeout: 200\n" + system("memory_used", "max: 99\npoll_period: 700")
+                                    + system("load_15min", "max: 1000000\n")));
             cluster.start();
             final List<List<String>> lines = new ArrayList<>();
             final List<List<String>> keys = new ArrayList<>();
@@ -128,16 +140,27 @@ class WatchdogTest {
             final List<String> calls = new ArrayList<>();
             for (final Engine engine : cluster.engines()) {
                 configure(engine, "watchdog_device: " + device + "\nwatchdog_timeout: 2\n");
-                engine.setWrapper("strace", "-D", "-f", "-qq", "-o", directory.resolve(engine.kind().name()).toString(),
-                    "-P", device.toString(), "-e", "trace=access,open,openat,ioctl,write,close", "-e",
-                    "inject=ioctl:retval=0:poke_exit=@arg3=80000000");
+                engine.setWrapper(
+                        "strace",
+                        "-D",
+                        "-f",
+                        "-qq",
+                        "-o",
+                        directory.resolve(engine.kind().name()).toString(),
+                        "-P",
+                        device.toString(),
+                        "-e",
+                        "trace=access,open,openat,ioctl,write,close",
+                        "-e",
+                        "inject=ioctl:retval=0:poke_exit=@arg3=80000000");
             }
             cluster.start();
             for (final Engine engine : cluster.engines()) {
                 awaitLine(cluster, engine, "Could not change the Watchdog timeout from 128 to 2 seconds");
                 final Path trace = directory.resolve(engine.kind().name());
                 awaitCall(trace, "WDIOC_KEEPALIVE");
-                engine.run("corosync-cmapctl", "-s", "resources.watchdog_timeout", "u32", "3").orThrow();
+                engine.run("corosync-cmapctl", "-s", "resources.watchdog_timeout", "u32", "3")
+                        .orThrow();
                 awaitLine(cluster, engine, "Could not change the Watchdog timeout from 128 to 3 seconds");
                 engine.stop();
                 awaitCall(trace, "write(");
@@ -150,8 +173,11 @@ class WatchdogTest {
     }
 
     private static void awaitCall(final Path trace, final String call) {
-        Await.until(call, FAILURE, () -> text(trace).contains(call) ? Optional.empty() : Optional.of("no such call"),
-            () -> text(trace));
+        Await.until(
+                call,
+                FAILURE,
+                () -> text(trace).contains(call) ? Optional.empty() : Optional.of("no such call"),
+                () -> text(trace));
     }
 
     /**
@@ -159,11 +185,16 @@ class WatchdogTest {
      * which strace prints for threads that exit before it can read their call, as happens at engine exit.
      */
     private static String calls(final Path trace) {
-        return text(trace).lines().map(line -> line.replaceFirst("^[0-9]+ +", "").replaceFirst(" += .*", "")
-                .replaceFirst("^(ioctl|write)\\([0-9]+, ", "$1(").replaceFirst("^openat.*", "open")
-                .replaceFirst("0x[0-9a-f]+", "POINTER"))
-            .filter(line -> !line.startsWith("---") && !line.startsWith("???(")).distinct()
-            .reduce("", (a, b) -> a + b + "\n");
+        return text(trace)
+                .lines()
+                .map(line -> line.replaceFirst("^[0-9]+ +", "")
+                        .replaceFirst(" += .*", "")
+                        .replaceFirst("^(ioctl|write)\\([0-9]+, ", "$1(")
+                        .replaceFirst("^openat.*", "open")
+                        .replaceFirst("0x[0-9a-f]+", "POINTER"))
+                .filter(line -> !line.startsWith("---") && !line.startsWith("???("))
+                .distinct()
+                .reduce("", (a, b) -> a + b + "\n");
     }
 
     private static String text(final Path file) {
@@ -186,14 +217,26 @@ class WatchdogTest {
         try (Cluster cluster = new Cluster(new Mix(kind), ClusterSettings.QUICK, 75)) {
             final Engine engine = cluster.engine(1);
             configure(engine, system("load_15min", "max: 0\nrecovery: " + recovery));
-            engine.setWrapper("unshare", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c",
-                "[ $$ = 1 ] || exit 77; exec \"$@\"", "engine");
+            engine.setWrapper(
+                    "unshare",
+                    "--pid",
+                    "--fork",
+                    "--kill-child",
+                    "--mount-proc",
+                    "sh",
+                    "-c",
+                    "[ $$ = 1 ] || exit 77; exec \"$@\"",
+                    "engine");
             engine.start();
-            Await.until("end of " + engine, FAILURE, () -> engine.isRunning() ? Optional.of("runs") : Optional.empty(),
-                cluster::diagnosis);
+            Await.until(
+                    "end of " + engine,
+                    FAILURE,
+                    () -> engine.isRunning() ? Optional.of("runs") : Optional.empty(),
+                    cluster::diagnosis);
             assertEquals(status, engine.exitStatus(), cluster::diagnosis);
-            assertTrue(lines(engine).contains("crit    [WD    ] " + recovery + " resource \"load_15min\" failed!"),
-                cluster::diagnosis);
+            assertTrue(
+                    lines(engine).contains("crit    [WD    ] " + recovery + " resource \"load_15min\" failed!"),
+                    cluster::diagnosis);
         }
     }
 }

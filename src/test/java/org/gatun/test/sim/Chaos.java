@@ -135,8 +135,13 @@ final class Chaos {
                 sides.add(members);
             }
         }
-        cluster.fault(null, Fault.PARTITION,
-            sides.stream().map(side -> side.stream().map(node -> node.id).toList()).toList().toString());
+        cluster.fault(
+                null,
+                Fault.PARTITION,
+                sides.stream()
+                        .map(side -> side.stream().map(node -> node.id).toList())
+                        .toList()
+                        .toString());
         cluster.network().partition(group);
         return sides;
     }
@@ -156,8 +161,10 @@ final class Chaos {
     private void cutOneWay(final SimNode node) {
         final int direction = random.nextInt(3);
         final SimNode other = anyNode();
-        cluster.fault(node, Fault.ONE_WAY_CUT, direction == 0 ? "to " + other.id : direction == 1
-            ? "it hears nobody" : "nobody hears it");
+        cluster.fault(
+                node,
+                Fault.ONE_WAY_CUT,
+                direction == 0 ? "to " + other.id : direction == 1 ? "it hears nobody" : "nobody hears it");
         for (int id = 1; id <= nodes; id++) {
             if (direction == 0 ? id == other.id : id != node.id) {
                 cluster.network().cut(direction == 1 ? id : node.id, direction == 1 ? node.id : id, true);

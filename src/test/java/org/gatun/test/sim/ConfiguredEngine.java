@@ -62,10 +62,22 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
         }
     }
 
-    ConfiguredEngine(final SafetyHost host, final ConfigFile file, final TotemSettings totem,
-        final SimTransport transport, final RingOptions options, final ProcessTrace trace) {
-        super(totem.parameters(), file.keys(), new RecordingTransport(transport.output(), host), host.disk,
-            RingTrace.NONE, options, trace, host::onInstalled);
+    ConfiguredEngine(
+            final SafetyHost host,
+            final ConfigFile file,
+            final TotemSettings totem,
+            final SimTransport transport,
+            final RingOptions options,
+            final ProcessTrace trace) {
+        super(
+                totem.parameters(),
+                file.keys(),
+                new RecordingTransport(transport.output(), host),
+                host.disk,
+                RingTrace.NONE,
+                options,
+                trace,
+                host::onInstalled);
         this.host = host;
         this.file = file;
         this.transport = transport;
@@ -119,7 +131,8 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
         effectiveConfig = fresh.effective();
         final KeyRotation sealing = knet().sealing();
         sealing.prepare(effectiveConfig.totem().knet().crypto());
-        final KeyRotation.LoadResult crypto = sealing.load(effectiveConfig.totem().knet().crypto());
+        final KeyRotation.LoadResult crypto =
+                sealing.load(effectiveConfig.totem().knet().crypto());
         if (crypto == KeyRotation.LoadResult.REFUSED) {
             throw new AssertionError("the generated crypto settings are refused");
         }
@@ -131,7 +144,7 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
 
     /** Returns the knet protocol. Only clusters that use knet are reloaded. */
     private KnetProtocol knet() {
-        return ((SimKnet)transport).protocol;
+        return ((SimKnet) transport).protocol;
     }
 
     @Override

@@ -48,8 +48,10 @@ final class DeterminismTest {
 
         @Override
         public void sent(final long nowNs, final int from, final int to, final byte[] frame, final long arrivesNs) {
-            event(nowNs, from, "sends to " + to + ' ' + frame.length + ' '
-                + Arrays.hashCode(frame) + " until " + arrivesNs);
+            event(
+                    nowNs,
+                    from,
+                    "sends to " + to + ' ' + frame.length + ' ' + Arrays.hashCode(frame) + " until " + arrivesNs);
         }
 
         @Override
@@ -68,8 +70,8 @@ final class DeterminismTest {
         }
 
         @Override
-        public void installed(final long nowNs, final int node, final ConfigurationId configuration,
-            final int[] members) {
+        public void installed(
+                final long nowNs, final int node, final ConfigurationId configuration, final int[] members) {
             event(nowNs, node, configuration + Arrays.toString(members));
         }
 
@@ -119,16 +121,20 @@ final class DeterminismTest {
     /** Another JVM has a different {@code Set.of} iteration order and different identity hash codes. */
     @Test
     void shouldProduceSameDigestsInAnotherJvm() throws IOException, InterruptedException {
-        final Process process =
-            new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-ea",
-            "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
-            DeterminismTest.class.getName())
-            .redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        try (BufferedReader digests = new BufferedReader(new InputStreamReader(process.getInputStream(),
-            StandardCharsets.US_ASCII))) {
+        final Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-ea",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        DeterminismTest.class.getName())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try (BufferedReader digests =
+                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.US_ASCII))) {
             for (long seed = 1; seed <= SEEDS; seed++) {
-                assertEquals(Long.toString(Simulation.run(SimPlan.of(seed)).digest()),
-                    digests.readLine(), "seed " + seed);
+                assertEquals(
+                        Long.toString(Simulation.run(SimPlan.of(seed)).digest()), digests.readLine(), "seed " + seed);
             }
         } finally {
             process.destroy();

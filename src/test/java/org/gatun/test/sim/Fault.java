@@ -4,9 +4,27 @@ import java.util.Locale;
 
 /** The kinds of fault that are injected into a simulated cluster. */
 public enum Fault {
-    FRAME_LOST, FRAME_CUT, FRAME_DOUBLED, FRAME_DELAYED, FRAME_OVERTAKEN, FRAME_CORRUPTED,
-    PARTITION, ONE_WAY_CUT, MULTICAST_CUT, LINKS_DISTURBED, INTERFACE_CHANGE, HEALING,
-    CRASH, LEAVE, RESTART, RESTART_WITHOUT_RING_ID, PAUSE, RESUME, SLOW_NODE, CLOCK_JUMP, DISK_FULL,
+    FRAME_LOST,
+    FRAME_CUT,
+    FRAME_DOUBLED,
+    FRAME_DELAYED,
+    FRAME_OVERTAKEN,
+    FRAME_CORRUPTED,
+    PARTITION,
+    ONE_WAY_CUT,
+    MULTICAST_CUT,
+    LINKS_DISTURBED,
+    INTERFACE_CHANGE,
+    HEALING,
+    CRASH,
+    LEAVE,
+    RESTART,
+    RESTART_WITHOUT_RING_ID,
+    PAUSE,
+    RESUME,
+    SLOW_NODE,
+    CLOCK_JUMP,
+    DISK_FULL,
     CLIENT_DEATH;
 
     /** Returns true if this fault affects a single frame on a link that was cut or degraded earlier. */

@@ -42,14 +42,19 @@ public final class FaultCounts {
     /** Returns one line each for node and link faults, frame faults, and side effects. */
     @Override
     public String toString() {
-        return String.format("faults of nodes and links: %d (%s)%nfaults of frames: %d (%s)%nand so: %s%n",
-            injected(false), kinds(fault -> !fault.isFrameFault()), injected(true),
-            kinds(fault -> fault.isFrameFault() && !fault.isConsequence()),
-            kinds(Fault::isConsequence));
+        return String.format(
+                "faults of nodes and links: %d (%s)%nfaults of frames: %d (%s)%nand so: %s%n",
+                injected(false),
+                kinds(fault -> !fault.isFrameFault()),
+                injected(true),
+                kinds(fault -> fault.isFrameFault() && !fault.isConsequence()),
+                kinds(Fault::isConsequence));
     }
 
     private String kinds(final Predicate<Fault> chosen) {
-        return Arrays.stream(Fault.values()).filter(chosen).map(fault -> fault + " " + of(fault))
-            .collect(Collectors.joining(", "));
+        return Arrays.stream(Fault.values())
+                .filter(chosen)
+                .map(fault -> fault + " " + of(fault))
+                .collect(Collectors.joining(", "));
     }
 }

@@ -11,11 +11,28 @@ import org.gatun.test.sim.InjectedFault.Path;
  * behavior.
  */
 final class FaultSchedule {
-    private static final List<FaultKind> OUTAGES = List.of(FaultKind.CUT, FaultKind.CUT, FaultKind.CUT, FaultKind.CUT,
-        FaultKind.REJECT_INPUT, FaultKind.REJECT_OUTPUT, FaultKind.LOSS, FaultKind.LOSS, FaultKind.BURSTS,
-        FaultKind.DELAY, FaultKind.JITTER, FaultKind.REORDERING, FaultKind.DUPLICATION, FaultKind.LINE_RATE,
-        FaultKind.MTU_BLACK_HOLE, FaultKind.PAUSE, FaultKind.PAUSE, FaultKind.KILL, FaultKind.KILL,
-        FaultKind.KILL_NOTICE_LOST, FaultKind.SHUTDOWN);
+    private static final List<FaultKind> OUTAGES = List.of(
+            FaultKind.CUT,
+            FaultKind.CUT,
+            FaultKind.CUT,
+            FaultKind.CUT,
+            FaultKind.REJECT_INPUT,
+            FaultKind.REJECT_OUTPUT,
+            FaultKind.LOSS,
+            FaultKind.LOSS,
+            FaultKind.BURSTS,
+            FaultKind.DELAY,
+            FaultKind.JITTER,
+            FaultKind.REORDERING,
+            FaultKind.DUPLICATION,
+            FaultKind.LINE_RATE,
+            FaultKind.MTU_BLACK_HOLE,
+            FaultKind.PAUSE,
+            FaultKind.PAUSE,
+            FaultKind.KILL,
+            FaultKind.KILL,
+            FaultKind.KILL_NOTICE_LOST,
+            FaultKind.SHUTDOWN);
     /**
      * Faults that affect everything a node sends. Used only with knet, because the plain simulated transport does not
      * model how {@code udpu} handles them.
@@ -46,17 +63,20 @@ final class FaultSchedule {
         final List<InjectedFault> faults = new ArrayList<>();
         for (int left = random.nextInt(3) == 0 ? 2 + random.nextInt(2) : 1; left > 0; left--) {
             final FaultKind kind = plan.isKnet() && random.nextInt(12) == 0
-                ? SafetyPlan.pick(random, INTERFACE_FAULTS) : SafetyPlan.pick(random, OUTAGES);
+                    ? SafetyPlan.pick(random, INTERFACE_FAULTS)
+                    : SafetyPlan.pick(random, OUTAGES);
             final int offsetMs = faults.isEmpty() ? 0 : random.nextInt(brief ? toleratedMs / 2 : cluster.exclusionMs());
             final int endMs = brief && !kind.stopsEngine()
-                ? toleratedMs - (random.nextBoolean() ? 0 : random.nextInt(toleratedMs - offsetMs))
-                : offsetMs + durationMs();
+                    ? toleratedMs - (random.nextBoolean() ? 0 : random.nextInt(toleratedMs - offsetMs))
+                    : offsetMs + durationMs();
             final InjectedFault fault = kind.isNetworkFault()
-                ? networkFault(kind, startMs + offsetMs, startMs + endMs)
-                : nodeFault(kind, startMs + offsetMs, startMs + endMs);
+                    ? networkFault(kind, startMs + offsetMs, startMs + endMs)
+                    : nodeFault(kind, startMs + offsetMs, startMs + endMs);
             // An engine is not paused or stopped twice at once.
-            if (kind.isNetworkFault() || faults.stream()
-                .noneMatch(other -> !other.kind().isNetworkFault() && other.culprits().equals(fault.culprits()))) {
+            if (kind.isNetworkFault()
+                    || faults.stream()
+                            .noneMatch(other -> !other.kind().isNetworkFault()
+                                    && other.culprits().equals(fault.culprits()))) {
                 faults.add(fault);
             }
         }
@@ -80,8 +100,14 @@ final class FaultSchedule {
 
     private InjectedFault nodeFault(final FaultKind kind, final long startMs, final long endMs) {
         final int node = 1 + random.nextInt(plan.nodes());
-        return new InjectedFault(kind, startMs, endMs, List.of(node), paths((from, to) -> from == node || to == node),
-            InjectedFault.ALL_LINKS, 0);
+        return new InjectedFault(
+                kind,
+                startMs,
+                endMs,
+                List.of(node),
+                paths((from, to) -> from == node || to == node),
+                InjectedFault.ALL_LINKS,
+                0);
     }
 
     private InjectedFault networkFault(final FaultKind kind, final long startMs, final long endMs) {
@@ -100,8 +126,8 @@ final class FaultSchedule {
             default -> (some >> from & 1) != (some >> to & 1);
         });
         final List<Integer> culprits = shape < 5 ? List.of(node) : shape < 8 ? List.of(node, peer) : List.of();
-        final int link = plan.links() > 1 && random.nextInt(3) == 0 ? random.nextInt(plan.links())
-            : InjectedFault.ALL_LINKS;
+        final int link =
+                plan.links() > 1 && random.nextInt(3) == 0 ? random.nextInt(plan.links()) : InjectedFault.ALL_LINKS;
         return new InjectedFault(kind, startMs, endMs, culprits, paths, link, level(kind));
     }
 
@@ -117,7 +143,7 @@ final class FaultSchedule {
     }
 
     private int logUniform(final int min, final int max) {
-        return (int)(min * Math.pow((double)max / min, random.nextDouble()));
+        return (int) (min * Math.pow((double) max / min, random.nextDouble()));
     }
 
     private List<Path> paths(final BiPredicate<Integer, Integer> impaired) {

@@ -13,16 +13,17 @@ import org.gatun.sim.SimWorld;
 final class FaultyNetwork {
     /** Capacity of the queue in front of a rate-limited link, in bytes. */
     static final int QUEUE_BYTES = 32_000;
+
     private static final long MS = 1_000_000L;
     private static final int WIRE_NS = 50_000;
     /** Baseline jitter in nanoseconds. Without it, two rings can interrupt each other in lockstep forever. */
     private static final int JITTER_NS = 20_000;
+
     private static final int HOLD_BACK_NS = 50_000_000;
     private static final int PERCENT = 100;
 
     /** A UDP payload with its link, its claimed source node and its destination node. */
-    record Datagram(int link, int from, int to, byte[] bytes) {
-    }
+    record Datagram(int link, int from, int to, byte[] bytes) {}
 
     /** Callback for arriving datagrams. */
     interface Receiver {
@@ -41,8 +42,8 @@ final class FaultyNetwork {
     private final Receiver receiver;
     private final long[] affected = new long[FaultKind.values().length];
 
-    FaultyNetwork(final int nodes, final int links, final SimWorld world, final Random random,
-        final Receiver receiver) {
+    FaultyNetwork(
+            final int nodes, final int links, final SimWorld world, final Random random, final Receiver receiver) {
         this.world = world;
         this.random = random;
         this.receiver = receiver;

@@ -21,11 +21,11 @@ final class FaultyNetworkTest {
     private final SimWorld world = new SimWorld(List.of(), 0);
     private final List<Integer> arrived = new ArrayList<>();
     private final FaultyNetwork network =
-        new FaultyNetwork(2, 2, world, new Random(1), datagram -> arrived.add(datagram.bytes().length));
+            new FaultyNetwork(2, 2, world, new Random(1), datagram -> arrived.add(datagram.bytes().length));
 
     private InjectedFault impair(final FaultKind kind, final int level) {
         final InjectedFault fault =
-            new InjectedFault(kind, 0, 0, List.of(), List.of(new InjectedFault.Path(1, 2)), 0, level);
+                new InjectedFault(kind, 0, 0, List.of(), List.of(new InjectedFault.Path(1, 2)), 0, level);
         network.impair(fault);
         return fault;
     }

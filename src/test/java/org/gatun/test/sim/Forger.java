@@ -35,8 +35,8 @@ final class Forger {
             case 1 -> leave(from);
             default -> new ExitNotice(garbage(ExitNotice.SECRET_LENGTH)).text().getBytes(StandardCharsets.US_ASCII);
         };
-        return new Datagram(random.nextInt(plan.links()), from, to,
-            random.nextBoolean() ? payload : knetData(from, payload));
+        return new Datagram(
+                random.nextInt(plan.links()), from, to, random.nextBoolean() ? payload : knetData(from, payload));
     }
 
     private byte[] garbage(final int length) {
@@ -50,9 +50,20 @@ final class Forger {
      * sequence number.
      */
     private static byte[] leave(final int node) {
-        return ByteBuffer.allocate(LEAVE_LENGTH).order(ByteOrder.LITTLE_ENDIAN)
-            .putShort((short)0xC070).put((byte)3).put((byte)Frames.JOIN).put((byte)0).putInt(0).putInt(0)
-            .putInt(node).putInt(0).putInt(1).putLong(Integer.MAX_VALUE).putInt(node).array();
+        return ByteBuffer.allocate(LEAVE_LENGTH)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putShort((short) 0xC070)
+                .put((byte) 3)
+                .put((byte) Frames.JOIN)
+                .put((byte) 0)
+                .putInt(0)
+                .putInt(0)
+                .putInt(node)
+                .putInt(0)
+                .putInt(1)
+                .putLong(Integer.MAX_VALUE)
+                .putInt(node)
+                .array();
     }
 
     /**
@@ -61,8 +72,16 @@ final class Forger {
      */
     private byte[] knetData(final int node, final byte[] payload) {
         return ByteBuffer.allocate(KNET_HEADER + payload.length)
-            .put((byte)1).put((byte)0).putShort((short)node).putShort((short)0)
-            .putShort((short)random.nextInt()).putShort((short)0).put((byte)1).put((byte)1).putShort((short)0)
-            .put(payload).array();
+                .put((byte) 1)
+                .put((byte) 0)
+                .putShort((short) node)
+                .putShort((short) 0)
+                .putShort((short) random.nextInt())
+                .putShort((short) 0)
+                .put((byte) 1)
+                .put((byte) 1)
+                .putShort((short) 0)
+                .put(payload)
+                .array();
     }
 }

@@ -37,6 +37,7 @@ final class Frames {
     static final int PAYLOAD = 45;
     /** Length of the shortest frame type, in bytes. */
     static final int MIN_LENGTH = 25;
+
     static final int TOKEN = 0;
     static final int MCAST = 1;
     private static final int ENCAPSULATED = 1;
@@ -52,8 +53,7 @@ final class Frames {
     private static final int JOIN_FAILED = 21;
     private static final int JOIN_LISTS = 33;
 
-    private Frames() {
-    }
+    private Frames() {}
 
     static byte type(final MemorySegment s, final long o) {
         return s.get(JAVA_BYTE, o + 3);
@@ -66,7 +66,8 @@ final class Frames {
     /** Returns the frame inside a token relay, or the argument itself if it is not a relay. */
     static MemorySegment unwrapRelay(final MemorySegment s) {
         return s.byteSize() > RELAYED && type(s, 0) == HOLD_CANCEL && s.get(JAVA_BYTE, ENVELOPE_TYPE) == RELAY
-            ? s.asSlice(RELAYED) : s;
+                ? s.asSlice(RELAYED)
+                : s;
     }
 
     static boolean isMcast(final MemorySegment s, final long o) {
@@ -139,15 +140,19 @@ final class Frames {
      */
     static RingEvent event(final MemorySegment s, final int nodeId, final RingId ring, final boolean gathering) {
         return switch (type(s, 0)) {
-            case TOKEN -> !tokenRing(s, 0).equals(ring) ? RingEvent.TOKEN_FOREIGN : gathering
-                ? RingEvent.TOKEN_OF_RING_LEFT : RingEvent.TOKEN_AGAIN;
-            case MCAST -> !messageRing(s, 0).equals(ring) ? RingEvent.MCAST_FOREIGN
-                : isOrdinaryMcast(s, 0) ? RingEvent.MCAST_OWN_RING : RingEvent.MCAST_RECOVERED;
-            case MERGE_DETECT -> ring(s, 17).equals(ring)
-                ? RingEvent.MERGE_DETECT_OWN_RING : RingEvent.MERGE_DETECT_FOREIGN;
+            case TOKEN ->
+                !tokenRing(s, 0).equals(ring)
+                        ? RingEvent.TOKEN_FOREIGN
+                        : gathering ? RingEvent.TOKEN_OF_RING_LEFT : RingEvent.TOKEN_AGAIN;
+            case MCAST ->
+                !messageRing(s, 0).equals(ring)
+                        ? RingEvent.MCAST_FOREIGN
+                        : isOrdinaryMcast(s, 0) ? RingEvent.MCAST_OWN_RING : RingEvent.MCAST_RECOVERED;
+            case MERGE_DETECT ->
+                ring(s, 17).equals(ring) ? RingEvent.MERGE_DETECT_OWN_RING : RingEvent.MERGE_DETECT_FOREIGN;
             case JOIN -> join(s, nodeId, ring);
-            case COMMIT_TOKEN -> ring(s, 17).equals(ring)
-                ? RingEvent.COMMIT_TOKEN_OWN_RING : RingEvent.COMMIT_TOKEN_FOREIGN;
+            case COMMIT_TOKEN ->
+                ring(s, 17).equals(ring) ? RingEvent.COMMIT_TOKEN_OWN_RING : RingEvent.COMMIT_TOKEN_FOREIGN;
             default -> ring(s, 13).equals(ring) ? RingEvent.HOLD_CANCEL_OWN_RING : RingEvent.HOLD_CANCEL_FOREIGN;
         };
     }
@@ -176,7 +181,8 @@ final class Frames {
             }
         }
         return s.get(JAVA_LONG_UNALIGNED, JOIN_LISTS - 8L) - ring.sequence() < 0
-            ? RingEvent.JOIN_STALE : RingEvent.JOIN;
+                ? RingEvent.JOIN_STALE
+                : RingEvent.JOIN;
     }
 
     static boolean isMergeDetect(final MemorySegment s, final long o) {

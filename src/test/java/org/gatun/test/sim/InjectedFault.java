@@ -11,8 +11,8 @@ import java.util.List;
  * @param level the kind's parameter: percent of datagrams for loss, reordering and duplication; milliseconds for
  *     bursts, delay and jitter; kbit/s for a slow line or interface; bytes of UDP payload for an MTU
  */
-record InjectedFault(FaultKind kind, long startMs, long endMs, List<Integer> culprits, List<Path> paths, int link,
-    int level) {
+record InjectedFault(
+        FaultKind kind, long startMs, long endMs, List<Integer> culprits, List<Path> paths, int link, int level) {
 
     static final int ALL_LINKS = -1;
 
@@ -46,7 +46,7 @@ record InjectedFault(FaultKind kind, long startMs, long endMs, List<Integer> cul
     @Override
     public String toString() {
         return kind + (level == 0 ? "" : " (" + level + ")") + " for " + (endMs - startMs) + " ms"
-            + (kind.isNetworkFault() ? " on " + paths : culprits.isEmpty() ? "" : " of node " + culprits.getFirst())
-            + (link == ALL_LINKS ? "" : ", link " + link + " only");
+                + (kind.isNetworkFault() ? " on " + paths : culprits.isEmpty() ? "" : " of node " + culprits.getFirst())
+                + (link == ALL_LINKS ? "" : ", link " + link + " only");
     }
 }

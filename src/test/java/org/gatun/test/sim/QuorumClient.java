@@ -15,8 +15,7 @@ import org.gatun.ipc.message.RingId;
 /** A simulated client of the quorum service that uses model 1. */
 final class QuorumClient implements ClientSession {
     /** A quorum notification. */
-    record Notification(boolean quorate, RingId ring, int[] members) {
-    }
+    record Notification(boolean quorate, RingId ring, int[] members) {}
 
     private final LibraryGateway gateway;
     private final Consumer<Notification> listener;
@@ -52,17 +51,23 @@ final class QuorumClient implements ClientSession {
     }
 
     @Override
-    public void event(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    public void event(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         if (Marshal.getInt(head, headOffset) == QuorumMessages.QUORUM_EVENT) {
             final int[] members = new int[Marshal.getInt(head, headOffset + QuorumMessages.QUORUM_COUNT)];
             for (int i = 0; i < members.length; i++) {
                 members[i] = Marshal.getInt(head, headOffset + QuorumMessages.QUORUM_NODES + 4L * i);
             }
-            final RingId ring = new RingId(Marshal.getInt(head, headOffset + QuorumMessages.QUORUM_RING),
-                head.get(ValueLayout.JAVA_LONG_UNALIGNED, headOffset + QuorumMessages.QUORUM_RING + 8));
-            listener.accept(new Notification(Marshal.getInt(head, headOffset + QuorumMessages.QUORUM_QUORATE) != 0, ring,
-                members));
+            final RingId ring = new RingId(
+                    Marshal.getInt(head, headOffset + QuorumMessages.QUORUM_RING),
+                    head.get(ValueLayout.JAVA_LONG_UNALIGNED, headOffset + QuorumMessages.QUORUM_RING + 8));
+            listener.accept(new Notification(
+                    Marshal.getInt(head, headOffset + QuorumMessages.QUORUM_QUORATE) != 0, ring, members));
         }
     }
 

@@ -16,8 +16,7 @@ final class ReloadClient implements ClientSession {
 
     private Object attachment;
 
-    private ReloadClient() {
-    }
+    private ReloadClient() {}
 
     static void request(final LibraryGateway gateway) {
         final ReloadClient client = new ReloadClient();
@@ -35,8 +34,13 @@ final class ReloadClient implements ClientSession {
     }
 
     @Override
-    public void event(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    public void event(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         throw new AssertionError("an event for a client that tracks nothing");
     }
 

@@ -34,16 +34,21 @@ final class RingRecorder implements RingListener {
      * arrive meanwhile is legitimate.
      */
     private RingId visitIn;
+
     private int visitUpTo;
     /** The ring of the last token. The next fields are that token's seq and the highest aru seen in that ring. */
     private RingId tokenIn;
+
     private int tokenSeq;
     private int highestAru;
     private RingId passedIn;
     private int passedSeq;
 
-    RingRecorder(final RingListener layer, final ProcessTrace trace, final int nodeId,
-        final BiConsumer<ConfigurationId, int[]> installed) {
+    RingRecorder(
+            final RingListener layer,
+            final ProcessTrace trace,
+            final int nodeId,
+            final BiConsumer<ConfigurationId, int[]> installed) {
         this.layer = layer;
         this.trace = trace;
         this.nodeId = nodeId;
@@ -86,8 +91,14 @@ final class RingRecorder implements RingListener {
             lastSent = seq;
             trace.send(epoch, Integer.toUnsignedLong(Frames.counter(s, o)), seq, Frames.isSafe(s, o), hash);
         } else {
-            trace.retransmit(Frames.origin(s, o), epoch, Integer.toUnsignedLong(Frames.counter(s, o)),
-                messageRing.representative(), messageRing.sequence(), seq, hash);
+            trace.retransmit(
+                    Frames.origin(s, o),
+                    epoch,
+                    Integer.toUnsignedLong(Frames.counter(s, o)),
+                    messageRing.representative(),
+                    messageRing.sequence(),
+                    seq,
+                    hash);
         }
     }
 
@@ -133,28 +144,40 @@ final class RingRecorder implements RingListener {
     }
 
     @Override
-    public void onDeliver(final int originator, final MemorySegment packet, final long offset, final int length,
-        final boolean foreignOrder) {
+    public void onDeliver(
+            final int originator,
+            final MemorySegment packet,
+            final long offset,
+            final int length,
+            final boolean foreignOrder) {
         final long frame = offset - Frames.PAYLOAD;
         final int seq = Frames.seq(packet, frame);
         deliveredIn = Frames.messageRing(packet, frame);
-        if (originator == nodeId && members().length == 1 && deliveredIn.sequence() == current().seq()
-            && isUnsent(deliveredIn, seq)) {
+        if (originator == nodeId
+                && members().length == 1
+                && deliveredIn.sequence() == current().seq()
+                && isUnsent(deliveredIn, seq)) {
             // An isolated node does not put its messages on the network.
             onMulticast(packet, frame, Frames.PAYLOAD + length);
         }
         deliveredUpTo = seq;
         deliveredAny = true;
-        trace.deliver(Frames.origin(packet, frame),
-            trace.ringNumber(deliveredIn.representative(), deliveredIn.sequence()),
-            Integer.toUnsignedLong(Frames.counter(packet, frame)), seq,
-            Frames.hash(packet, frame, Frames.PAYLOAD + length));
+        trace.deliver(
+                Frames.origin(packet, frame),
+                trace.ringNumber(deliveredIn.representative(), deliveredIn.sequence()),
+                Integer.toUnsignedLong(Frames.counter(packet, frame)),
+                seq,
+                Frames.hash(packet, frame, Frames.PAYLOAD + length));
         layer.onDeliver(originator, packet, offset, length, foreignOrder);
     }
 
     @Override
-    public void onConfigurationChange(final boolean transitional, final RingId ringId,
-        final int[] newMembers, final int[] left, final int[] joined) {
+    public void onConfigurationChange(
+            final boolean transitional,
+            final RingId ringId,
+            final int[] newMembers,
+            final int[] left,
+            final int[] joined) {
         if (!transitional) {
             current = ConfigurationId.regular(ringId.representative(), ringId.sequence());
             members = newMembers.clone();
@@ -163,8 +186,8 @@ final class RingRecorder implements RingListener {
             trace.regular(ringId.representative(), ringId.sequence(), members);
         } else if (current != null) {
             trace.transitional(ringId.representative(), ringId.sequence(), current.rep(), current.seq(), newMembers);
-            current = ConfigurationId.transitional(ringId.representative(), ringId.sequence(),
-                current.rep(), current.seq());
+            current = ConfigurationId.transitional(
+                    ringId.representative(), ringId.sequence(), current.rep(), current.seq());
             members = newMembers.clone();
             installed.accept(current, members);
         }
@@ -188,8 +211,12 @@ final class RingRecorder implements RingListener {
             highestAru = ring.equals(tokenIn) && aru - highestAru < 0 ? highestAru : aru;
             tokenIn = ring;
             tokenSeq = Frames.ringSeq(incoming, 0);
-            trace.token(ring.representative(), ring.sequence(), Frames.tokenSeq(incoming, 0),
-                Frames.ringSeq(incoming, 0), Frames.aru(incoming, 0));
+            trace.token(
+                    ring.representative(),
+                    ring.sequence(),
+                    Frames.tokenSeq(incoming, 0),
+                    Frames.ringSeq(incoming, 0),
+                    Frames.aru(incoming, 0));
         }
         layer.onTokenReceived();
     }

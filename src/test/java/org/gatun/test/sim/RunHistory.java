@@ -18,16 +18,18 @@ import org.gatun.test.evs.Trace;
  */
 final class RunHistory implements SimObserver {
     /** The transmission of one frame to one node. {@code arrivesNs} is {@link #NEVER} if the frame was lost. */
-    record Flight(long sentNs, long arrivesNs, int from, int to, byte type, String label) {
-    }
+    record Flight(long sentNs, long arrivesNs, int from, int to, byte type, String label) {}
 
     /** A state change of a node. The state is {@code null} when the node goes down. */
-    record Entry(long ns, int node, RingState state) {
-    }
+    record Entry(long ns, int node, RingState state) {}
 
     /** A one-line annotation for a fault or configuration change. Node 0 denotes the network. */
     record Note(long ns, int node, Kind kind, String text) {
-        enum Kind { FAULT, TRANSITIONAL, REGULAR }
+        enum Kind {
+            FAULT,
+            TRANSITIONAL,
+            REGULAR
+        }
     }
 
     static final long NEVER = Long.MAX_VALUE;
@@ -86,8 +88,13 @@ final class RunHistory implements SimObserver {
     public void sent(final long nowNs, final int from, final int to, final byte[] frame, final long arrivesNs) {
         final MemorySegment s = MemorySegment.ofArray(frame);
         final boolean complete = frame.length >= Frames.MIN_LENGTH;
-        flights.add(new Flight(nowNs, arrivesNs, from, to, frame.length > 3 ? frame[3] : 0, complete
-            ? Frames.label(s, firstSeq) : "?"));
+        flights.add(new Flight(
+                nowNs,
+                arrivesNs,
+                from,
+                to,
+                frame.length > 3 ? frame[3] : 0,
+                complete ? Frames.label(s, firstSeq) : "?"));
     }
 
     @Override
@@ -103,8 +110,11 @@ final class RunHistory implements SimObserver {
     @Override
     public void installed(final long nowNs, final int node, final ConfigurationId configuration, final int[] members) {
         final String ring = configuration.rep() + "." + Long.toHexString(configuration.seq());
-        notes.add(new Note(nowNs, node, configuration.transitional() ? Note.Kind.TRANSITIONAL : Note.Kind.REGULAR,
-            ring + " {" + ranges(members) + "}"));
+        notes.add(new Note(
+                nowNs,
+                node,
+                configuration.transitional() ? Note.Kind.TRANSITIONAL : Note.Kind.REGULAR,
+                ring + " {" + ranges(members) + "}"));
     }
 
     /** Formats ascending numbers as ranges, such as {@code 1-4,7}. */
@@ -130,8 +140,7 @@ final class RunHistory implements SimObserver {
         switch (fault) {
             case CRASH, LEAVE -> entries.add(new Entry(nowNs, node, null));
             case RESTART, RESTART_WITHOUT_RING_ID -> entries.add(new Entry(nowNs, node, RingState.OPERATIONAL));
-            default -> {
-            }
+            default -> {}
         }
     }
 

@@ -28,17 +28,26 @@ final class SafetyArbiter {
     }
 
     private void decide() {
-        final List<SafetyDevice> clients =
-            hosts.stream().map(SafetyHost::device).filter(client -> client != null && client.isConnected()).toList();
-        if (clients.stream().anyMatch(a -> clients.stream()
-            .anyMatch(b -> a.members().contains(b.nodeId()) && !a.ring().equals(b.ring())))) {
+        final List<SafetyDevice> clients = hosts.stream()
+                .map(SafetyHost::device)
+                .filter(client -> client != null && client.isConnected())
+                .toList();
+        if (clients.stream()
+                .anyMatch(a -> clients.stream()
+                        .anyMatch(b ->
+                                a.members().contains(b.nodeId()) && !a.ring().equals(b.ring())))) {
             return;
         }
-        final RingId winner = clients.stream().filter(client -> 2 * client.members().size() >= hosts.size())
-            .max(Comparator.<SafetyDevice>comparingInt(client -> client.members().size())
-                .thenComparing(SafetyDevice::castsVote).thenComparingInt(client -> -client.nodeId()))
-            .map(SafetyDevice::ring).orElse(RingId.NONE);
-        final List<SafetyDevice> losers = clients.stream().filter(client -> !client.ring().equals(winner)).toList();
+        final RingId winner = clients.stream()
+                .filter(client -> 2 * client.members().size() >= hosts.size())
+                .max(Comparator.<SafetyDevice>comparingInt(
+                                client -> client.members().size())
+                        .thenComparing(SafetyDevice::castsVote)
+                        .thenComparingInt(client -> -client.nodeId()))
+                .map(SafetyDevice::ring)
+                .orElse(RingId.NONE);
+        final List<SafetyDevice> losers =
+                clients.stream().filter(client -> !client.ring().equals(winner)).toList();
         losers.forEach(client -> client.onDecision(false));
         if (losers.stream().noneMatch(SafetyDevice::castsVote)) {
             clients.stream().filter(client -> client.ring().equals(winner)).forEach(client -> client.onDecision(true));

@@ -28,6 +28,7 @@ final class SafetyChecker {
     static final int VIEWS_MAX = 8;
     /** A delay counts as long if this many delayed rotations exceed the token timeout. */
     private static final int SLOW_ROTATIONS = 20;
+
     private static final int SLOW_KBIT_PER_S = 256;
 
     /**
@@ -39,8 +40,17 @@ final class SafetyChecker {
      * @param fastFailover whether all nodes use the default failure detection, too
      * @param linkUpMs the longest time that knet takes to use a link again; 0 for other transports
      */
-    record Cluster(List<Integer> votes, boolean twoNode, boolean device, boolean allGatun, boolean fastFailover,
-        int tokenMs, int retransmitMs, int holdMs, int consensusMs, int linkUpMs) {
+    record Cluster(
+            List<Integer> votes,
+            boolean twoNode,
+            boolean device,
+            boolean allGatun,
+            boolean fastFailover,
+            int tokenMs,
+            int retransmitMs,
+            int holdMs,
+            int consensusMs,
+            int linkUpMs) {
 
         /** Returns the time after which C corosync excludes a silent node. */
         int exclusionMs() {
@@ -54,6 +64,7 @@ final class SafetyChecker {
     private final List<Integer> nodes;
     /** The nodes whose engines run throughout the episode. */
     private final List<Integer> alive;
+
     private final Set<Invariant> exercised = EnumSet.noneOf(Invariant.class);
     private final Map<Invariant, String> violations = new EnumMap<>(Invariant.class);
     private long longestStallByLossMs;
@@ -64,7 +75,9 @@ final class SafetyChecker {
         this.history = history;
         faults = history.faults;
         nodes = IntStream.rangeClosed(1, cluster.votes().size()).boxed().toList();
-        alive = nodes.stream().filter(node -> faults.stream().noneMatch(fault -> fault.stops(node))).toList();
+        alive = nodes.stream()
+                .filter(node -> faults.stream().noneMatch(fault -> fault.stops(node)))
+                .toList();
         checkFencingOrder();
         checkForgery();
         checkShortOutage();
@@ -112,13 +125,18 @@ final class SafetyChecker {
                 }
                 exercised.add(Invariant.FENCING_ORDER);
                 final long fromMs = faults.stream()
-                    .filter(fault -> fault.kind() == FaultKind.PAUSE && fault.culprits().contains(node))
-                    .mapToLong(InjectedFault::endMs).reduce(survivor.timeMs(), Math::max);
+                        .filter(fault -> fault.kind() == FaultKind.PAUSE
+                                && fault.culprits().contains(node))
+                        .mapToLong(InjectedFault::endMs)
+                        .reduce(survivor.timeMs(), Math::max);
                 final Quorum stale = history.quorumAt(node, fromMs + allowedSkewMs());
-                if (stale.quorate() && stale.ringSeq() < survivor.ringSeq()
-                    && !Collections.disjoint(stale.members(), survivor.members())) {
-                    violate(Invariant.FENCING_ORDER, "node " + node + " is still quorate " + allowedSkewMs()
-                        + " ms after node " + survivor.node() + " became quorate without it" + at(survivor.timeMs()));
+                if (stale.quorate()
+                        && stale.ringSeq() < survivor.ringSeq()
+                        && !Collections.disjoint(stale.members(), survivor.members())) {
+                    violate(
+                            Invariant.FENCING_ORDER,
+                            "node " + node + " is still quorate " + allowedSkewMs() + " ms after node "
+                                    + survivor.node() + " became quorate without it" + at(survivor.timeMs()));
                 }
             }
         }
@@ -140,12 +158,16 @@ final class SafetyChecker {
 
     private boolean isCleanSplit() {
         final InjectedFault fault = faults.getFirst();
-        if (faults.size() > 1 || !fault.isTotal() || !fault.isSymmetric() || fault.kind() == FaultKind.PAUSE
-            || fault.endMs() - fault.startMs() < settlingMs()) {
+        if (faults.size() > 1
+                || !fault.isTotal()
+                || !fault.isSymmetric()
+                || fault.kind() == FaultKind.PAUSE
+                || fault.endMs() - fault.startMs() < settlingMs()) {
             return false;
         }
-        return fault.paths().stream().allMatch(path -> nodes.stream()
-            .allMatch(third -> fault.separates(path.from(), third) || fault.separates(third, path.to())));
+        return fault.paths().stream()
+                .allMatch(path -> nodes.stream()
+                        .allMatch(third -> fault.separates(path.from(), third) || fault.separates(third, path.to())));
     }
 
     /** Checks that forged datagrams cause no view change. */
@@ -169,9 +191,10 @@ final class SafetyChecker {
         for (final InjectedFault fault : faults) {
             final long endMs = fault.endMs() - history.startMs();
             final boolean tolerated = fault.kind().stopsEngine()
-                ? faults.size() > 1 && fault.kind() != FaultKind.SHUTDOWN && endMs > settlingMs()
-                : fault.paths().isEmpty() || endMs < cluster.tokenMs() - cluster.retransmitMs()
-                    || faults.size() == 1 && fault.kind().isTotal() && fault.link() != InjectedFault.ALL_LINKS;
+                    ? faults.size() > 1 && fault.kind() != FaultKind.SHUTDOWN && endMs > settlingMs()
+                    : fault.paths().isEmpty()
+                            || endMs < cluster.tokenMs() - cluster.retransmitMs()
+                            || faults.size() == 1 && fault.kind().isTotal() && fault.link() != InjectedFault.ALL_LINKS;
             if (!tolerated) {
                 return;
             }
@@ -189,9 +212,11 @@ final class SafetyChecker {
             return;
         }
         final boolean exact = faults.size() == 1 && faults.getFirst().isTotal();
-        final List<Integer> bystanders = alive.stream().filter(node -> exact
-            ? best.stream().allMatch(clique -> clique.contains(node))
-            : nodes.stream().allMatch(other -> reachesWhileUp(node, other))).toList();
+        final List<Integer> bystanders = alive.stream()
+                .filter(node -> exact
+                        ? best.stream().allMatch(clique -> clique.contains(node))
+                        : nodes.stream().allMatch(other -> reachesWhileUp(node, other)))
+                .toList();
         if (bystanders.isEmpty()) {
             return;
         }
@@ -201,8 +226,10 @@ final class SafetyChecker {
                 violate(Invariant.NO_BYSTANDERS, "node " + quorum.node() + " loses quorum" + at(quorum.timeMs()));
             }
             if (quorum.quorate() && !quorum.members().containsAll(bystanders) && !cluster.twoNode()) {
-                violate(Invariant.NO_BYSTANDERS, "node " + quorum.node() + " is quorate in " + quorum.members()
-                    + at(quorum.timeMs()) + ", without one of " + bystanders);
+                violate(
+                        Invariant.NO_BYSTANDERS,
+                        "node " + quorum.node() + " is quorate in " + quorum.members() + at(quorum.timeMs())
+                                + ", without one of " + bystanders);
             }
         }
     }
@@ -212,8 +239,11 @@ final class SafetyChecker {
      * count.
      */
     private boolean reachesWhileUp(final int node, final int other) {
-        final long restartMs = faults.stream().filter(fault -> fault.stops(other)).mapToLong(InjectedFault::endMs)
-            .max().orElse(Long.MIN_VALUE);
+        final long restartMs = faults.stream()
+                .filter(fault -> fault.stops(other))
+                .mapToLong(InjectedFault::endMs)
+                .max()
+                .orElse(Long.MIN_VALUE);
         return faults.stream().noneMatch(fault -> fault.separates(node, other) && fault.endMs() > restartMs);
     }
 
@@ -222,15 +252,22 @@ final class SafetyChecker {
         final List<List<Integer>> best = bestCliques((a, b) -> !fault.separates(a, b));
         // A paused node forms no ring, whatever its votes.
         best.removeIf(clique -> fault.kind() == FaultKind.PAUSE && clique.containsAll(fault.culprits()));
-        if (!fault.isTotal() || fault.endMs() - fault.startMs() < settlingMs() || best.isEmpty()
-            || !isQuorum(best.getFirst())) {
+        if (!fault.isTotal()
+                || fault.endMs() - fault.startMs() < settlingMs()
+                || best.isEmpty()
+                || !isQuorum(best.getFirst())) {
             return;
         }
         exercised.add(Invariant.MOST_VOTES);
         final int most = votes(best.getFirst());
-        final boolean formed = alive.stream().map(node -> history.quorumAt(node, fault.endMs() - 1))
-            .anyMatch(quorum -> quorum.quorate() && votes(quorum.members()) >= most && quorum.members().stream()
-                .allMatch(node -> history.quorumAt(node, fault.endMs() - 1).members().equals(quorum.members())));
+        final boolean formed = alive.stream()
+                .map(node -> history.quorumAt(node, fault.endMs() - 1))
+                .anyMatch(quorum -> quorum.quorate()
+                        && votes(quorum.members()) >= most
+                        && quorum.members().stream()
+                                .allMatch(node -> history.quorumAt(node, fault.endMs() - 1)
+                                        .members()
+                                        .equals(quorum.members())));
         if (!formed) {
             violate(Invariant.MOST_VOTES, "none of " + best + " is a quorate ring" + at(fault.endMs()));
         }
@@ -241,7 +278,8 @@ final class SafetyChecker {
      * stabilize.
      */
     private void checkProgress(final InjectedFault fault) {
-        final List<Integer> others = nodes.stream().filter(node -> !fault.culprits().contains(node)).toList();
+        final List<Integer> others =
+                nodes.stream().filter(node -> !fault.culprits().contains(node)).toList();
         if (fault.culprits().isEmpty() || others.isEmpty()) {
             return;
         }
@@ -256,11 +294,14 @@ final class SafetyChecker {
         exercised.add(Invariant.VIEWS_SETTLE);
         for (final int node : others) {
             final List<View> views = history.views.stream()
-                .filter(view -> view.node() == node && view.timeMs() < fault.endMs()).toList();
+                    .filter(view -> view.node() == node && view.timeMs() < fault.endMs())
+                    .toList();
             if (views.size() > VIEWS_MAX
-                || fault.isTotal() && !views.isEmpty() && views.getLast().timeMs() > settledMs) {
-                violate(Invariant.VIEWS_SETTLE, "node " + node + " installs " + views.size()
-                    + " views during the fault, the last" + at(views.getLast().timeMs()));
+                    || fault.isTotal() && !views.isEmpty() && views.getLast().timeMs() > settledMs) {
+                violate(
+                        Invariant.VIEWS_SETTLE,
+                        "node " + node + " installs " + views.size() + " views during the fault, the last"
+                                + at(views.getLast().timeMs()));
             }
         }
     }
@@ -269,8 +310,10 @@ final class SafetyChecker {
         exercised.add(Invariant.BOUNDED_STALL);
         for (final Stall stall : history.stalls) {
             // A link that is repaired during the stall is not usable at once.
-            final int boundMs = cluster.exclusionMs() + cluster.holdMs() + SLACK_MS
-                + (stall.endMs() > fault.endMs() ? cluster.linkUpMs() : 0);
+            final int boundMs = cluster.exclusionMs()
+                    + cluster.holdMs()
+                    + SLACK_MS
+                    + (stall.endMs() > fault.endMs() ? cluster.linkUpMs() : 0);
             final long lengthMs = stall.endMs() - stall.startMs();
             if (!others.contains(stall.node()) || lengthMs <= boundMs) {
                 continue;
@@ -278,8 +321,10 @@ final class SafetyChecker {
             if (isSlowedByLoss(fault, stall)) {
                 longestStallByLossMs = Math.max(longestStallByLossMs, lengthMs);
             } else {
-                violate(Invariant.BOUNDED_STALL, "node " + stall.node() + " waits " + lengthMs + " ms for a delivery"
-                    + at(stall.startMs()) + ", allowed are " + boundMs);
+                violate(
+                        Invariant.BOUNDED_STALL,
+                        "node " + stall.node() + " waits " + lengthMs + " ms for a delivery" + at(stall.startMs())
+                                + ", allowed are " + boundMs);
             }
         }
     }
@@ -290,7 +335,7 @@ final class SafetyChecker {
      */
     private boolean isSlowedByLoss(final InjectedFault fault, final Stall stall) {
         return (fault.kind() == FaultKind.LOSS || fault.kind() == FaultKind.BURSTS)
-            && history.quorumAt(stall.node(), stall.startMs()).members().containsAll(fault.culprits());
+                && history.quorumAt(stall.node(), stall.startMs()).members().containsAll(fault.culprits());
     }
 
     /**
@@ -307,15 +352,19 @@ final class SafetyChecker {
 
     /** All survivors of a kill report the ring without the killed node within {@link #FAILOVER_MS}. */
     private void checkFailover(final InjectedFault fault) {
-        if (fault.kind() != FaultKind.KILL || !cluster.fastFailover()
-            || fault.endMs() - fault.startMs() < FAILOVER_MS) {
+        if (fault.kind() != FaultKind.KILL
+                || !cluster.fastFailover()
+                || fault.endMs() - fault.startMs() < FAILOVER_MS) {
             return;
         }
         exercised.add(Invariant.FAST_FAILOVER);
         for (final int node : alive) {
-            if (!history.quorumAt(node, fault.startMs() + FAILOVER_MS - 1).members().equals(alive)) {
-                violate(Invariant.FAST_FAILOVER,
-                    "node " + node + " has not reported " + alive + " " + FAILOVER_MS + " ms after the kill");
+            if (!history.quorumAt(node, fault.startMs() + FAILOVER_MS - 1)
+                    .members()
+                    .equals(alive)) {
+                violate(
+                        Invariant.FAST_FAILOVER,
+                        "node " + node + " has not reported " + alive + " " + FAILOVER_MS + " ms after the kill");
             }
         }
     }
@@ -339,8 +388,10 @@ final class SafetyChecker {
         final List<List<Integer>> best = new ArrayList<>();
         for (int subset = 1; subset < 1 << alive.size(); subset++) {
             final int bits = subset;
-            final List<Integer> clique =
-                IntStream.range(0, alive.size()).filter(i -> (bits >> i & 1) != 0).mapToObj(alive::get).toList();
+            final List<Integer> clique = IntStream.range(0, alive.size())
+                    .filter(i -> (bits >> i & 1) != 0)
+                    .mapToObj(alive::get)
+                    .toList();
             final int gain = best.isEmpty() ? 1 : votes(clique) - votes(best.getFirst());
             if (gain >= 0 && clique.stream().allMatch(a -> clique.stream().allMatch(b -> reach.test(a, b)))) {
                 if (gain > 0) {

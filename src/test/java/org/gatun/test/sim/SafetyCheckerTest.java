@@ -24,7 +24,7 @@ final class SafetyCheckerTest {
     private static final int LONG_MS = 60_000;
     private static final List<Path> INBOUND_TO_3 = List.of(new Path(1, 3), new Path(2, 3));
     private static final List<Path> ISOLATED_3 =
-        List.of(new Path(1, 3), new Path(2, 3), new Path(3, 1), new Path(3, 2));
+            List.of(new Path(1, 3), new Path(2, 3), new Path(3, 1), new Path(3, 2));
     private static final List<Path> LINK_2_3 = List.of(new Path(2, 3), new Path(3, 2));
 
     /** Builder for the history of a three-node cluster, starting at time 0. */
@@ -37,14 +37,18 @@ final class SafetyCheckerTest {
 
         Episode(final FaultKind kind, final int endMs, final List<Path> paths, final Integer... culprits) {
             IntStream.rangeClosed(1, 3)
-                .forEach(node -> history.initial.add(new SafetyHistory.Quorum(0, node, 4, List.of(1, 2, 3), true)));
+                    .forEach(node -> history.initial.add(new SafetyHistory.Quorum(0, node, 4, List.of(1, 2, 3), true)));
             fault(kind, 0, endMs, paths, culprits);
         }
 
-        Episode fault(final FaultKind kind, final int startMs, final int endMs, final List<Path> paths,
-            final Integer... culprits) {
+        Episode fault(
+                final FaultKind kind,
+                final int startMs,
+                final int endMs,
+                final List<Path> paths,
+                final Integer... culprits) {
             history.faults.add(
-                new InjectedFault(kind, startMs, endMs, List.of(culprits), paths, InjectedFault.ALL_LINKS, 0));
+                    new InjectedFault(kind, startMs, endMs, List.of(culprits), paths, InjectedFault.ALL_LINKS, 0));
             if (kind.stopsEngine()) {
                 history.quorums.add(new SafetyHistory.Quorum(startMs, culprits[0], 0, List.of(), false));
             }
@@ -53,13 +57,13 @@ final class SafetyCheckerTest {
 
         Episode onOneLink() {
             history.faults.replaceAll(
-                f -> new InjectedFault(f.kind(), f.startMs(), f.endMs(), f.culprits(), f.paths(), 0, 0));
+                    f -> new InjectedFault(f.kind(), f.startMs(), f.endMs(), f.culprits(), f.paths(), 0, 0));
             return this;
         }
 
         Episode level(final int level) {
             history.faults.replaceAll(
-                f -> new InjectedFault(f.kind(), f.startMs(), f.endMs(), f.culprits(), f.paths(), f.link(), level));
+                    f -> new InjectedFault(f.kind(), f.startMs(), f.endMs(), f.culprits(), f.paths(), f.link(), level));
             return this;
         }
 
@@ -99,9 +103,20 @@ final class SafetyCheckerTest {
         }
 
         void violates(final Invariant... expected) {
-            final SafetyChecker.Cluster cluster = new SafetyChecker.Cluster(votes, false, false, allGatun, fastFailover,
-                TOKEN_MS, RETRANSMIT_MS, HOLD_MS, CONSENSUS_MS, LINK_UP_MS);
-            assertEquals(Set.of(expected), new SafetyChecker(cluster, history).violations().keySet());
+            final SafetyChecker.Cluster cluster = new SafetyChecker.Cluster(
+                    votes,
+                    false,
+                    false,
+                    allGatun,
+                    fastFailover,
+                    TOKEN_MS,
+                    RETRANSMIT_MS,
+                    HOLD_MS,
+                    CONSENSUS_MS,
+                    LINK_UP_MS);
+            assertEquals(
+                    Set.of(expected),
+                    new SafetyChecker(cluster, history).violations().keySet());
         }
 
         void holds() {
@@ -112,15 +127,23 @@ final class SafetyCheckerTest {
     @Test
     void shouldCountARestartedNodeAmongThoseThatABystanderReaches() {
         final List<Path> link13 = List.of(new Path(1, 3), new Path(3, 1));
-        new Episode(FaultKind.KILL, 1000, ISOLATED_3, 3).fault(FaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
-            .ring(9000, false, 1).ring(9000, true, 2, 3).holds();
-        new Episode(FaultKind.KILL, LONG_MS, ISOLATED_3, 3).fault(FaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
-            .ring(9000, false, 1).violates(Invariant.NO_BYSTANDERS);
+        new Episode(FaultKind.KILL, 1000, ISOLATED_3, 3)
+                .fault(FaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
+                .ring(9000, false, 1)
+                .ring(9000, true, 2, 3)
+                .holds();
+        new Episode(FaultKind.KILL, LONG_MS, ISOLATED_3, 3)
+                .fault(FaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
+                .ring(9000, false, 1)
+                .violates(Invariant.NO_BYSTANDERS);
     }
 
     @Test
     void shouldExpectNoRingOfAPausedNode() {
-        new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3).votes(1, 1, 3).ring(EXCLUSION_MS, false, 1, 2).holds();
+        new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
+                .votes(1, 1, 3)
+                .ring(EXCLUSION_MS, false, 1, 2)
+                .holds();
     }
 
     private static Episode isolated(final int endMs) {
@@ -151,14 +174,19 @@ final class SafetyCheckerTest {
     void shouldAllowLongerQuorumOverlapOnlyAfterPartialFault(final FaultKind kind) {
         final int skewMs = kind == FaultKind.CUT ? SKEW_MS : SKEW_MS + 2 * CONSENSUS_MS;
         new Episode(kind, LONG_MS, INBOUND_TO_3, 3).evict3(EXCLUSION_MS, skewMs).holds();
-        new Episode(kind, LONG_MS, INBOUND_TO_3, 3).evict3(EXCLUSION_MS, skewMs + 1).violates(Invariant.FENCING_ORDER);
+        new Episode(kind, LONG_MS, INBOUND_TO_3, 3)
+                .evict3(EXCLUSION_MS, skewMs + 1)
+                .violates(Invariant.FENCING_ORDER);
     }
 
     @Test
     void shouldCountQuorumOverlapOfPausedNodeFromItsResumption() {
-        new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3).evict3(EXCLUSION_MS, LONG_MS).holds();
-        new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3).evict3(EXCLUSION_MS, 2 * LONG_MS)
-            .violates(Invariant.FENCING_ORDER);
+        new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
+                .evict3(EXCLUSION_MS, LONG_MS)
+                .holds();
+        new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
+                .evict3(EXCLUSION_MS, 2 * LONG_MS)
+                .violates(Invariant.FENCING_ORDER);
     }
 
     @Test
@@ -177,7 +205,9 @@ final class SafetyCheckerTest {
     @Test
     void shouldRejectEvictionOfBrieflyCutNodeWhenAnotherIsKilled() {
         final List<Path> link = List.of(new Path(1, 2));
-        killed().fault(FaultKind.CUT, 0, 1000, link, 1, 2).ring(1000, true, 1, 2).holds();
+        killed().fault(FaultKind.CUT, 0, 1000, link, 1, 2)
+                .ring(1000, true, 1, 2)
+                .holds();
         killed().fault(FaultKind.CUT, 0, 1000, link, 1, 2).ring(900, false, 1).violates(Invariant.SHORT_OUTAGE);
     }
 
@@ -191,12 +221,19 @@ final class SafetyCheckerTest {
 
     @Test
     void shouldRejectSplitOfMajorityWhenOneNodeIsIsolated() {
-        isolated(LONG_MS).ring(EXCLUSION_MS, false, 2).evict3(EXCLUSION_MS + 1, 0).violates(Invariant.NO_BYSTANDERS);
+        isolated(LONG_MS)
+                .ring(EXCLUSION_MS, false, 2)
+                .evict3(EXCLUSION_MS + 1, 0)
+                .violates(Invariant.NO_BYSTANDERS);
     }
 
     @Test
     void shouldRequireRingWithMostVotes() {
-        linkCut().votes(2, 1, 2).ring(EXCLUSION_MS, true, 1, 3).ring(EXCLUSION_MS, false, 2).holds();
+        linkCut()
+                .votes(2, 1, 2)
+                .ring(EXCLUSION_MS, true, 1, 3)
+                .ring(EXCLUSION_MS, false, 2)
+                .holds();
         linkCut().votes(2, 1, 2).evict3(EXCLUSION_MS, 0).violates(Invariant.MOST_VOTES, Invariant.NO_BYSTANDERS);
     }
 
@@ -215,20 +252,35 @@ final class SafetyCheckerTest {
     @Test
     void shouldExcuseStallByLossOnlyWhileTheLossyNodeIsAMember() {
         lossy(LONG_MS).stall(1, STALL_MS + 1).holds();
-        lossy(LONG_MS).ring(0, false, 3).ring(0, true, 1, 2).stall(1, STALL_MS + 1).violates(Invariant.BOUNDED_STALL);
+        lossy(LONG_MS)
+                .ring(0, false, 3)
+                .ring(0, true, 1, 2)
+                .stall(1, STALL_MS + 1)
+                .violates(Invariant.BOUNDED_STALL);
     }
 
     @Test
     void shouldExcuseStallOnlyBehindLongDelay() {
-        new Episode(FaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3).level(TOKEN_MS / 2).stall(1, LONG_MS).holds();
-        new Episode(FaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3).level(10).stall(1, LONG_MS).violates(Invariant.BOUNDED_STALL);
+        new Episode(FaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3)
+                .level(TOKEN_MS / 2)
+                .stall(1, LONG_MS)
+                .holds();
+        new Episode(FaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3)
+                .level(10)
+                .stall(1, LONG_MS)
+                .violates(Invariant.BOUNDED_STALL);
     }
 
     @Test
     void shouldRejectLateViewDuringTotalFault() {
-        isolated(LONG_MS).evict3(EXCLUSION_MS, 0).ring(2 * EXCLUSION_MS, true, 1, 2).holds();
-        isolated(LONG_MS).evict3(EXCLUSION_MS, 0).ring(2 * EXCLUSION_MS + 1, true, 1, 2)
-            .violates(Invariant.VIEWS_SETTLE);
+        isolated(LONG_MS)
+                .evict3(EXCLUSION_MS, 0)
+                .ring(2 * EXCLUSION_MS, true, 1, 2)
+                .holds();
+        isolated(LONG_MS)
+                .evict3(EXCLUSION_MS, 0)
+                .ring(2 * EXCLUSION_MS + 1, true, 1, 2)
+                .violates(Invariant.VIEWS_SETTLE);
     }
 
     @Test
@@ -242,7 +294,9 @@ final class SafetyCheckerTest {
     @Test
     void shouldRejectAnyViewAfterForgery() {
         new Episode(FaultKind.FORGERY, LONG_MS, List.of()).holds();
-        new Episode(FaultKind.FORGERY, LONG_MS, List.of()).ring(1, true, 1, 2, 3).violates(Invariant.NO_FORGERY);
+        new Episode(FaultKind.FORGERY, LONG_MS, List.of())
+                .ring(1, true, 1, 2, 3)
+                .violates(Invariant.NO_FORGERY);
     }
 
     @Test

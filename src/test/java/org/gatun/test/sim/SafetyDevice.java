@@ -23,6 +23,7 @@ final class SafetyDevice implements ClientSession {
     private static final String NAME = "Qdevice";
     /** Half of the default {@code quorum.device.timeout}. */
     private static final long POLL_NS = 5_000_000_000L;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private final SafetyHost host;
@@ -36,6 +37,7 @@ final class SafetyDevice implements ClientSession {
     private boolean granted;
     /** The ring of the last poll if that cast the vote, else {@code null}. */
     private RingId votedFor;
+
     private long nextPollNs = NEVER;
 
     /** Connects to an engine that accepts clients. */
@@ -120,7 +122,7 @@ final class SafetyDevice implements ClientSession {
     }
 
     private void send(final MemorySegment request) {
-        gateway.request(VoteQuorumService.ID, this, request, 0, (int)request.byteSize());
+        gateway.request(VoteQuorumService.ID, this, request, 0, (int) request.byteSize());
     }
 
     @Override
@@ -134,13 +136,18 @@ final class SafetyDevice implements ClientSession {
     }
 
     @Override
-    public void event(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    public void event(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         if (Marshal.getInt(head, headOffset) == VoteQuorumMessages.NODELIST_EVENT) {
             ring = RingId.read(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_RING);
             members = IntStream.range(0, Marshal.getInt(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_COUNT))
-                .mapToObj(i -> Marshal.getInt(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_NODES + 4L * i))
-                .toList();
+                    .mapToObj(i -> Marshal.getInt(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_NODES + 4L * i))
+                    .toList();
             nextPollNs = NEVER;
             arbiter.onChange();
         }

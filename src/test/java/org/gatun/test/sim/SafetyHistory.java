@@ -10,23 +10,20 @@ import java.util.List;
  */
 final class SafetyHistory {
     /** A node installed a regular configuration. */
-    record View(long timeMs, int node, long ringSeq, List<Integer> members) {
-    }
+    record View(long timeMs, int node, long ringSeq, List<Integer> members) {}
 
     /** A node's quorum service notified its clients. A node that stops reports no members and no quorum. */
-    record Quorum(long timeMs, int node, long ringSeq, List<Integer> members, boolean quorate) {
-    }
+    record Quorum(long timeMs, int node, long ringSeq, List<Integer> members, boolean quorate) {}
 
     /** The interval during which a client waited for the delivery of its own message. */
-    record Stall(long startMs, long endMs, int node) {
-    }
+    record Stall(long startMs, long endMs, int node) {}
 
-    private record Line(long timeMs, String text) {
-    }
+    private record Line(long timeMs, String text) {}
 
     final List<InjectedFault> faults;
     /** The last notification of each node before the episode. */
     final List<Quorum> initial = new ArrayList<>();
+
     final List<View> views = new ArrayList<>();
     final List<Quorum> quorums = new ArrayList<>();
     final List<Stall> stalls = new ArrayList<>();
@@ -64,12 +61,15 @@ final class SafetyHistory {
         }
         for (final View view : views) {
             final String quorum = quorums.stream()
-                .filter(q -> q.node() == view.node() && q.ringSeq() == view.ringSeq() && !q.members().isEmpty())
-                .reduce((first, second) -> second)
-                .map(q -> (q.quorate() ? "quorate" : "not quorate") + " at " + (q.timeMs() - startMs()))
-                .orElse("never synchronised");
-            lines.add(new Line(view.timeMs(),
-                "node " + view.node() + " installs ring " + view.ringSeq() + ' ' + view.members() + ", " + quorum));
+                    .filter(q -> q.node() == view.node()
+                            && q.ringSeq() == view.ringSeq()
+                            && !q.members().isEmpty())
+                    .reduce((first, second) -> second)
+                    .map(q -> (q.quorate() ? "quorate" : "not quorate") + " at " + (q.timeMs() - startMs()))
+                    .orElse("never synchronised");
+            lines.add(new Line(
+                    view.timeMs(),
+                    "node " + view.node() + " installs ring " + view.ringSeq() + ' ' + view.members() + ", " + quorum));
         }
         lines.sort(Comparator.comparingLong(Line::timeMs));
         final StringBuilder text = new StringBuilder();

@@ -42,6 +42,7 @@ final class SafetyHost implements SimWorld.Host {
     private static final int EXIT_NS = 20_000_000;
     /** The offsets at which the companion process sends the copies of the exit notice. */
     private static final List<Integer> NOTICE_TIMES_MS = List.of(0, 10, 40);
+
     private static final int SHORT_MESSAGE = 200;
     private static final int LONG_MESSAGE = 5000;
     private static final int QUORUM_PID = 99;
@@ -67,6 +68,7 @@ final class SafetyHost implements SimWorld.Host {
     private SimClient client;
     /** When the client began, or will begin, to wait for its next message. */
     private long submitNs;
+
     private boolean submitted;
     private boolean sending = true;
 
@@ -114,8 +116,8 @@ final class SafetyHost implements SimWorld.Host {
             totem.publish(file.keys());
             trace.limits(totem.parameters().windowSize(), totem.parameters().maxMessages());
             final SimTransport transport = run.plan().isKnet()
-                ? new SimKnet(totem, CryptoProviders.of(gatun.crypto()), sockets, arena, random)
-                : new PlainTransport(totem, sockets);
+                    ? new SimKnet(totem, CryptoProviders.of(gatun.crypto()), sockets, arena, random)
+                    : new PlainTransport(totem, sockets);
             engine = new ConfiguredEngine(this, file, totem, transport, options(gatun, transport), trace);
         } catch (final ConfigurationException | GeneralSecurityException e) {
             throw new AssertionError("the generated configuration is refused: " + e.getMessage(), e);
@@ -127,11 +129,12 @@ final class SafetyHost implements SimWorld.Host {
 
     private RingOptions options(final GatunSettings gatun, final SimTransport transport) {
         final Set<Capability> capabilities = run.plan().engines().get(id - 1) == SafetyPlan.Engine.C_STAND_IN
-            ? EnumSet.noneOf(Capability.class) : Capabilities.offered(gatun, transport.network());
+                ? EnumSet.noneOf(Capability.class)
+                : Capabilities.offered(gatun, transport.network());
         final byte[] secret = new byte[ExitNotice.SECRET_LENGTH];
         random.nextBytes(secret);
         exitNotice = capabilities.contains(Capability.EXIT_NOTICE) ? new ExitNotice(secret) : null;
-        return new RingOptions(arena, random::nextInt, 0, transport.network(), capabilities, exitNotice, () -> { });
+        return new RingOptions(arena, random::nextInt, 0, transport.network(), capabilities, exitNotice, () -> {});
     }
 
     /** Kills or shuts down the engine, depending on the fault. */
@@ -161,7 +164,8 @@ final class SafetyHost implements SimWorld.Host {
     private void sendExitNotice(final byte[] notice, final int to, final int exitNs) {
         for (int link = 0; link < Math.max(1, run.plan().links()); link++) {
             final Datagram datagram = new Datagram(link, id, to, notice);
-            NOTICE_TIMES_MS.forEach(ms -> run.later(exitNs + ms * MS, () -> run.network().send(datagram)));
+            NOTICE_TIMES_MS.forEach(
+                    ms -> run.later(exitNs + ms * MS, () -> run.network().send(datagram)));
         }
     }
 
@@ -270,8 +274,16 @@ final class SafetyHost implements SimWorld.Host {
             device.doWork(nowNs);
         }
         if (client == null && tracksQuorum && engine.acceptsRequests(CpgService.ID)) {
-            final SimClient fresh = new SimClient(run.trace(), id, QUORUM_PID + incarnation, "a",
-                engine.services.gateway(), () -> engine.recorder.current(), false, false, LONG_MESSAGE);
+            final SimClient fresh = new SimClient(
+                    run.trace(),
+                    id,
+                    QUORUM_PID + incarnation,
+                    "a",
+                    engine.services.gateway(),
+                    () -> engine.recorder.current(),
+                    false,
+                    false,
+                    LONG_MESSAGE);
             client = fresh.join() ? fresh : null;
         }
         if (submitted && client.inFlight() == 0) {
@@ -280,11 +292,14 @@ final class SafetyHost implements SimWorld.Host {
             final long tokenNs = engine.ring.parameters().token() * MS;
             submitNs = sending ? nowNs + 1 + random.nextLong(run.plan().busy() ? tokenNs / 2 : 3 * tokenNs) : NEVER;
         }
-        if (!submitted && submitNs <= nowNs && client != null && client.isMember()
-            && engine.acceptsRequests(CpgService.ID)) {
+        if (!submitted
+                && submitNs <= nowNs
+                && client != null
+                && client.isMember()
+                && engine.acceptsRequests(CpgService.ID)) {
             submitted = true;
-            client.send(random.nextInt(random.nextInt(3) == 0 ? LONG_MESSAGE : SHORT_MESSAGE),
-                !engine.isSynchronised());
+            client.send(
+                    random.nextInt(random.nextInt(3) == 0 ? LONG_MESSAGE : SHORT_MESSAGE), !engine.isSynchronised());
         }
     }
 
@@ -318,9 +333,14 @@ final class SafetyHost implements SimWorld.Host {
      * Returns true if the node is operational, synchronized and quorate in a ring of the given size, with all links up.
      */
     boolean isInRingOf(final int nodes) {
-        return runs() && engine.ring.state() == RingState.OPERATIONAL && engine.isSynchronised() && quorum != null
-            && quorum.quorate() && quorum.members().size() == nodes
-            && quorum.ringSeq() == engine.ring.ringId().sequence() && engine.transport.isFullyConnected();
+        return runs()
+                && engine.ring.state() == RingState.OPERATIONAL
+                && engine.isSynchronised()
+                && quorum != null
+                && quorum.quorate()
+                && quorum.members().size() == nodes
+                && quorum.ringSeq() == engine.ring.ringId().sequence()
+                && engine.transport.isFullyConnected();
     }
 
     void onInstalled(final ConfigurationId configuration, final int[] members) {
@@ -341,7 +361,8 @@ final class SafetyHost implements SimWorld.Host {
             throw new AssertionError("node " + id + " is quorate in " + members + " without the device's vote");
         }
         if (client != null) {
-            client.trace().quorumRing(notice.ring().representative(), notice.ring().sequence());
+            client.trace()
+                    .quorumRing(notice.ring().representative(), notice.ring().sequence());
         }
     }
 
@@ -356,7 +377,11 @@ final class SafetyHost implements SimWorld.Host {
 
     @Override
     public String toString() {
-        return "node " + id + (engine == null ? " is down" : " " + engine.ring.state() + ' ' + engine.ring.ringId()
-            + ' ' + Arrays.toString(engine.ring.members()) + (engine.isSynchronised() ? "" : " synchronising"));
+        return "node " + id
+                + (engine == null
+                        ? " is down"
+                        : " " + engine.ring.state() + ' ' + engine.ring.ringId() + ' '
+                                + Arrays.toString(engine.ring.members())
+                                + (engine.isSynchronised() ? "" : " synchronising"));
     }
 }

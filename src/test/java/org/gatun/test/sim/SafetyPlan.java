@@ -17,8 +17,18 @@ import java.util.Random;
  * @param tokenMs {@code totem.token}; 0 means the default
  * @param busy whether clients send so often that the token is seldom held
  */
-record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean twoNode, boolean autoTieBreaker,
-    boolean device, int links, String linkMode, boolean encrypted, int tokenMs, boolean busy) {
+record SafetyPlan(
+        long seed,
+        List<Engine> engines,
+        List<Integer> votes,
+        boolean twoNode,
+        boolean autoTieBreaker,
+        boolean device,
+        int links,
+        String linkMode,
+        boolean encrypted,
+        int tokenMs,
+        boolean busy) {
 
     private static final List<Integer> LINK_COUNTS = List.of(0, 0, 0, 1, 1, 1, 2, 2, 3);
     private static final List<String> LINK_MODES = List.of("passive", "passive", "active", "rr");
@@ -47,7 +57,8 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
         }
         final boolean twoNode = nodes == 2 && random.nextInt(4) > 0;
         final boolean weighted = !twoNode && random.nextInt(3) == 0;
-        final List<Integer> votes = random.ints(nodes, 1, weighted ? 4 : 2).boxed().toList();
+        final List<Integer> votes =
+                random.ints(nodes, 1, weighted ? 4 : 2).boxed().toList();
         final boolean tieBreaker = !twoNode && !weighted && nodes % 2 == 0 && random.nextBoolean();
         final int links = pick(random, LINK_COUNTS);
         final String linkMode = links > 1 ? pick(random, LINK_MODES) : "passive";
@@ -55,14 +66,34 @@ record SafetyPlan(long seed, List<Engine> engines, List<Integer> votes, boolean 
         final int tokenMs = random.nextInt(5) == 0 ? 1000 : 0;
         final boolean busy = random.nextInt(3) == 0;
         final boolean device = !weighted && nodes % 2 == 0 && random.nextInt(3) == 0;
-        return new SafetyPlan(seed, List.copyOf(engines), votes, twoNode && !device, tieBreaker && !device, device,
-            links, linkMode, encrypted, tokenMs, busy);
+        return new SafetyPlan(
+                seed,
+                List.copyOf(engines),
+                votes,
+                twoNode && !device,
+                tieBreaker && !device,
+                device,
+                links,
+                linkMode,
+                encrypted,
+                tokenMs,
+                busy);
     }
 
     /** Returns the same plan with one kind of engine on all nodes. The faults are the same. */
     SafetyPlan with(final Engine engine) {
-        return new SafetyPlan(seed, Collections.nCopies(nodes(), engine), votes, twoNode, autoTieBreaker, device, links,
-            linkMode, encrypted, tokenMs, busy);
+        return new SafetyPlan(
+                seed,
+                Collections.nCopies(nodes(), engine),
+                votes,
+                twoNode,
+                autoTieBreaker,
+                device,
+                links,
+                linkMode,
+                encrypted,
+                tokenMs,
+                busy);
     }
 
     int nodes() {

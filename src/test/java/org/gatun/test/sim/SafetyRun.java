@@ -13,8 +13,8 @@ import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.sim.SimWorld;
-import org.gatun.test.evs.Checker;
 import org.gatun.test.evs.CheckReport;
+import org.gatun.test.evs.Checker;
 import org.gatun.test.evs.Trace;
 
 /**
@@ -40,9 +40,14 @@ final class SafetyRun {
      * @param failure the violations with their timelines, or {@code null} if there are none
      * @param affected the number of datagrams that faults affected, indexed by the ordinal of the fault kind
      */
-    record Result(SafetyPlan plan, List<InjectedFault> faults, List<SafetyChecker> episodes, CheckReport report,
-        String failure, long[] affected, long virtualNs) {
-    }
+    record Result(
+            SafetyPlan plan,
+            List<InjectedFault> faults,
+            List<SafetyChecker> episodes,
+            CheckReport report,
+            String failure,
+            long[] affected,
+            long virtualNs) {}
 
     private final SafetyPlan plan;
     private final SafetyChecker.Cluster cluster;
@@ -85,18 +90,27 @@ final class SafetyRun {
     static SafetyChecker.Cluster describe(final SafetyPlan plan) {
         final TotemSettings totem;
         try {
-            totem = new TotemReader(ConfigSource.ofText("corosync.conf", plan.configuration(1, 0, 0)).read(),
-                new SimHostNames(1)).read();
+            totem = new TotemReader(
+                            ConfigSource.ofText("corosync.conf", plan.configuration(1, 0, 0))
+                                    .read(),
+                            new SimHostNames(1))
+                    .read();
         } catch (final ConfigurationException e) {
             throw new IllegalArgumentException("the generated configuration is refused: " + e.getMessage(), e);
         }
         final TotemParameters parameters = totem.parameters();
         final LinkSettings link = totem.links().getFirst();
-        return new SafetyChecker.Cluster(plan.votes(), plan.twoNode(), plan.device(),
-            !plan.engines().contains(SafetyPlan.Engine.C_STAND_IN),
-            plan.engines().stream().allMatch(SafetyPlan.Engine.GATUN::equals), parameters.token(),
-            parameters.tokenRetransmit(), parameters.hold(), parameters.consensus(),
-            plan.isKnet() ? (link.knetPongCount() + 1) * link.knetPingInterval() : 0);
+        return new SafetyChecker.Cluster(
+                plan.votes(),
+                plan.twoNode(),
+                plan.device(),
+                !plan.engines().contains(SafetyPlan.Engine.C_STAND_IN),
+                plan.engines().stream().allMatch(SafetyPlan.Engine.GATUN::equals),
+                parameters.token(),
+                parameters.tokenRetransmit(),
+                parameters.hold(),
+                parameters.consensus(),
+                plan.isKnet() ? (link.knetPongCount() + 1) * link.knetPingInterval() : 0);
     }
 
     private Result play(final int count, final Function<Integer, LongFunction<List<InjectedFault>>> schedules) {
@@ -114,8 +128,12 @@ final class SafetyRun {
             awaitStableRing();
             hosts.forEach(SafetyHost::settled);
         } catch (final RuntimeException | AssertionError e) {
-            failure.append("episode ").append(episodes.size() + 1).append(": ").append(Failures.describe(e))
-                .append('\n').append(history);
+            failure.append("episode ")
+                    .append(episodes.size() + 1)
+                    .append(": ")
+                    .append(Failures.describe(e))
+                    .append('\n')
+                    .append(history);
         }
         hosts.forEach(SafetyHost::close);
         report.add(Checker.check(trace));
@@ -124,8 +142,14 @@ final class SafetyRun {
         for (final FaultKind kind : FaultKind.values()) {
             affected[kind.ordinal()] = network.affected(kind);
         }
-        return new Result(plan, injected, episodes, report, failure.isEmpty() ? null
-            : cluster + "\n" + failure.toString().stripTrailing(), affected, nowNs());
+        return new Result(
+                plan,
+                injected,
+                episodes,
+                report,
+                failure.isEmpty() ? null : cluster + "\n" + failure.toString().stripTrailing(),
+                affected,
+                nowNs());
     }
 
     private void playEpisode(final List<InjectedFault> faults) {
@@ -144,8 +168,14 @@ final class SafetyRun {
         awaitStableRing();
         final SafetyChecker checker = new SafetyChecker(cluster, history);
         episodes.add(checker);
-        checker.violations().forEach((invariant, evidence) -> failure.append("episode ").append(episodes.size())
-            .append(" violates \"").append(invariant).append("\": ").append(evidence).append('\n'));
+        checker.violations()
+                .forEach((invariant, evidence) -> failure.append("episode ")
+                        .append(episodes.size())
+                        .append(" violates \"")
+                        .append(invariant)
+                        .append("\": ")
+                        .append(evidence)
+                        .append('\n'));
         if (!checker.violations().isEmpty()) {
             failure.append(history);
         }
@@ -189,7 +219,7 @@ final class SafetyRun {
      * lost tokens and dead links from carrying over into the next episode.
      */
     private void awaitStableRing() {
-        final long deadlineMs = nowMs() + (long)RECOVERY_LIMIT * cluster.exclusionMs();
+        final long deadlineMs = nowMs() + (long) RECOVERY_LIMIT * cluster.exclusionMs();
         final BooleanSupplier complete = () -> hosts.stream().allMatch(host -> host.isInRingOf(plan.nodes()));
         int views;
         do {
@@ -208,7 +238,7 @@ final class SafetyRun {
             advance(POLL_MS);
         }
         throw new AssertionError("no stable ring of all nodes " + RECOVERY_LIMIT * cluster.exclusionMs()
-            + " ms after the last fault: " + hosts);
+                + " ms after the last fault: " + hosts);
     }
 
     private void advance(final long ms) {

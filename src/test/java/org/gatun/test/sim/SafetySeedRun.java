@@ -14,7 +14,8 @@ public final class SafetySeedRun implements LongFunction<String> {
 
     @Override
     public String apply(final long seed) {
-        final String failure = SafetyRun.run(SafetyPlan.of(seed).with(SafetyPlan.Engine.GATUN)).failure();
+        final String failure =
+                SafetyRun.run(SafetyPlan.of(seed).with(SafetyPlan.Engine.GATUN)).failure();
         return failure == null ? null : failure.lines().skip(1).findFirst().orElse(failure);
     }
 }

@@ -36,7 +36,8 @@ final class SafetySummary {
     }
 
     void run(final long seed) {
-        add(SafetyRun.run(engine == null ? SafetyPlan.of(seed) : SafetyPlan.of(seed).with(engine)));
+        add(SafetyRun.run(
+                engine == null ? SafetyPlan.of(seed) : SafetyPlan.of(seed).with(engine)));
     }
 
     private synchronized void add(final SafetyRun.Result result) {
@@ -55,7 +56,7 @@ final class SafetySummary {
         if (result.failure() != null) {
             failed.add(result.plan().seed());
             out.println("failed: bin/gatun sim --safety --seed=" + result.plan().seed()
-                + (engine == null ? "" : " --engine=" + engine) + "    # " + result.plan());
+                    + (engine == null ? "" : " --engine=" + engine) + "    # " + result.plan());
             out.println(result.failure());
         }
     }
@@ -88,12 +89,18 @@ final class SafetySummary {
         final long faults = Arrays.stream(scheduled).sum();
         final long datagrams = Arrays.stream(affected).sum();
         return text.append("extended virtual synchrony: ")
-            .append(report.violated().isEmpty() ? "held" : "violated " + report.violated())
-            .append("%n%d episodes exceeded the stall bound with a lossy member (a documented limit), the longest %d ms"
-                .formatted(stallsByLoss.getCount(), Math.max(0, stallsByLoss.getMax())))
-            .append("%n%d scheduled faults, %d datagrams affected by them".formatted(faults, datagrams))
-            .append("%n%d safety runs, %d failed%s, %.0f simulated seconds in %.1f s%n".formatted(runs, failed.size(),
-                failed.isEmpty() ? "" : " " + failed, virtualNs / 1e9, (System.nanoTime() - startNs) / 1e9))
-            .toString();
+                .append(report.violated().isEmpty() ? "held" : "violated " + report.violated())
+                .append(
+                        "%n%d episodes exceeded the stall bound with a lossy member (a documented limit), the longest %d ms"
+                                .formatted(stallsByLoss.getCount(), Math.max(0, stallsByLoss.getMax())))
+                .append("%n%d scheduled faults, %d datagrams affected by them".formatted(faults, datagrams))
+                .append("%n%d safety runs, %d failed%s, %.0f simulated seconds in %.1f s%n"
+                        .formatted(
+                                runs,
+                                failed.size(),
+                                failed.isEmpty() ? "" : " " + failed,
+                                virtualNs / 1e9,
+                                (System.nanoTime() - startNs) / 1e9))
+                .toString();
     }
 }

@@ -23,17 +23,29 @@ final class SafetyTest {
     private static final long FIXED_SEEDS = 30;
 
     private static SafetyRun.Result forge(final boolean encrypted) {
-        final SafetyPlan plan = new SafetyPlan(1, Collections.nCopies(3, SafetyPlan.Engine.GATUN), List.of(1, 1, 1),
-            false, false, false, 1, "passive", encrypted, 0, false);
-        return SafetyRun.run(plan, startMs -> List.of(new InjectedFault(FaultKind.FORGERY, startMs, startMs + 1000,
-            List.of(), List.of(), InjectedFault.ALL_LINKS, 0)));
+        final SafetyPlan plan = new SafetyPlan(
+                1,
+                Collections.nCopies(3, SafetyPlan.Engine.GATUN),
+                List.of(1, 1, 1),
+                false,
+                false,
+                false,
+                1,
+                "passive",
+                encrypted,
+                0,
+                false);
+        return SafetyRun.run(
+                plan,
+                startMs -> List.of(new InjectedFault(
+                        FaultKind.FORGERY, startMs, startMs + 1000, List.of(), List.of(), InjectedFault.ALL_LINKS, 0)));
     }
 
     @Test
     void shouldKeepAllInvariantsForFixedSeeds() {
         final SafetySummary summary = new SafetySummary(null, System.out);
-        SimRunner.forEachSeed(1, FIXED_SEEDS, System.nanoTime(), Runtime.getRuntime().availableProcessors(),
-            summary::run);
+        SimRunner.forEachSeed(
+                1, FIXED_SEEDS, System.nanoTime(), Runtime.getRuntime().availableProcessors(), summary::run);
         System.out.print(summary);
         assertEquals(List.of(), summary.failed());
         for (final Invariant invariant : Invariant.values()) {
@@ -49,14 +61,26 @@ final class SafetyTest {
     void shouldLetForgerChangeMembershipOnlyWithoutEncryption() {
         assertNull(forge(true).failure());
         final SafetyRun.Result clear = forge(false);
-        assertTrue(clear.episodes().stream()
-            .anyMatch(episode -> episode.violations().containsKey(Invariant.NO_FORGERY)), clear::failure);
+        assertTrue(
+                clear.episodes().stream()
+                        .anyMatch(episode -> episode.violations().containsKey(Invariant.NO_FORGERY)),
+                clear::failure);
     }
 
     @Test
     void shouldRepeatRunOfSeed() {
-        final SafetyPlan plan = new SafetyPlan(2, Collections.nCopies(3, SafetyPlan.Engine.GATUN), List.of(1, 1, 1),
-            false, false, false, 2, "passive", true, 0, false);
+        final SafetyPlan plan = new SafetyPlan(
+                2,
+                Collections.nCopies(3, SafetyPlan.Engine.GATUN),
+                List.of(1, 1, 1),
+                false,
+                false,
+                false,
+                2,
+                "passive",
+                true,
+                0,
+                false);
         final SafetyRun.Result first = SafetyRun.run(plan);
         final SafetyRun.Result second = SafetyRun.run(plan);
         assertEquals(first.faults(), second.faults());

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 record ScaleRun(int nodes, long formingMs, double joins, long messages, long noticeFailoverMs, long timeoutFailoverMs) {
     /** The table header for the rows of {@link #toString}. */
     static final String HEADER =
-        "nodes  one ring after  joins a node  messages a second  without a killed node  by timeouts alone";
+            "nodes  one ring after  joins a node  messages a second  without a killed node  by timeouts alone";
 
     /** Delay between the kill and the exit notice, in milliseconds. */
     private static final long NOTICE_DELAY_MS = 50;
@@ -28,38 +28,48 @@ record ScaleRun(int nodes, long formingMs, double joins, long messages, long not
      * join to all others every 50 ms, so larger ones take too long to simulate.
      */
     private static final int TIMEOUT_FAILOVER_NODES_MAX = 32;
+
     private static final int MESSAGES = 500;
 
     static ScaleRun of(final int nodes) {
-        final SimPlan plan = new SimPlan(1, nodes, 0, 0, false, false, Load.SMALL, false, false, 2500, false,
-            1_000_000, true, false, true);
+        final SimPlan plan = new SimPlan(
+                1, nodes, 0, 0, false, false, Load.SMALL, false, false, 2500, false, 1_000_000, true, false, true);
         final long[] joins = new long[1];
         final ScaleRun[] measured = new ScaleRun[1];
-        final SimResult result = Simulation.run(plan, new SimObserver() {
-            @Override
-            public void sent(final long nowNs, final int from, final int to, final byte[] frame, final long arrivesNs) {
-                joins[0] += Frames.type(MemorySegment.ofArray(frame), 0) == Frames.JOIN ? 1 : 0;
-            }
-        }, cluster -> {
-            cluster.nodes().forEach(node -> node.start(false));
-            final long formingMs = ringMs(cluster, cluster.nodes());
-            final double joinsPerNode = (double)joins[0] / nodes / (nodes - 1);
-            ms(cluster, () -> cluster.nodes().stream().allMatch(SimNode::clientsAreDone));
-            cluster.nodes().forEach(node -> node.scheduleSends(MESSAGES));
-            final long messages = 1000L * MESSAGES * nodes / ms(cluster,
-                () -> cluster.nodes().stream().allMatch(SimNode::clientsAreDone));
-            final byte[] notice = cluster.node(nodes).engine.exitNotice.text().getBytes(StandardCharsets.US_ASCII);
-            cluster.node(nodes).crash();
-            cluster.run(NOTICE_DELAY_MS);
-            cluster.multicast(cluster.node(nodes), MemorySegment.ofArray(notice), 0, notice.length);
-            final long noticeFailoverMs = NOTICE_DELAY_MS + ringMs(cluster, cluster.nodes().subList(0, nodes - 1));
-            long timeoutFailoverMs = -1;
-            if (nodes <= TIMEOUT_FAILOVER_NODES_MAX) {
-                cluster.node(nodes - 1).crash();
-                timeoutFailoverMs = ringMs(cluster, cluster.nodes().subList(0, nodes - 2));
-            }
-            measured[0] = new ScaleRun(nodes, formingMs, joinsPerNode, messages, noticeFailoverMs, timeoutFailoverMs);
-        });
+        final SimResult result = Simulation.run(
+                plan,
+                new SimObserver() {
+                    @Override
+                    public void sent(
+                            final long nowNs, final int from, final int to, final byte[] frame, final long arrivesNs) {
+                        joins[0] += Frames.type(MemorySegment.ofArray(frame), 0) == Frames.JOIN ? 1 : 0;
+                    }
+                },
+                cluster -> {
+                    cluster.nodes().forEach(node -> node.start(false));
+                    final long formingMs = ringMs(cluster, cluster.nodes());
+                    final double joinsPerNode = (double) joins[0] / nodes / (nodes - 1);
+                    ms(cluster, () -> cluster.nodes().stream().allMatch(SimNode::clientsAreDone));
+                    cluster.nodes().forEach(node -> node.scheduleSends(MESSAGES));
+                    final long messages = 1000L
+                            * MESSAGES
+                            * nodes
+                            / ms(cluster, () -> cluster.nodes().stream().allMatch(SimNode::clientsAreDone));
+                    final byte[] notice =
+                            cluster.node(nodes).engine.exitNotice.text().getBytes(StandardCharsets.US_ASCII);
+                    cluster.node(nodes).crash();
+                    cluster.run(NOTICE_DELAY_MS);
+                    cluster.multicast(cluster.node(nodes), MemorySegment.ofArray(notice), 0, notice.length);
+                    final long noticeFailoverMs =
+                            NOTICE_DELAY_MS + ringMs(cluster, cluster.nodes().subList(0, nodes - 1));
+                    long timeoutFailoverMs = -1;
+                    if (nodes <= TIMEOUT_FAILOVER_NODES_MAX) {
+                        cluster.node(nodes - 1).crash();
+                        timeoutFailoverMs = ringMs(cluster, cluster.nodes().subList(0, nodes - 2));
+                    }
+                    measured[0] =
+                            new ScaleRun(nodes, formingMs, joinsPerNode, messages, noticeFailoverMs, timeoutFailoverMs);
+                });
         if (result.failure() != null) {
             throw new AssertionError(result.failure());
         }
@@ -81,8 +91,14 @@ record ScaleRun(int nodes, long formingMs, double joins, long messages, long not
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%5d  %11d ms  %12.1f  %17d  %18d ms  %s", nodes,
-            formingMs, joins, messages, noticeFailoverMs, timeoutFailoverMs < 0
-            ? "" : String.format(Locale.ROOT, "%14.1f s", timeoutFailoverMs / 1e3));
+        return String.format(
+                Locale.ROOT,
+                "%5d  %11d ms  %12.1f  %17d  %18d ms  %s",
+                nodes,
+                formingMs,
+                joins,
+                messages,
+                noticeFailoverMs,
+                timeoutFailoverMs < 0 ? "" : String.format(Locale.ROOT, "%14.1f s", timeoutFailoverMs / 1e3));
     }
 }

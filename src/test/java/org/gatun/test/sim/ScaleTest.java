@@ -23,9 +23,12 @@ final class ScaleTest {
     void shouldScaleLinearlyWithNodeCount() {
         final ScaleRun few = ScaleRun.of(FEW);
         final ScaleRun many = ScaleRun.of(FEW * SCALE_FACTOR);
-        assertAll(() -> assertTrue(many.formingMs() <= ROTATIONS * SCALE_FACTOR * few.formingMs(), "time to form"),
-            () -> assertTrue(many.noticeFailoverMs() <= ROTATIONS * SCALE_FACTOR * few.noticeFailoverMs(), "time to go on without a node"),
-            () -> assertTrue(many.messages() * SCALE_FACTOR >= few.messages(), "messages a second"),
-            () -> assertTrue(many.joins() <= few.joins() + 1, "joins of a node"));
+        assertAll(
+                () -> assertTrue(many.formingMs() <= ROTATIONS * SCALE_FACTOR * few.formingMs(), "time to form"),
+                () -> assertTrue(
+                        many.noticeFailoverMs() <= ROTATIONS * SCALE_FACTOR * few.noticeFailoverMs(),
+                        "time to go on without a node"),
+                () -> assertTrue(many.messages() * SCALE_FACTOR >= few.messages(), "messages a second"),
+                () -> assertTrue(many.joins() <= few.joins() + 1, "joins of a node"));
     }
 }

@@ -22,17 +22,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @ExtendWith(DisableLoggingExtension.class)
 final class ScriptedClusterTest {
-    private static void play(final long seed, final int nodes, final int firstSeq, final Load load,
-        final Consumer<Simulation> scenario) {
+    private static void play(
+            final long seed,
+            final int nodes,
+            final int firstSeq,
+            final Load load,
+            final Consumer<Simulation> scenario) {
         final SimPlan plan =
-            new SimPlan(seed, nodes, 0, firstSeq, false, false, load, false, false, 2500, false, 0, false, true);
+                new SimPlan(seed, nodes, 0, firstSeq, false, false, load, false, false, 2500, false, 0, false, true);
         assertNull(Simulation.run(plan, SimObserver.NONE, cluster -> {
-            cluster.nodes().forEach(node -> node.start(false));
-            cluster.awaitRings(List.of(cluster.nodes()));
-            scenario.accept(cluster);
-            cluster.network().heal();
-            cluster.awaitRings(List.of(cluster.nodes()));
-        }).failure());
+                    cluster.nodes().forEach(node -> node.start(false));
+                    cluster.awaitRings(List.of(cluster.nodes()));
+                    scenario.accept(cluster);
+                    cluster.network().heal();
+                    cluster.awaitRings(List.of(cluster.nodes()));
+                })
+                .failure());
     }
 
     private static List<SimNode> side(final Simulation cluster, final int... ids) {
@@ -55,8 +60,9 @@ final class ScriptedClusterTest {
     void shouldDeliverInOneOrderFromFullQueues(final int firstSeq) {
         play(1, 3, firstSeq, Load.FULL, cluster -> {
             send(cluster, 3000);
-            cluster.await("full queues",
-                () -> cluster.nodes().stream().noneMatch(node -> node.engine.acceptsRequests(CpgService.ID)));
+            cluster.await(
+                    "full queues",
+                    () -> cluster.nodes().stream().noneMatch(node -> node.engine.acceptsRequests(CpgService.ID)));
         });
     }
 
@@ -100,14 +106,15 @@ final class ScriptedClusterTest {
             if (seed % 3 > 0) {
                 disturbAll(cluster);
             }
-            final SimNode victim = cluster.node(1 + (int)(seed % 5));
+            final SimNode victim = cluster.node(1 + (int) (seed % 5));
             send(cluster, 1000);
             cluster.run(10);
             assertFalse(victim.clientsAreDone());
             victim.crash();
             cluster.run(2000);
             cluster.network().heal();
-            cluster.awaitRings(List.of(cluster.nodes().stream().filter(node -> node != victim).toList()));
+            cluster.awaitRings(List.of(
+                    cluster.nodes().stream().filter(node -> node != victim).toList()));
             victim.start(false);
         });
     }
@@ -128,8 +135,9 @@ final class ScriptedClusterTest {
             cluster.run(6000);
             assertTrue(Simulation.isOneRing(side(cluster, 1, 2)));
             assertTrue(Simulation.isOneRing(side(cluster, 3, 4, 5)));
-            assertEquals(cluster.node(1).engine.ring.ringId().sequence(),
-                cluster.node(5).engine.ring.ringId().sequence());
+            assertEquals(
+                    cluster.node(1).engine.ring.ringId().sequence(),
+                    cluster.node(5).engine.ring.ringId().sequence());
             cluster.network().heal();
             cluster.run(6000);
             assertTrue(Simulation.isOneRing(cluster.nodes()));

@@ -43,10 +43,24 @@ final class SimClient implements ClientSession {
     private int sent;
     private int returned;
 
-    SimClient(final Trace cluster, final int nodeId, final int pid, final String group, final LibraryGateway gateway,
-        final Supplier<ConfigurationId> configuration, final SimPlan plan) {
-        this(cluster, nodeId, pid, group, gateway, configuration, plan.corrupting(),
-            plan.safe() && SAFE_GROUP.equals(group), plan.load().length());
+    SimClient(
+            final Trace cluster,
+            final int nodeId,
+            final int pid,
+            final String group,
+            final LibraryGateway gateway,
+            final Supplier<ConfigurationId> configuration,
+            final SimPlan plan) {
+        this(
+                cluster,
+                nodeId,
+                pid,
+                group,
+                gateway,
+                configuration,
+                plan.corrupting(),
+                plan.safe() && SAFE_GROUP.equals(group),
+                plan.load().length());
     }
 
     /**
@@ -54,9 +68,16 @@ final class SimClient implements ClientSession {
      *
      * @param length the maximum message length, in bytes
      */
-    SimClient(final Trace cluster, final int nodeId, final int pid, final String group, final LibraryGateway gateway,
-        final Supplier<ConfigurationId> configuration, final boolean corruptedFrames, final boolean safe,
-        final int length) {
+    SimClient(
+            final Trace cluster,
+            final int nodeId,
+            final int pid,
+            final String group,
+            final LibraryGateway gateway,
+            final Supplier<ConfigurationId> configuration,
+            final boolean corruptedFrames,
+            final boolean safe,
+            final int length) {
         trace = cluster.client(nodeId, pid);
         groupNumber = cluster.group(group);
         this.nodeId = nodeId;
@@ -105,7 +126,7 @@ final class SimClient implements ClientSession {
         CpgMessages.putMulticastHead(request, 0, size);
         CpgMessages.putGuarantee(request, 0, safe ? CpgMessages.GUARANTEE_SAFE : CpgMessages.GUARANTEE_AGREED);
         final long at = CpgMessages.MULTICAST_DATA;
-        request.asSlice(at, size).fill((byte)sent);
+        request.asSlice(at, size).fill((byte) sent);
         request.set(ValueLayout.JAVA_INT_UNALIGNED, at, nodeId);
         request.set(ValueLayout.JAVA_INT_UNALIGNED, at + 4, pid);
         request.set(ValueLayout.JAVA_INT_UNALIGNED, at + 8, sent);
@@ -168,8 +189,13 @@ final class SimClient implements ClientSession {
     }
 
     @Override
-    public void event(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    public void event(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         if (disconnected) {
             return;
         }
@@ -187,10 +213,12 @@ final class SimClient implements ClientSession {
         final int left = Marshal.getInt(s, o + CpgMessages.CONFIGURATION_LEFT);
         final long records = o + CpgMessages.CONFIGURATION_RECORDS;
         // In the event, the left list precedes the joined list.
-        final long[] leftMembers = changes(s, records + (long)members * CpgMessages.RECORD_LENGTH, left);
-        final long[] joinedMembers = changes(s, records + (long)(members + left) * CpgMessages.RECORD_LENGTH, joined);
+        final long[] leftMembers = changes(s, records + (long) members * CpgMessages.RECORD_LENGTH, left);
+        final long[] joinedMembers = changes(s, records + (long) (members + left) * CpgMessages.RECORD_LENGTH, joined);
         member |= Arrays.stream(joinedMembers).anyMatch(change -> MemberIds.withoutReason(change) == trace.id());
-        final long[] all = Arrays.stream(changes(s, records, members)).map(MemberIds::withoutReason).toArray();
+        final long[] all = Arrays.stream(changes(s, records, members))
+                .map(MemberIds::withoutReason)
+                .toArray();
         final ConfigurationId in = configuration.get();
         trace.view(groupNumber, in.rep(), in.seq(), all, leftMembers, joinedMembers);
     }
@@ -198,7 +226,7 @@ final class SimClient implements ClientSession {
     private static long[] changes(final MemorySegment s, final long offset, final int count) {
         final long[] changes = new long[count];
         for (int i = 0; i < count; i++) {
-            final long at = offset + (long)i * CpgMessages.RECORD_LENGTH;
+            final long at = offset + (long) i * CpgMessages.RECORD_LENGTH;
             final long id = MemberIds.id(CpgMessages.recordNodeId(s, at), CpgMessages.recordPid(s, at));
             changes[i] = MemberIds.withReason(id, CpgMessages.recordReason(s, at));
         }
@@ -213,23 +241,30 @@ final class SimClient implements ClientSession {
         return hash;
     }
 
-    private void onDeliver(final MemorySegment head, final long headOffset, final MemorySegment body, final long bodyOffset,
-        final int length) {
+    private void onDeliver(
+            final MemorySegment head,
+            final long headOffset,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int length) {
         final int namedNode = body.get(ValueLayout.JAVA_INT_UNALIGNED, bodyOffset);
         final int namedPid = body.get(ValueLayout.JAVA_INT_UNALIGNED, bodyOffset + 4);
         final int fromNode = Marshal.getInt(head, headOffset + CpgMessages.DELIVER_NODE_ID);
         final int fromPid = Marshal.getInt(head, headOffset + CpgMessages.DELIVER_PID);
         // The sender is checked only if the plan does not corrupt frames.
         if (!corruptedFrames && (fromNode != namedNode || fromPid != namedPid)) {
-            throw new AssertionError("message of " + namedNode + ":" + namedPid + " is said to come from "
-                + fromNode + ":" + fromPid);
+            throw new AssertionError(
+                    "message of " + namedNode + ":" + namedPid + " is said to come from " + fromNode + ":" + fromPid);
         }
         if (fromNode == nodeId && fromPid == pid) {
             returned++;
         }
-        trace.deliverToClient(groupNumber, fromNode, fromPid,
-            Integer.toUnsignedLong(body.get(ValueLayout.JAVA_INT_UNALIGNED, bodyOffset + 8)),
-            hash(body, bodyOffset, length));
+        trace.deliverToClient(
+                groupNumber,
+                fromNode,
+                fromPid,
+                Integer.toUnsignedLong(body.get(ValueLayout.JAVA_INT_UNALIGNED, bodyOffset + 8)),
+                hash(body, bodyOffset, length));
     }
 
     private void ringChanged(final MemorySegment s, final long o) {
@@ -237,8 +272,10 @@ final class SimClient implements ClientSession {
         for (int i = 0; i < nodes.length; i++) {
             nodes[i] = Marshal.getInt(s, o + CpgMessages.TOTEM_NODE_IDS + 4L * i);
         }
-        trace.ringChange(Marshal.getInt(s, o + CpgMessages.TOTEM_RING_NODE_ID),
-            s.get(ValueLayout.JAVA_LONG_UNALIGNED, o + CpgMessages.TOTEM_RING_SEQUENCE), nodes);
+        trace.ringChange(
+                Marshal.getInt(s, o + CpgMessages.TOTEM_RING_NODE_ID),
+                s.get(ValueLayout.JAVA_LONG_UNALIGNED, o + CpgMessages.TOTEM_RING_SEQUENCE),
+                nodes);
     }
 
     @Override

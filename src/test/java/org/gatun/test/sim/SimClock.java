@@ -21,12 +21,12 @@ final class SimClock {
     }
 
     long local(final long clusterNs) {
-        return offsetNs + clusterNs + (long)(clusterNs * (ppm / MILLION));
+        return offsetNs + clusterNs + (long) (clusterNs * (ppm / MILLION));
     }
 
     /** Converts a local time to cluster time, rounding up. */
     long cluster(final long localNs) {
-        return (long)Math.ceil((localNs - offsetNs) / (1 + ppm / MILLION)) + 1;
+        return (long) Math.ceil((localNs - offsetNs) / (1 + ppm / MILLION)) + 1;
     }
 
     void jump(final long aheadNs) {

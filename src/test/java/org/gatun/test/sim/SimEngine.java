@@ -59,19 +59,45 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
     private final int nodeId;
     private boolean synchronised;
 
-    SimEngine(final int nodeId, final SimPlan plan, final Arena arena,
-        final TotemTransport transport, final RingIdStore store, final RingTrace log, final IntUnaryOperator random,
-        final ProcessTrace trace, final BiConsumer<ConfigurationId, int[]> installed) {
-        this(parameters(nodeId, plan), configuration(plan, nodeId), transport, store, log,
-            new RingOptions(arena, random, plan.firstSeq(), TotemNetwork.NONE,
-                plan.allCapabilities() ? EnumSet.allOf(Capability.class) : EnumSet.of(Capability.SAFE_DELIVERY),
-                new ExitNotice(ByteBuffer.allocate(ExitNotice.SECRET_LENGTH).putInt(nodeId).array()), () -> { }),
-            trace, installed);
+    SimEngine(
+            final int nodeId,
+            final SimPlan plan,
+            final Arena arena,
+            final TotemTransport transport,
+            final RingIdStore store,
+            final RingTrace log,
+            final IntUnaryOperator random,
+            final ProcessTrace trace,
+            final BiConsumer<ConfigurationId, int[]> installed) {
+        this(
+                parameters(nodeId, plan),
+                configuration(plan, nodeId),
+                transport,
+                store,
+                log,
+                new RingOptions(
+                        arena,
+                        random,
+                        plan.firstSeq(),
+                        TotemNetwork.NONE,
+                        plan.allCapabilities() ? EnumSet.allOf(Capability.class) : EnumSet.of(Capability.SAFE_DELIVERY),
+                        new ExitNotice(ByteBuffer.allocate(ExitNotice.SECRET_LENGTH)
+                                .putInt(nodeId)
+                                .array()),
+                        () -> {}),
+                trace,
+                installed);
     }
 
-    SimEngine(final TotemParameters parameters, final ConfigMap keys, final TotemTransport transport,
-        final RingIdStore store, final RingTrace log, final RingOptions options, final ProcessTrace trace,
-        final BiConsumer<ConfigurationId, int[]> installed) {
+    SimEngine(
+            final TotemParameters parameters,
+            final ConfigMap keys,
+            final TotemTransport transport,
+            final RingIdStore store,
+            final RingTrace log,
+            final RingOptions options,
+            final ProcessTrace trace,
+            final BiConsumer<ConfigurationId, int[]> installed) {
         nodeId = parameters.nodeId();
         exitNotice = options.exitNotice();
         groups = new GroupLayer(options.arena(), nodeId, parameters.netMtu(), this, new GroupCounters());
@@ -86,7 +112,7 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
 
     private static TotemParameters parameters(final int nodeId, final SimPlan plan) {
         final TotemParameters.Builder parameters =
-            new TotemParameters.Builder(plan.nodes()).with("fail_recv_const", plan.failRecv());
+                new TotemParameters.Builder(plan.nodes()).with("fail_recv_const", plan.failRecv());
         if (!plan.defaultTimeouts()) {
             parameters.with("token", 1000).with("token_coefficient", 0);
         }
@@ -128,14 +154,23 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
     }
 
     @Override
-    public void onDeliver(final GroupName group, final int from, final MemorySegment message,
-        final long offset, final int length, final boolean foreignOrder) {
+    public void onDeliver(
+            final GroupName group,
+            final int from,
+            final MemorySegment message,
+            final long offset,
+            final int length,
+            final boolean foreignOrder) {
         services.onDeliver(group, from, message, offset, length, foreignOrder);
     }
 
     @Override
-    public void onConfigurationChange(final boolean transitional, final RingId ringId,
-        final int[] members, final int[] left, final int[] joined) {
+    public void onConfigurationChange(
+            final boolean transitional,
+            final RingId ringId,
+            final int[] members,
+            final int[] left,
+            final int[] joined) {
         synchronised = false;
         services.onConfigurationChange(transitional, ringId, members, left, joined);
     }

@@ -28,6 +28,7 @@ import org.gatun.test.sim.FaultyNetwork.Datagram;
 final class SimKnet implements SimTransport, DatagramNetwork {
     /** The UDP payload that fits the MTU of Ethernet. knet, unlike {@code udpu}, forbids IP fragmentation. */
     static final int PAYLOAD_MAX = 1472;
+
     private static final int RECEIVE_BUFFER_BYTES = 8 << 20;
     private static final int FIRST_PORT = 5405;
 
@@ -66,7 +67,7 @@ final class SimKnet implements SimTransport, DatagramNetwork {
                 return SendResult.TOO_LONG;
             }
             final byte[] payload = bytes.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
-            return switch (-sockets.send(link, ((Address)to).node(), payload)) {
+            return switch (-sockets.send(link, ((Address) to).node(), payload)) {
                 case 0 -> SendResult.SENT;
                 case Errno.ENOBUFS -> SendResult.BACK_PRESSURED;
                 case Errno.EMSGSIZE -> SendResult.TOO_LONG;
@@ -114,8 +115,12 @@ final class SimKnet implements SimTransport, DatagramNetwork {
         }
     }
 
-    SimKnet(final TotemSettings settings, final CryptoProvider crypto, final SimSockets sockets,
-        final SegmentAllocator memory, final Random random) {
+    SimKnet(
+            final TotemSettings settings,
+            final CryptoProvider crypto,
+            final SimSockets sockets,
+            final SegmentAllocator memory,
+            final Random random) {
         this.sockets = sockets;
         protocol = new KnetProtocol(settings, new KnetPorts(this, memory, crypto, random::nextBytes, () -> 0));
     }
@@ -137,8 +142,12 @@ final class SimKnet implements SimTransport, DatagramNetwork {
 
     @Override
     public void onDatagram(final Datagram datagram, final long nowNs) {
-        protocol.onDatagram(MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length,
-            new Address(datagram.from(), datagram.link()), nowNs);
+        protocol.onDatagram(
+                MemorySegment.ofArray(datagram.bytes()),
+                0,
+                datagram.bytes().length,
+                new Address(datagram.from(), datagram.link()),
+                nowNs);
     }
 
     @Override
@@ -164,8 +173,11 @@ final class SimKnet implements SimTransport, DatagramNetwork {
             throw new AssertionError("node " + nodeId + " does not encrypt as configured: encrypted=" + encrypted);
         }
         for (final KnetLink link : links.all()) {
-            if (link.nodeId() != nodeId && (!links.isReachable(link.nodeId()) || links.statistic(link, "up_count") == 0
-                || links.statistic(link, "tx_ping_packets") == 0 || links.statistic(link, "rx_pong_packets") == 0)) {
+            if (link.nodeId() != nodeId
+                    && (!links.isReachable(link.nodeId())
+                            || links.statistic(link, "up_count") == 0
+                            || links.statistic(link, "tx_ping_packets") == 0
+                            || links.statistic(link, "rx_pong_packets") == 0)) {
                 throw new AssertionError("node " + nodeId + " has no statistics of a link that is up: " + link);
             }
         }

@@ -6,13 +6,12 @@ import org.slf4j.LoggerFactory;
 
 /** Turns off logging, which would flood the output of thousands of simulations. */
 final class SimLog {
-    private SimLog() {
-    }
+    private SimLog() {}
 
     static void off() {
         // SLF4J holds this lock while it initializes Logback, and hands substitute loggers to other threads meanwhile.
         synchronized (LoggerFactory.class) {
-            ((Logger)LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)).setLevel(Level.OFF);
+            ((Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)).setLevel(Level.OFF);
         }
     }
 }

@@ -11,6 +11,7 @@ final class SimNetwork {
      * merge.
      */
     private static final int JITTER_NS = 20_000;
+
     private static final int WIRE_NS = 50_000;
     /** Maximum extra delay of a reordered frame, in nanoseconds. */
     private static final int REORDER_DELAY_NS = 8_000_000;
@@ -55,8 +56,13 @@ final class SimNetwork {
         }
     }
 
-    void send(final int from, final int to, final MemorySegment segment, final long offset, final int length,
-        final long nowNs) {
+    void send(
+            final int from,
+            final int to,
+            final MemorySegment segment,
+            final long offset,
+            final int length,
+            final long nowNs) {
         final Link link = links[from][to];
         final boolean cut = link.cut || link.multicastCut && Frames.isMcast(segment, offset);
         final boolean lost = !cut && (link.loss > 0 && random.nextDouble() < link.loss || !receiver.hasCapacity(to));
@@ -73,8 +79,8 @@ final class SimNetwork {
         for (int i = 0; i < copies; i++) {
             final byte[] frame = new byte[length];
             MemorySegment.copy(segment, offset, MemorySegment.ofArray(frame), 0, length);
-            final byte[] arrived = link.corruption > 0
-                && random.nextDouble() < link.corruption ? corrupt(frame) : frame;
+            final byte[] arrived =
+                    link.corruption > 0 && random.nextDouble() < link.corruption ? corrupt(frame) : frame;
             final long atNs = nowNs + WIRE_NS + delay(link);
             if (atNs - link.lastArrivalNs >= 0) {
                 link.lastArrivalNs = atNs;
@@ -102,7 +108,7 @@ final class SimNetwork {
             case 1 -> random.nextBytes(frame);
             default -> {
                 for (int i = random.nextInt(4); i >= 0; i--) {
-                    frame[random.nextInt(frame.length)] ^= (byte)(1 << random.nextInt(8));
+                    frame[random.nextInt(frame.length)] ^= (byte) (1 << random.nextInt(8));
                 }
             }
         }

@@ -18,6 +18,7 @@ import org.gatun.test.evs.ProcessTrace;
 final class SimNode implements TotemTransport, SimWorld.Host {
     /** Number of frames that the socket buffers for a paused node. */
     private static final int INBOX_MAX = 2000;
+
     private static final String[] GROUPS = {"a", "b"};
 
     final int id;
@@ -29,12 +30,14 @@ final class SimNode implements TotemTransport, SimWorld.Host {
     long busyUntilNs;
     /** Number of frames in flight to this node. */
     int inboundFrames;
+
     private int toSend;
     int incarnation;
     /** The deadline that the node is waiting for, on its own clock. */
     private long awaitedNs;
     /** True if the node has had an event at the current time and must run a duty cycle. */
     boolean touched;
+
     int[] quorumMembers = {};
     boolean quorate;
     private final Simulation cluster;
@@ -78,8 +81,16 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         final ProcessTrace trace = cluster.trace().process(id);
         trace.begin(incarnation);
         trace.limits(SimEngine.WINDOW_SIZE, SimEngine.MAX_MESSAGES);
-        engine = new SimEngine(id, cluster.plan(), arena, this, disk, cluster.newLog(this), random::nextInt, trace,
-            (configuration, members) -> cluster.installed(this, configuration, members));
+        engine = new SimEngine(
+                id,
+                cluster.plan(),
+                arena,
+                this,
+                disk,
+                cluster.newLog(this),
+                random::nextInt,
+                trace,
+                (configuration, members) -> cluster.installed(this, configuration, members));
         touched = true;
         engine.start(localNs());
     }
@@ -145,7 +156,8 @@ final class SimNode implements TotemTransport, SimWorld.Host {
      * value.
      */
     private long lateness(final long deadlineNs) {
-        return Math.floorMod((deadlineNs + id) * 0x9E3779B97F4A7C15L >>> 20, cluster.plan().timerSlackNs() + 1);
+        return Math.floorMod(
+                (deadlineNs + id) * 0x9E3779B97F4A7C15L >>> 20, cluster.plan().timerSlackNs() + 1);
     }
 
     void receive(final byte[] frame) {
@@ -170,7 +182,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
 
     /** Passes a frame to the ring. Like the daemon, sometimes lets the token linger while clients are served. */
     private void passToRing(final MemorySegment frame, final int length) {
-        final int lingerRounds = (int)(localNs() * 0x9E3779B97F4A7C15L >>> 62);
+        final int lingerRounds = (int) (localNs() * 0x9E3779B97F4A7C15L >>> 62);
         engine.ring.allowLinger(lingerRounds > 0);
         engine.ring.onFrame(frame, 0, length, localNs());
         for (int i = 1; engine.ring.hasToken(); i++) {
@@ -232,9 +244,14 @@ final class SimNode implements TotemTransport, SimWorld.Host {
 
     private boolean addClient() {
         final String group = GROUPS[clients.size()];
-        final SimClient client = new SimClient(cluster.trace(), id, ++pids, group, engine.services.gateway(),
-            () -> engine.recorder.current(),
-            cluster.plan());
+        final SimClient client = new SimClient(
+                cluster.trace(),
+                id,
+                ++pids,
+                group,
+                engine.services.gateway(),
+                () -> engine.recorder.current(),
+                cluster.plan());
         if (!engine.acceptsRequests(CpgService.ID) || !client.join()) {
             return false;
         }
@@ -271,19 +288,22 @@ final class SimNode implements TotemTransport, SimWorld.Host {
     }
 
     boolean clientsAreDone() {
-        return clients.size() == GROUPS.length && toSend == 0
-            && clients.stream().allMatch(client -> client.isMember() && client.inFlight() == 0);
+        return clients.size() == GROUPS.length
+                && toSend == 0
+                && clients.stream().allMatch(client -> client.isMember() && client.inFlight() == 0);
     }
 
     private void onQuorum(final QuorumClient.Notification notice) {
         quorate = notice.quorate();
         quorumMembers = notice.members();
-        if (!notice.quorate() || !cluster.plan().autoTieBreaker()
-            || 2 * quorumMembers.length > cluster.plan().nodes()) {
+        if (!notice.quorate()
+                || !cluster.plan().autoTieBreaker()
+                || 2 * quorumMembers.length > cluster.plan().nodes()) {
             engine.recorder.quorum(notice.ring(), notice.quorate());
         }
         for (final SimClient client : clients) {
-            client.trace().quorumRing(notice.ring().representative(), notice.ring().sequence());
+            client.trace()
+                    .quorumRing(notice.ring().representative(), notice.ring().sequence());
         }
     }
 
@@ -323,11 +343,15 @@ final class SimNode implements TotemTransport, SimWorld.Host {
 
     @Override
     public String toString() {
-        return "node " + id + (engine == null ? " is down" : ' ' + engine.ring.state().toString()
-            + ' ' + engine.recorder.current()
-            + (paused ? " paused" : "") + (engine.isSynchronised() ? "" : " synchronising")
-            + (quorate ? " quorate" : "") + " to send " + toSend
-            + " under way " + clients.stream().mapToInt(SimClient::inFlight).sum() + " clients " + clients.stream()
-            .filter(SimClient::isMember).count());
+        return "node " + id
+                + (engine == null
+                        ? " is down"
+                        : ' ' + engine.ring.state().toString()
+                                + ' ' + engine.recorder.current()
+                                + (paused ? " paused" : "") + (engine.isSynchronised() ? "" : " synchronising")
+                                + (quorate ? " quorate" : "") + " to send " + toSend
+                                + " under way "
+                                + clients.stream().mapToInt(SimClient::inFlight).sum() + " clients "
+                                + clients.stream().filter(SimClient::isMember).count());
     }
 }

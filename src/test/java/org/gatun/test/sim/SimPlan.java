@@ -26,11 +26,25 @@ import java.util.Random;
  *     timeout is one second
  * @param load the workload; generated plans use {@link Load#SMALL} or {@link Load#BIG}
  */
-public record SimPlan(long seed, int nodes, int steps, int firstSeq, boolean corrupting, boolean losesRingIds,
-    Load load, boolean waitForAll, boolean autoTieBreaker, int failRecv, boolean split, int timerSlackNs, boolean allCapabilities,
-    boolean safe, boolean defaultTimeouts) {
+public record SimPlan(
+        long seed,
+        int nodes,
+        int steps,
+        int firstSeq,
+        boolean corrupting,
+        boolean losesRingIds,
+        Load load,
+        boolean waitForAll,
+        boolean autoTieBreaker,
+        int failRecv,
+        boolean split,
+        int timerSlackNs,
+        boolean allCapabilities,
+        boolean safe,
+        boolean defaultTimeouts) {
     /** Maximum timer lateness in nanoseconds. Without it, rings can interrupt each other in lockstep forever. */
     private static final int TIMER_SLACK_NS = 1_000_000;
+
     private static final int[] FIRST_SEQS = {0, 0, 0, 0x7ffff000, 0xfffff000, -40};
 
     public static SimPlan of(final long seed) {
@@ -38,47 +52,149 @@ public record SimPlan(long seed, int nodes, int steps, int firstSeq, boolean cor
         final int nodes = random.nextInt(24) == 0 ? 1 + random.nextInt(32) : 2 + random.nextInt(6);
         final boolean corrupting = random.nextInt(16) == 0;
         final boolean tieBreaker = nodes % 2 == 0 && random.nextInt(3) == 0;
-        return new SimPlan(seed, nodes, nodes > 8 ? 8 : 20, FIRST_SEQS[random.nextInt(FIRST_SEQS.length)],
-            corrupting, random.nextInt(12) == 0, random.nextBoolean() ? Load.BIG : Load.SMALL, random.nextInt(5) == 0,
-            tieBreaker, random.nextInt(8) == 0 ? 60 : 2500, nodes > 1 && random.nextInt(3) == 0, TIMER_SLACK_NS,
-            random.nextInt(4) > 0, random.nextBoolean());
+        return new SimPlan(
+                seed,
+                nodes,
+                nodes > 8 ? 8 : 20,
+                FIRST_SEQS[random.nextInt(FIRST_SEQS.length)],
+                corrupting,
+                random.nextInt(12) == 0,
+                random.nextBoolean() ? Load.BIG : Load.SMALL,
+                random.nextInt(5) == 0,
+                tieBreaker,
+                random.nextInt(8) == 0 ? 60 : 2500,
+                nodes > 1 && random.nextInt(3) == 0,
+                TIMER_SLACK_NS,
+                random.nextInt(4) > 0,
+                random.nextBoolean());
     }
 
     /** Creates a plan with short timeouts that do not depend on the cluster size. */
-    public SimPlan(final long seed, final int nodes, final int steps, final int firstSeq, final boolean corrupting,
-        final boolean losesRingIds, final Load load, final boolean waitForAll, final boolean autoTieBreaker,
-        final int failRecv, final boolean split, final int timerSlackNs, final boolean allCapabilities, final boolean safe) {
-        this(seed, nodes, steps, firstSeq, corrupting, losesRingIds, load, waitForAll, autoTieBreaker, failRecv, split,
-            timerSlackNs, allCapabilities, safe, false);
+    public SimPlan(
+            final long seed,
+            final int nodes,
+            final int steps,
+            final int firstSeq,
+            final boolean corrupting,
+            final boolean losesRingIds,
+            final Load load,
+            final boolean waitForAll,
+            final boolean autoTieBreaker,
+            final int failRecv,
+            final boolean split,
+            final int timerSlackNs,
+            final boolean allCapabilities,
+            final boolean safe) {
+        this(
+                seed,
+                nodes,
+                steps,
+                firstSeq,
+                corrupting,
+                losesRingIds,
+                load,
+                waitForAll,
+                autoTieBreaker,
+                failRecv,
+                split,
+                timerSlackNs,
+                allCapabilities,
+                safe,
+                false);
     }
 
     /** Returns the same plan with a different initial sequence number. */
     SimPlan startingAt(final int otherSeq) {
-        return new SimPlan(seed, nodes, steps, otherSeq, corrupting, losesRingIds, load, waitForAll, autoTieBreaker,
-            failRecv, split, timerSlackNs, allCapabilities, safe);
+        return new SimPlan(
+                seed,
+                nodes,
+                steps,
+                otherSeq,
+                corrupting,
+                losesRingIds,
+                load,
+                waitForAll,
+                autoTieBreaker,
+                failRecv,
+                split,
+                timerSlackNs,
+                allCapabilities,
+                safe);
     }
 
     /** Returns the same plan with a different workload, which results in a different run. */
     SimPlan withLoad(final Load other) {
-        return new SimPlan(seed, nodes, steps, firstSeq, corrupting, losesRingIds, other, waitForAll, autoTieBreaker,
-            failRecv, split, timerSlackNs, allCapabilities, safe);
+        return new SimPlan(
+                seed,
+                nodes,
+                steps,
+                firstSeq,
+                corrupting,
+                losesRingIds,
+                other,
+                waitForAll,
+                autoTieBreaker,
+                failRecv,
+                split,
+                timerSlackNs,
+                allCapabilities,
+                safe);
     }
 
     /** Returns the same plan with timers that are never late. */
     SimPlan withoutTimerSlack() {
-        return new SimPlan(seed, nodes, steps, firstSeq, corrupting, losesRingIds, load, waitForAll, autoTieBreaker,
-            failRecv, split, 0, allCapabilities, safe);
+        return new SimPlan(
+                seed,
+                nodes,
+                steps,
+                firstSeq,
+                corrupting,
+                losesRingIds,
+                load,
+                waitForAll,
+                autoTieBreaker,
+                failRecv,
+                split,
+                0,
+                allCapabilities,
+                safe);
     }
 
     /** Returns the same plan with nodes that form rings by C corosync's rules. */
     SimPlan withCorosyncRules() {
-        return new SimPlan(seed, nodes, steps, firstSeq, corrupting, losesRingIds, load, waitForAll, autoTieBreaker,
-            failRecv, split, timerSlackNs, false, safe);
+        return new SimPlan(
+                seed,
+                nodes,
+                steps,
+                firstSeq,
+                corrupting,
+                losesRingIds,
+                load,
+                waitForAll,
+                autoTieBreaker,
+                failRecv,
+                split,
+                timerSlackNs,
+                false,
+                safe);
     }
 
     /** Returns the same plan with agreed delivery for all clients, which results in a different run. */
     SimPlan withAgreedDelivery() {
-        return new SimPlan(seed, nodes, steps, firstSeq, corrupting, losesRingIds, load, waitForAll, autoTieBreaker,
-            failRecv, split, timerSlackNs, allCapabilities, false);
+        return new SimPlan(
+                seed,
+                nodes,
+                steps,
+                firstSeq,
+                corrupting,
+                losesRingIds,
+                load,
+                waitForAll,
+                autoTieBreaker,
+                failRecv,
+                split,
+                timerSlackNs,
+                allCapabilities,
+                false);
     }
 }

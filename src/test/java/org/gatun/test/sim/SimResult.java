@@ -12,8 +12,16 @@ import org.gatun.test.evs.Trace;
  * @param virtualNs the duration of the run on the cluster's clock
  * @param digest a hash of the content, time and receiver of every frame that arrived
  */
-public record SimResult(SimPlan plan, String failure, CheckReport report, FaultCounts faults, StateCoverage coverage, Trace trace,
-    long convergenceNs, long virtualNs, long digest) {
+public record SimResult(
+        SimPlan plan,
+        String failure,
+        CheckReport report,
+        FaultCounts faults,
+        StateCoverage coverage,
+        Trace trace,
+        long convergenceNs,
+        long virtualNs,
+        long digest) {
 
     /** Returns a copy whose failure includes the violations in the report. */
     SimResult withViolations() {
@@ -21,7 +29,15 @@ public record SimResult(SimPlan plan, String failure, CheckReport report, FaultC
         if (!report.violated().isEmpty()) {
             text.append(report.violated()).append('\n').append(report.broken());
         }
-        return new SimResult(plan, text.isEmpty() ? null : text.toString().stripTrailing(), report, faults, coverage,
-            trace, convergenceNs, virtualNs, digest);
+        return new SimResult(
+                plan,
+                text.isEmpty() ? null : text.toString().stripTrailing(),
+                report,
+                faults,
+                coverage,
+                trace,
+                convergenceNs,
+                virtualNs,
+                digest);
     }
 }

@@ -21,6 +21,7 @@ import org.gatun.test.evs.TraceFiles;
 public final class SimRunner {
     /** One in this many seeds is also run with a different initial sequence number, and the results are compared. */
     private static final int COMPARE_INTERVAL = 8;
+
     private static final long PROGRESS_INTERVAL_NS = 60_000_000_000L;
 
     private final SimSummary summary;
@@ -37,8 +38,8 @@ public final class SimRunner {
      * @param traces where to write the traces of failed runs, one directory per seed, or {@code null} for none
      * @param pictures where to write the diagrams of failed runs, or {@code null} for none
      */
-    public SimRunner(final SimSummary summary, final Load load, final PrintStream out, final Path traces,
-        final Path pictures) {
+    public SimRunner(
+            final SimSummary summary, final Load load, final PrintStream out, final Path traces, final Path pictures) {
         this.summary = summary;
         this.load = load;
         this.out = out;
@@ -52,15 +53,16 @@ public final class SimRunner {
     }
 
     /** Like {@link #run(long, long, long, int)}, but for any kind of run. */
-    static void forEachSeed(final long firstSeed, final long seeds, final long endNs, final int threads,
-        final LongConsumer run) {
+    static void forEachSeed(
+            final long firstSeed, final long seeds, final long endNs, final int threads, final LongConsumer run) {
         final AtomicLong next = new AtomicLong();
         final List<Future<?>> workers = new ArrayList<>();
         try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
             for (int i = 0; i < threads; i++) {
                 workers.add(pool.submit(() -> {
-                    for (long n = next.getAndIncrement(); n < seeds || System.nanoTime() - endNs < 0;
-                        n = next.getAndIncrement()) {
+                    for (long n = next.getAndIncrement();
+                            n < seeds || System.nanoTime() - endNs < 0;
+                            n = next.getAndIncrement()) {
                         run.accept(firstSeed + n);
                     }
                 }));
@@ -88,7 +90,9 @@ public final class SimRunner {
         if (seed % COMPARE_INTERVAL != 0 || result.failure() != null || plan.corrupting() || plan.losesRingIds()) {
             return result;
         }
-        result.report().compareStart(Simulation.run(plan.startingAt(plan.firstSeq() == 0 ? 0x7ffff000 : 0)).report());
+        result.report()
+                .compareStart(Simulation.run(plan.startingAt(plan.firstSeq() == 0 ? 0x7ffff000 : 0))
+                        .report());
         return result.withViolations();
     }
 
@@ -102,8 +106,8 @@ public final class SimRunner {
             return;
         }
         final long seed = result.plan().seed();
-        out.println("failed: bin/gatun sim --seed=" + seed + (load == null ? "" : " --load=" + load)
-            + "    # " + result.plan());
+        out.println("failed: bin/gatun sim --seed=" + seed + (load == null ? "" : " --load=" + load) + "    # "
+                + result.plan());
         out.println(result.failure());
         try {
             if (traces != null) {

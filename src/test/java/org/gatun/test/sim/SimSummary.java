@@ -13,6 +13,7 @@ public final class SimSummary {
     private final List<Long> failed = new ArrayList<>();
     /** Times from the end of all faults until the final ring, in milliseconds. */
     private final Histogram convergenceTimes = new Histogram(3);
+
     private final long startNs = System.nanoTime();
     private long runs;
     private long virtualNs;
@@ -59,8 +60,8 @@ public final class SimSummary {
 
     /** Returns a one-line progress report. */
     String progress() {
-        return String.format("after %.0f s: %d runs, %d failed, %d faults injected", seconds(), runs,
-            failed.size(), faults.total());
+        return String.format(
+                "after %.0f s: %d runs, %d failed, %d faults injected", seconds(), runs, failed.size(), faults.total());
     }
 
     private double seconds() {
@@ -70,10 +71,22 @@ public final class SimSummary {
     @Override
     public String toString() {
         final double seconds = seconds();
-        return String.format("%s%s%sone ring after all faults: 50 %% within %d ms, 99 %% within %d, all within %d%n"
-            + "faults injected: %d, %.0f a minute%n%d runs, %d failed%s, %.0f simulated seconds in %.1f s: %.0f a second%n",
-            report, coverage, faults, convergenceMs(50), convergenceMs(99), convergenceMs(100), faults.total(),
-            faults.total() * 60 / seconds, runs, failed.size(), failed.isEmpty() ? "" : " " + failed, virtualNs / 1e9,
-            seconds, virtualNs / 1e9 / seconds);
+        return String.format(
+                "%s%s%sone ring after all faults: 50 %% within %d ms, 99 %% within %d, all within %d%n"
+                        + "faults injected: %d, %.0f a minute%n%d runs, %d failed%s, %.0f simulated seconds in %.1f s: %.0f a second%n",
+                report,
+                coverage,
+                faults,
+                convergenceMs(50),
+                convergenceMs(99),
+                convergenceMs(100),
+                faults.total(),
+                faults.total() * 60 / seconds,
+                runs,
+                failed.size(),
+                failed.isEmpty() ? "" : " " + failed,
+                virtualNs / 1e9,
+                seconds,
+                virtualNs / 1e9 / seconds);
     }
 }

@@ -15,10 +15,10 @@ import org.gatun.engine.totem.srp.RingState;
 import org.gatun.engine.totem.srp.RingTrace;
 import org.gatun.ipc.message.RingId;
 import org.gatun.sim.SimWorld;
+import org.gatun.test.evs.CheckReport;
 import org.gatun.test.evs.Checker;
 import org.gatun.test.evs.ConfigurationId;
 import org.gatun.test.evs.Property;
-import org.gatun.test.evs.CheckReport;
 import org.gatun.test.evs.Trace;
 
 /**
@@ -33,6 +33,7 @@ public final class Simulation implements SimNetwork.Receiver {
      * them until a node reports "failed to receive".
      */
     private static final int GAPS_MAX = 2;
+
     private static final long STABLE_MS = 1_000;
     /** Time to run after the faults end: one token timeout, so that a token lost earlier is detected. */
     private static final long AFTERMATH_MS = 1_000;
@@ -51,6 +52,7 @@ public final class Simulation implements SimNetwork.Receiver {
     private final Set<ConfigurationId> installed = new HashSet<>();
     /** The member count of each installed ring, keyed by node and ring. */
     private final Map<String, Integer> sizes = new HashMap<>();
+
     private final SimNetwork network;
     private final SimObserver observer;
     private final Chaos chaos;
@@ -58,6 +60,7 @@ public final class Simulation implements SimNetwork.Receiver {
     private int frames;
     /** The last time at which any node installed a configuration. */
     private long installedNs;
+
     private long convergenceNs;
     /**
      * True if a node was in two rings with the same id, and not alone in both. Their messages then cannot be told
@@ -153,10 +156,11 @@ public final class Simulation implements SimNetwork.Receiver {
      */
     private boolean isQuorumCorrect(final List<SimNode> side) {
         final int votes = 2 * side.size();
-        final boolean quorate = votes > nodes.size() || votes == nodes.size()
-            && plan.autoTieBreaker() && side.getFirst().id == 1;
-        return side.stream().allMatch(node -> (node.quorate == quorate || plan.corrupting())
-            && node.quorumMembers.length == side.size());
+        final boolean quorate =
+                votes > nodes.size() || votes == nodes.size() && plan.autoTieBreaker() && side.getFirst().id == 1;
+        return side.stream()
+                .allMatch(node ->
+                        (node.quorate == quorate || plan.corrupting()) && node.quorumMembers.length == side.size());
     }
 
     private SimResult checkTraces(final String broken) {
@@ -176,14 +180,17 @@ public final class Simulation implements SimNetwork.Receiver {
             }
         }
         nodes.stream().filter(SimNode::isUp).forEach(SimNode::end);
-        return new SimResult(plan, broken, report, faults, coverage, trace, convergenceNs, nowNs(), digest).withViolations();
+        return new SimResult(plan, broken, report, faults, coverage, trace, convergenceNs, nowNs(), digest)
+                .withViolations();
     }
 
     static boolean isOneRing(final List<SimNode> side) {
         ConfigurationId ring = null;
         for (final SimNode node : side) {
-            if (!node.runs() || node.engine.ring.state() != RingState.OPERATIONAL || !node.engine.isSynchronised()
-                || node.engine.recorder.members().length != side.size()) {
+            if (!node.runs()
+                    || node.engine.ring.state() != RingState.OPERATIONAL
+                    || !node.engine.isSynchronised()
+                    || node.engine.recorder.members().length != side.size()) {
                 return false;
             }
             final ConfigurationId current = node.engine.recorder.current();
@@ -196,8 +203,8 @@ public final class Simulation implements SimNetwork.Receiver {
     }
 
     void await(final String what, final BooleanSupplier condition) {
-        final long limitMs = plan.corrupting() ? LIVENESS_MS + GAPS_MAX * plan.failRecv() * (long)SimEngine.HOLD_MS
-            : LIVENESS_MS;
+        final long limitMs =
+                plan.corrupting() ? LIVENESS_MS + GAPS_MAX * plan.failRecv() * (long) SimEngine.HOLD_MS : LIVENESS_MS;
         for (long waited = 0; waited < limitMs; waited += 20) {
             if (condition.getAsBoolean()) {
                 return;
@@ -308,18 +315,23 @@ public final class Simulation implements SimNetwork.Receiver {
             final Integer before = sizes.put(node.id + " " + configuration, members.length);
             ringsMixed |= before != null && before + members.length > 2;
         }
-        if (configuration.transitional() || members.length == 1 || plan.corrupting() || plan.losesRingIds()
-            || !installed.add(configuration)) {
+        if (configuration.transitional()
+                || members.length == 1
+                || plan.corrupting()
+                || plan.losesRingIds()
+                || !installed.add(configuration)) {
             return;
         }
         final RingId ring = new RingId(configuration.rep(), configuration.seq());
         final int recovered = node.engine.recorder.tokenSeq();
         for (final int member : members) {
             final SimNode other = node(member);
-            if (other != node && other.isUp() && other.engine.ring.ringId().equals(ring)
-                && !other.engine.recorder.isCoveredByAru(ring, recovered)) {
+            if (other != node
+                    && other.isUp()
+                    && other.engine.ring.ringId().equals(ring)
+                    && !other.engine.recorder.isCoveredByAru(ring, recovered)) {
                 throw new AssertionError("node " + node.id + " installs " + configuration + " before node " + member
-                    + " knows that all are ready");
+                        + " knows that all are ready");
             }
         }
     }

@@ -48,8 +48,12 @@ final class SimulationTest {
         for (final Fault fault : Fault.values()) {
             assertTrue(summary.faults().of(fault) > 0, () -> "never injected: " + fault);
         }
-        assertTrue(summary.coverage().reached() >= MIN_CELLS, () -> summary.coverage().toString());
-        assertTrue(summary.coverage().unexpected().isEmpty(), () -> summary.coverage().toString());
+        assertTrue(
+                summary.coverage().reached() >= MIN_CELLS,
+                () -> summary.coverage().toString());
+        assertTrue(
+                summary.coverage().unexpected().isEmpty(),
+                () -> summary.coverage().toString());
         assertTrue(summary.convergenceMs(99) <= CONVERGENCE_MS, summary::toString);
     }
 

@@ -27,19 +27,28 @@ final class SpaceTimeDiagram {
     private static final int LINE = 14;
     /** Height in pixels of the part before the anchor time. The next constant is for the part after it. */
     private static final int BEFORE = 1900;
+
     private static final int AFTER = 260;
     private static final double PIXELS_PER_US = 0.3;
     private static final double GAP_MAX = 26;
     private static final int TITLE_WIDTH = 150;
-    private static final Map<RingState, String> STATES =
-        Map.of(RingState.OPERATIONAL, "#4caf50", RingState.GATHER, "#ff9800", RingState.COMMIT, "#fdd835",
-        RingState.RECOVERY, "#42a5f5");
+    private static final Map<RingState, String> STATES = Map.of(
+            RingState.OPERATIONAL,
+            "#4caf50",
+            RingState.GATHER,
+            "#ff9800",
+            RingState.COMMIT,
+            "#fdd835",
+            RingState.RECOVERY,
+            "#42a5f5");
 
     /** The arrow style of each frame type. */
     private enum Arrow {
-        TOKEN("token", "#6a1b9a", 2, ""), MCAST("message", "#78909c", 0.9, ""),
-            MERGE_DETECT("merge detect", "#00897b", 1.2, "6 3"),
-        JOIN("join, leave", "#e65100", 0.9, "4 2"), COMMIT_TOKEN("commit token", "#c99700", 2, ""),
+        TOKEN("token", "#6a1b9a", 2, ""),
+        MCAST("message", "#78909c", 0.9, ""),
+        MERGE_DETECT("merge detect", "#00897b", 1.2, "6 3"),
+        JOIN("join, leave", "#e65100", 0.9, "4 2"),
+        COMMIT_TOKEN("commit token", "#c99700", 2, ""),
         HOLD_CANCEL("hold cancel", "#8d6e63", 1.2, "2 2");
 
         private final String name;
@@ -60,8 +69,7 @@ final class SpaceTimeDiagram {
     }
 
     /** An event of a counterexample, numbered as in the title. */
-    private record Mark(int number, int node, long ns, String line) {
-    }
+    private record Mark(int number, int node, long ns, String line) {}
 
     private final SimPlan plan;
     private final RunHistory history;
@@ -72,6 +80,7 @@ final class SpaceTimeDiagram {
     private final TreeMap<Long, Double> yByTime = new TreeMap<>();
     /** Number of marks that belong to the first violated property. */
     private int firstViolationMarks;
+
     private long startNs;
     private long endNs;
 
@@ -104,8 +113,11 @@ final class SpaceTimeDiagram {
             for (final String line : result.report().counterexample(property)) {
                 final EventRef event = result.trace().event(line);
                 if (event != null) {
-                    marks.add(new Mark(marks.size() + 1, MemberIds.nodeId(event.process().id()),
-                        history.timeOf(event), line.strip()));
+                    marks.add(new Mark(
+                            marks.size() + 1,
+                            MemberIds.nodeId(event.process().id()),
+                            history.timeOf(event),
+                            line.strip()));
                 }
             }
             firstViolationMarks = before == 0 ? marks.size() : firstViolationMarks;
@@ -121,23 +133,25 @@ final class SpaceTimeDiagram {
         notes();
         marks();
         final String end = result.failure() == null
-            ? "all was well" : result.failure().lines().findFirst().orElseThrow();
+                ? "all was well"
+                : result.failure().lines().findFirst().orElseThrow();
         svg.text(12, 24, "title", "seed " + plan.seed() + ": " + end);
         for (int i = 0; i < titles.size(); i++) {
             svg.text(12, 42 + i * LINE, "small", titles.get(i));
         }
         legend(54 + titles.size() * LINE);
-        return svg.document(Math.max(LEFT + plan.nodes() * columnWidth + 120, 1100), (int)bottom);
+        return svg.document(Math.max(LEFT + plan.nodes() * columnWidth + 120, 1100), (int) bottom);
     }
 
     private List<String> titles(final SimResult result) {
         final List<String> titles = new ArrayList<>();
         titles.add(plan.toString());
-        titles.add(String.format("%.3f ms to %.3f ms of %.0f ms; times without events are shortened", startNs / 1e6,
-            endNs / 1e6, result.virtualNs() / 1e6));
+        titles.add(String.format(
+                "%.3f ms to %.3f ms of %.0f ms; times without events are shortened",
+                startNs / 1e6, endNs / 1e6, result.virtualNs() / 1e6));
         for (final Mark mark : marks.subList(0, Math.min(4, marks.size()))) {
-            final String line = String.format("(%d) %.3f ms  %s%s", mark.number, mark.ns / 1e6, mark.line,
-                shows(mark.ns) ? "" : "  [not shown]");
+            final String line = String.format(
+                    "(%d) %.3f ms  %s%s", mark.number, mark.ns / 1e6, mark.line, shows(mark.ns) ? "" : "  [not shown]");
             titles.add(line.length() > TITLE_WIDTH ? line.substring(0, TITLE_WIDTH) + "..." : line);
         }
         return titles;
@@ -152,11 +166,16 @@ final class SpaceTimeDiagram {
             return history.lastNs();
         }
         if (!marks.isEmpty()) {
-            return marks.subList(0, firstViolationMarks).stream().mapToLong(Mark::ns).max().orElseThrow();
+            return marks.subList(0, firstViolationMarks).stream()
+                    .mapToLong(Mark::ns)
+                    .max()
+                    .orElseThrow();
         }
-        return history.notes.stream().filter(note -> note.kind() == RunHistory.Note.Kind.REGULAR)
-            .mapToLong(RunHistory.Note::ns).max()
-            .orElse(history.lastNs());
+        return history.notes.stream()
+                .filter(note -> note.kind() == RunHistory.Note.Kind.REGULAR)
+                .mapToLong(RunHistory.Note::ns)
+                .max()
+                .orElse(history.lastNs());
     }
 
     // ---- layout
@@ -165,11 +184,13 @@ final class SpaceTimeDiagram {
         final TreeMap<Long, Integer> moments = moments();
         final Long anchor = moments.floorKey(anchorNs);
         final long middle = anchor == null ? moments.firstKey() : anchor;
-        startNs = walk(new ArrayList<>(moments.headMap(middle, true).descendingMap().entrySet()), BEFORE);
+        startNs = walk(
+                new ArrayList<>(moments.headMap(middle, true).descendingMap().entrySet()), BEFORE);
         endNs = walk(new ArrayList<>(moments.tailMap(middle, true).entrySet()), AFTER);
         double y = TOP;
         long before = startNs;
-        for (final Map.Entry<Long, Integer> moment : moments.subMap(startNs, true, endNs, true).entrySet()) {
+        for (final Map.Entry<Long, Integer> moment :
+                moments.subMap(startNs, true, endNs, true).entrySet()) {
             y += gap(moment.getKey() - before);
             yByTime.put(moment.getKey(), y);
             y += moment.getValue() * LINE;
@@ -188,10 +209,10 @@ final class SpaceTimeDiagram {
             }
         }
         history.entries.forEach(entry -> moments.putIfAbsent(entry.ns(), 0));
-        history.notes.forEach(note ->
-            moments.merge(note.ns(), lines.merge(List.of(note.ns(), (long)note.node()), 1, Integer::sum), Math::max));
-        marks.forEach(mark -> moments.merge(mark.ns, lines.merge(List.of(mark.ns, (long)mark.node), 1, Integer::sum),
-            Math::max));
+        history.notes.forEach(note -> moments.merge(
+                note.ns(), lines.merge(List.of(note.ns(), (long) note.node()), 1, Integer::sum), Math::max));
+        marks.forEach(mark ->
+                moments.merge(mark.ns, lines.merge(List.of(mark.ns, (long) mark.node), 1, Integer::sum), Math::max));
         return moments;
     }
 
@@ -202,8 +223,9 @@ final class SpaceTimeDiagram {
     private static long walk(final List<Map.Entry<Long, Integer>> moments, final double height) {
         double usedHeight = 0;
         for (int i = 1; i < moments.size(); i++) {
-            usedHeight += gap(Math.abs(moments.get(i).getKey() - moments.get(i - 1).getKey()))
-                + moments.get(i).getValue() * LINE;
+            usedHeight +=
+                    gap(Math.abs(moments.get(i).getKey() - moments.get(i - 1).getKey()))
+                            + moments.get(i).getValue() * LINE;
             if (usedHeight > height) {
                 return moments.get(i).getKey();
             }
@@ -248,8 +270,8 @@ final class SpaceTimeDiagram {
             final long pauseNs = place.getKey() - before.getKey();
             if (gap(pauseNs) >= GAP_MAX) {
                 svg.band(LEFT - 20, place.getValue() - GAP_MAX * 0.7, plan.nodes() * columnWidth + 40, GAP_MAX * 0.4);
-                svg.text(LEFT - 16, place.getValue() - GAP_MAX * 0.42, "pause",
-                    String.format("%.1f ms", pauseNs / 1e6));
+                svg.text(
+                        LEFT - 16, place.getValue() - GAP_MAX * 0.42, "pause", String.format("%.1f ms", pauseNs / 1e6));
             }
             if (place.getValue() - labelled >= LINE) {
                 svg.text(8, place.getValue() + 4, "time", String.format("%.3f ms", place.getKey() / 1e6));
@@ -294,42 +316,49 @@ final class SpaceTimeDiagram {
             final double toX = x(flight.to());
             final boolean lost = flight.arrivesNs() == RunHistory.NEVER;
             // A frame that arrives after the displayed range points past the bottom edge.
-            final double toY = lost ? fromY + 14 : flight.arrivesNs() > endNs ? yByTime.lastEntry().getValue()
-                + 20 : y(flight.arrivesNs());
+            final double toY = lost
+                    ? fromY + 14
+                    : flight.arrivesNs() > endNs ? yByTime.lastEntry().getValue() + 20 : y(flight.arrivesNs());
             final double edge = toX > fromX ? -5 : 5;
             if (lost) {
                 svg.lost(fromX, fromY, fromX + (toX - fromX) * 0.3, fromY + 5, arrow.colour, arrow.width, arrow.dashes);
             } else {
                 svg.arrow(fromX - edge, fromY, toX + edge, toY, arrow.colour, arrow.width, arrow.dashes);
-                labels.computeIfAbsent(List.of(flight.sentNs(), (long)flight.from()), key -> new LinkedHashSet<>())
-                    .add(flight.label());
+                labels.computeIfAbsent(List.of(flight.sentNs(), (long) flight.from()), key -> new LinkedHashSet<>())
+                        .add(flight.label());
             }
         }
-        labels.forEach((key, texts) -> svg.label(x(key.getLast().intValue()) + 7,
-            y(key.getFirst()) - 3, shortened(texts)));
+        labels.forEach(
+                (key, texts) -> svg.label(x(key.getLast().intValue()) + 7, y(key.getFirst()) - 3, shortened(texts)));
     }
 
     private static String shortened(final Set<String> texts) {
         final List<String> all = List.copyOf(texts);
-        return all.size() <= 3 ? String.join(" ", all) : all.getFirst() + " .. "
-            + String.join(" ", all.subList(all.size() - 2, all.size()));
+        return all.size() <= 3
+                ? String.join(" ", all)
+                : all.getFirst() + " .. " + String.join(" ", all.subList(all.size() - 2, all.size()));
     }
 
     private void notes() {
         final Map<List<Long>, Integer> lines = new LinkedHashMap<>();
         for (final RunHistory.Note note : history.notes) {
             if (shows(note.ns())) {
-                final double y =
-                    y(note.ns()) + LINE * (lines.merge(List.of(note.ns(), (long)note.node()), 1, Integer::sum) - 1);
+                final double y = y(note.ns())
+                        + LINE * (lines.merge(List.of(note.ns(), (long) note.node()), 1, Integer::sum) - 1);
                 if (note.node() == 0) {
                     svg.line(LEFT - 20, y, LEFT + plan.nodes() * columnWidth, y, "#d32f2f", 1.2, "8 4");
                     svg.box(LEFT, y - 7, note.text(), "fault", 0);
                 } else {
-                    svg.box(x(note.node()) + 8, y - 5, note.text(), switch (note.kind()) {
-                        case FAULT -> "fault";
-                        case TRANSITIONAL -> "transitional";
-                        case REGULAR -> "regular";
-                    }, 0);
+                    svg.box(
+                            x(note.node()) + 8,
+                            y - 5,
+                            note.text(),
+                            switch (note.kind()) {
+                                case FAULT -> "fault";
+                                case TRANSITIONAL -> "transitional";
+                                case REGULAR -> "regular";
+                            },
+                            0);
                 }
             }
         }

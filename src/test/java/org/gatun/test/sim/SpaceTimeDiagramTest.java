@@ -35,11 +35,15 @@ final class SpaceTimeDiagramTest {
         for (final String word : List.of("token ", "commit", "join", "#")) {
             assertTrue(texts.stream().anyMatch(text -> text.startsWith(word)), word);
         }
-        final String all = "{" + RunHistory.ranges(IntStream.rangeClosed(1, plan.nodes()).toArray()) + "}";
-        assertEquals(plan.nodes(), texts.stream().filter(text -> text.endsWith(all)).count(),
-            "each node installs the last ring once: " + all);
-        assertTrue(fills(picture).containsAll(Set.of("#4caf50", "#ff9800", "#fdd835", "#42a5f5")),
-            "all states: " + fills(picture));
+        final String all =
+                "{" + RunHistory.ranges(IntStream.rangeClosed(1, plan.nodes()).toArray()) + "}";
+        assertEquals(
+                plan.nodes(),
+                texts.stream().filter(text -> text.endsWith(all)).count(),
+                "each node installs the last ring once: " + all);
+        assertTrue(
+                fills(picture).containsAll(Set.of("#4caf50", "#ff9800", "#fdd835", "#42a5f5")),
+                "all states: " + fills(picture));
     }
 
     @Test
@@ -54,8 +58,9 @@ final class SpaceTimeDiagramTest {
     }
 
     private static Document parse(final String svg) throws Exception {
-        return DocumentBuilderFactory.newInstance().newDocumentBuilder()
-            .parse(new ByteArrayInputStream(svg.getBytes(StandardCharsets.UTF_8)));
+        return DocumentBuilderFactory.newInstance()
+                .newDocumentBuilder()
+                .parse(new ByteArrayInputStream(svg.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static List<String> texts(final Document picture) {
@@ -71,8 +76,10 @@ final class SpaceTimeDiagramTest {
         final StringBuilder texts = new StringBuilder();
         final NodeList all = picture.getElementsByTagName("text");
         for (int i = 0; i < all.getLength(); i++) {
-            texts.append(((Element)all.item(i)).getAttribute("class").equals(style)
-                ? all.item(i).getTextContent() : "");
+            texts.append(
+                    ((Element) all.item(i)).getAttribute("class").equals(style)
+                            ? all.item(i).getTextContent()
+                            : "");
         }
         return texts.toString();
     }
@@ -81,7 +88,7 @@ final class SpaceTimeDiagramTest {
         final Set<String> fills = new TreeSet<>();
         final NodeList all = picture.getElementsByTagName("rect");
         for (int i = 0; i < all.getLength(); i++) {
-            fills.add(((Element)all.item(i)).getAttribute("fill"));
+            fills.add(((Element) all.item(i)).getAttribute("fill"));
         }
         return fills;
     }

@@ -66,13 +66,18 @@ public final class StateCoverage {
     @Override
     public String toString() {
         final StringBuilder text = new StringBuilder();
-        text.append("state table: ").append(reached()).append(" of ").append(size()).append(" cells reached\n");
+        text.append("state table: ")
+                .append(reached())
+                .append(" of ")
+                .append(size())
+                .append(" cells reached\n");
         for (int i = 0; i < cells.length; i++) {
             if (cells[i] == 0) {
                 text.append("    not reached: ").append(StateTable.name(i)).append('\n');
             }
         }
-        unexpected.forEach(what -> text.append("    not in the table: ").append(what).append('\n'));
+        unexpected.forEach(
+                what -> text.append("    not in the table: ").append(what).append('\n'));
         return text.toString();
     }
 
@@ -102,8 +107,12 @@ public final class StateCoverage {
         }
 
         @Override
-        public void membershipFormed(final RingId ringId, final int[] members, final int[] joined, final int[] left,
-            final int[] failedToAnnounce) {
+        public void membershipFormed(
+                final RingId ringId,
+                final int[] members,
+                final int[] joined,
+                final int[] left,
+                final int[] failedToAnnounce) {
             // follows a transition
         }
 

@@ -23,7 +23,7 @@ final class StateTable {
     private static final List<String> NAMES = new ArrayList<>();
     private static final Map<RingEvent, Map<RingState, Integer>> EVENTS = new EnumMap<>(RingEvent.class);
     private static final int[][][] TRANSITIONS =
-        new int[RingState.values().length][GatherReason.values().length + 1][RingState.values().length];
+            new int[RingState.values().length][GatherReason.values().length + 1][RingState.values().length];
 
     static {
         for (final RingEvent event : RingEvent.values()) {
@@ -38,20 +38,49 @@ final class StateTable {
             transition(state, GatherReason.MEMBER_EXITED, GATHER);
             transition(state, GatherReason.LINK_STATE_CHANGE, GATHER);
         }
-        transitions(OPERATIONAL, GATHER,
-            EnumSet.of(GatherReason.TOKEN_LOST_IN_OPERATIONAL, GatherReason.FAILED_TO_RECEIVE,
-            GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL, GatherReason.MERGE_IN_OPERATIONAL,
-            GatherReason.MERGE_DURING_JOIN, GatherReason.JOIN_IN_OPERATIONAL, GatherReason.INTERFACE_CHANGE));
-        transitions(GATHER, GATHER, EnumSet.of(GatherReason.CONSENSUS_TIMEOUT, GatherReason.CONSENSUS_EXPIRED,
-            GatherReason.FOREIGN_MESSAGE_IN_GATHER, GatherReason.MERGE_IN_GATHER, GatherReason.MERGE_DURING_JOIN,
-            GatherReason.INTERFACE_CHANGE,
-            // In commit or recovery, a join that changes the lists enters gather, which is then entered again because
-            // of the interruption.
-            GatherReason.JOIN_IN_COMMIT, GatherReason.JOIN_IN_RECOVERY));
-        transitions(COMMIT, GATHER, EnumSet.of(GatherReason.TOKEN_LOST_IN_COMMIT, GatherReason.JOIN_IN_COMMIT,
-            GatherReason.MERGE_DURING_JOIN, GatherReason.INTERFACE_CHANGE));
-        transitions(RECOVERY, GATHER, EnumSet.of(GatherReason.TOKEN_LOST_IN_RECOVERY, GatherReason.JOIN_IN_RECOVERY,
-            GatherReason.MERGE_DURING_JOIN, GatherReason.FAILED_TO_RECEIVE, GatherReason.INTERFACE_CHANGE));
+        transitions(
+                OPERATIONAL,
+                GATHER,
+                EnumSet.of(
+                        GatherReason.TOKEN_LOST_IN_OPERATIONAL,
+                        GatherReason.FAILED_TO_RECEIVE,
+                        GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL,
+                        GatherReason.MERGE_IN_OPERATIONAL,
+                        GatherReason.MERGE_DURING_JOIN,
+                        GatherReason.JOIN_IN_OPERATIONAL,
+                        GatherReason.INTERFACE_CHANGE));
+        transitions(
+                GATHER,
+                GATHER,
+                EnumSet.of(
+                        GatherReason.CONSENSUS_TIMEOUT,
+                        GatherReason.CONSENSUS_EXPIRED,
+                        GatherReason.FOREIGN_MESSAGE_IN_GATHER,
+                        GatherReason.MERGE_IN_GATHER,
+                        GatherReason.MERGE_DURING_JOIN,
+                        GatherReason.INTERFACE_CHANGE,
+                        // In commit or recovery, a join that changes the lists enters gather, which is then entered
+                        // again because
+                        // of the interruption.
+                        GatherReason.JOIN_IN_COMMIT,
+                        GatherReason.JOIN_IN_RECOVERY));
+        transitions(
+                COMMIT,
+                GATHER,
+                EnumSet.of(
+                        GatherReason.TOKEN_LOST_IN_COMMIT,
+                        GatherReason.JOIN_IN_COMMIT,
+                        GatherReason.MERGE_DURING_JOIN,
+                        GatherReason.INTERFACE_CHANGE));
+        transitions(
+                RECOVERY,
+                GATHER,
+                EnumSet.of(
+                        GatherReason.TOKEN_LOST_IN_RECOVERY,
+                        GatherReason.JOIN_IN_RECOVERY,
+                        GatherReason.MERGE_DURING_JOIN,
+                        GatherReason.FAILED_TO_RECEIVE,
+                        GatherReason.INTERFACE_CHANGE));
         // Very rare: a join that completes consensus outside of gather commits the new ring first, and the interruption
         // is handled afterwards.
         transition(OPERATIONAL, null, COMMIT);
@@ -63,8 +92,7 @@ final class StateTable {
         transition(RECOVERY, null, OPERATIONAL);
     }
 
-    private StateTable() {
-    }
+    private StateTable() {}
 
     private static void transitions(final RingState from, final RingState to, final Set<GatherReason> causes) {
         causes.forEach(cause -> transition(from, cause, to));
@@ -72,7 +100,9 @@ final class StateTable {
 
     private static void transition(final RingState from, final GatherReason cause, final RingState to) {
         NAMES.add(from + " to " + to
-            + (cause == null ? "" : ": " + cause.name().toLowerCase(Locale.ROOT).replace('_', ' ')));
+                + (cause == null
+                        ? ""
+                        : ": " + cause.name().toLowerCase(Locale.ROOT).replace('_', ' ')));
         TRANSITIONS[from.ordinal()][ordinal(cause)][to.ordinal()] = NAMES.size();
     }
 

@@ -24,10 +24,10 @@ final class Svg {
     /** Returns the complete document as XML. */
     String document(final int width, final int height) {
         return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<svg xmlns=\"http://www.w3.org/2000/svg\" width=\""
-            + width + "\" height=\"" + height
-            + "\" viewBox=\"0 0 " + width + ' ' + height + "\">\n<style>\n" + STYLE
-            + "</style>\n<rect width=\"100%\" height=\"100%\" fill=\"#ffffff\"/>\n"
-            + body + "</svg>\n";
+                + width + "\" height=\"" + height
+                + "\" viewBox=\"0 0 " + width + ' ' + height + "\">\n<style>\n" + STYLE
+                + "</style>\n<rect width=\"100%\" height=\"100%\" fill=\"#ffffff\"/>\n"
+                + body + "</svg>\n";
     }
 
     private void add(final String format, final Object... values) {
@@ -48,8 +48,9 @@ final class Svg {
 
     /** Draws one line of text in a box. A {@code width} of 0 fits the box to the text. */
     void box(final double x, final double y, final String text, final String style, final double width) {
-        add("<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"12.5\" rx=\"3\" class=\"%s\"/>", x, y, width > 0
-            ? width : text.length() * CHAR_WIDTH + 8, style);
+        add(
+                "<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"12.5\" rx=\"3\" class=\"%s\"/>",
+                x, y, width > 0 ? width : text.length() * CHAR_WIDTH + 8, style);
         text(x + 4, y + 9.5, "boxed", text);
     }
 
@@ -62,29 +63,56 @@ final class Svg {
         add("<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" fill=\"#eeeeee\"/>", x, y, width, height);
     }
 
-    void line(final double x1, final double y1, final double x2, final double y2, final String colour,
-        final double width, final String dashes) {
-        add("<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"%s\" stroke-width=\"%.1f\"%s/>",
-            x1, y1, x2, y2, colour, width, dashes.isEmpty() ? "" : " stroke-dasharray=\"" + dashes + '"');
+    void line(
+            final double x1,
+            final double y1,
+            final double x2,
+            final double y2,
+            final String colour,
+            final double width,
+            final String dashes) {
+        add(
+                "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"%s\" stroke-width=\"%.1f\"%s/>",
+                x1, y1, x2, y2, colour, width, dashes.isEmpty() ? "" : " stroke-dasharray=\"" + dashes + '"');
     }
 
-    void arrow(final double x1, final double y1, final double x2, final double y2, final String colour,
-        final double width, final String dashes) {
+    void arrow(
+            final double x1,
+            final double y1,
+            final double x2,
+            final double y2,
+            final String colour,
+            final double width,
+            final String dashes) {
         line(x1, y1, x2, y2, colour, width, dashes);
         final double angle = Math.atan2(y2 - y1, x2 - x1);
-        add("<path d=\"M%.1f %.1f L%.1f %.1f L%.1f %.1fz\" fill=\"%s\"/>", x2, y2, x2 - 7 * Math.cos(angle - 0.35),
-            y2 - 7 * Math.sin(angle - 0.35), x2 - 7 * Math.cos(angle + 0.35), y2 - 7 * Math.sin(angle + 0.35), colour);
+        add(
+                "<path d=\"M%.1f %.1f L%.1f %.1f L%.1f %.1fz\" fill=\"%s\"/>",
+                x2,
+                y2,
+                x2 - 7 * Math.cos(angle - 0.35),
+                y2 - 7 * Math.sin(angle - 0.35),
+                x2 - 7 * Math.cos(angle + 0.35),
+                y2 - 7 * Math.sin(angle + 0.35),
+                colour);
     }
 
     /** Draws a line that ends in a cross, for a lost frame. */
-    void lost(final double x1, final double y1, final double x2, final double y2, final String colour,
-        final double width, final String dashes) {
+    void lost(
+            final double x1,
+            final double y1,
+            final double x2,
+            final double y2,
+            final String colour,
+            final double width,
+            final String dashes) {
         line(x1, y1, x2, y2, colour, width, dashes);
         add("<path d=\"M%.1f %.1f l6 6 m0 -6 l-6 6\" stroke=\"#d32f2f\" stroke-width=\"1.6\"/>", x2 - 3, y2 - 3);
     }
 
     void circle(final double x, final double y, final double radius) {
-        add("<circle cx=\"%.1f\" cy=\"%.1f\" r=\"%.1f\" fill=\"none\" stroke=\"#d500f9\" stroke-width=\"3\"/>", x, y,
-            radius);
+        add(
+                "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"%.1f\" fill=\"none\" stroke=\"#d500f9\" stroke-width=\"3\"/>",
+                x, y, radius);
     }
 }

@@ -20,10 +20,12 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class AdviseTest {
     private static final Pattern PROPOSED =
-        Pattern.compile("Proposed:  token (\\d+) ms, consensus (\\d+) ms: .* after ([\\d.]+) s");
+            Pattern.compile("Proposed:  token (\\d+) ms, consensus (\\d+) ms: .* after ([\\d.]+) s");
 
     private static String advise(final Engine engine) {
-        return engine.run(Layout.gatun().toString(), "advise", "--seconds=2", "--least=2000").orThrow().output();
+        return engine.run(Layout.gatun().toString(), "advise", "--seconds=2", "--least=2000")
+                .orThrow()
+                .output();
     }
 
     @Test
@@ -34,14 +36,18 @@ class AdviseTest {
                 assertTrue(output.contains("Remove token_retransmit: these settings are derived"), output);
                 final Matcher proposed = PROPOSED.matcher(output);
                 assertTrue(proposed.find(), output);
-                engine.editConfiguration(text -> text.replace("token_retransmit: 50", "").replaceFirst("token: \\d+",
-                    "token: " + proposed.group(1)));
+                engine.editConfiguration(text -> text.replace("token_retransmit: 50", "")
+                        .replaceFirst("token: \\d+", "token: " + proposed.group(1)));
                 engine.run("corosync-cfgtool", "-R").orThrow();
                 for (int i = 1; i <= 2; i++) {
-                    assertEquals("runtime.config.totem." + (i == 1 ? "token" : "consensus")
-                        + " (u32) = " + proposed.group(i) + "\n",
-                        engine.run("corosync-cmapctl", "-g", "runtime.config.totem." + (i == 1 ? "token" : "consensus"))
-                        .output());
+                    assertEquals(
+                            "runtime.config.totem." + (i == 1 ? "token" : "consensus") + " (u32) = " + proposed.group(i)
+                                    + "\n",
+                            engine.run(
+                                            "corosync-cmapctl",
+                                            "-g",
+                                            "runtime.config.totem." + (i == 1 ? "token" : "consensus"))
+                                    .output());
                 }
             }
         }

@@ -30,9 +30,14 @@ class BlackboxTest {
     }
 
     private static List<String> records(final Engine engine, final String... command) {
-        return engine.run(command).orThrow().output().lines().filter(line -> line.matches(RECORD))
-            // libqb prints uninitialized memory after a percent sign.
-            .filter(line -> !line.contains("%")).toList();
+        return engine.run(command)
+                .orThrow()
+                .output()
+                .lines()
+                .filter(line -> line.matches(RECORD))
+                // libqb prints uninitialized memory after a percent sign.
+                .filter(line -> !line.contains("%"))
+                .toList();
     }
 
     private static String gatunTool() {
@@ -46,14 +51,16 @@ class BlackboxTest {
             for (final Engine engine : cluster.engines()) {
                 // Debug lines appear only in the blackbox, not in the log.
                 final List<String> shown = records(engine, gatunTool());
-                assertTrue(shown.stream().anyMatch(line -> line.matches("debug .* entering GATHER state from .*")),
-                    shown::toString);
+                assertTrue(
+                        shown.stream().anyMatch(line -> line.matches("debug .* entering GATHER state from .*")),
+                        shown::toString);
                 final String file = state(engine).resolve("fdata").toString();
                 final List<String> c = records(engine, "sh", "-c", "exec qb-blackbox \"$0\" 2>/dev/null", file);
                 assertTrue(c.size() > 50, c::toString);
                 assertEquals(c, records(engine, gatunTool(), file));
                 assertEquals(shown, c.subList(0, shown.size()));
-                final String json = engine.run(gatunTool(), "--json", file).orThrow().output();
+                final String json =
+                        engine.run(gatunTool(), "--json", file).orThrow().output();
                 assertTrue(json.split("\"priority\":").length > c.size(), json);
             }
         }
@@ -65,13 +72,21 @@ class BlackboxTest {
         Requirement.require(Requirement.QB_BLACKBOX);
         try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 92).start()) {
             final Engine engine = cluster.engine(1);
-            final List<String> records = records(engine, "unshare", "-m", "sh", "-c",
-                "mount --bind \"$0\" /var/lib/corosync && exec corosync-blackbox", state(engine).toString());
-            assertTrue(records.stream().anyMatch(line -> line.matches("debug .* MAIN\\(0\\):0: totem\\.token = .*")),
-                records::toString);
-            assertTrue(records.stream()
-                .anyMatch(line -> line.matches("debug .* MAIN\\(0\\):0: stats\\.srp\\.mcast_tx = .*")),
-                records::toString);
+            final List<String> records = records(
+                    engine,
+                    "unshare",
+                    "-m",
+                    "sh",
+                    "-c",
+                    "mount --bind \"$0\" /var/lib/corosync && exec corosync-blackbox",
+                    state(engine).toString());
+            assertTrue(
+                    records.stream().anyMatch(line -> line.matches("debug .* MAIN\\(0\\):0: totem\\.token = .*")),
+                    records::toString);
+            assertTrue(
+                    records.stream()
+                            .anyMatch(line -> line.matches("debug .* MAIN\\(0\\):0: stats\\.srp\\.mcast_tx = .*")),
+                    records::toString);
         }
     }
 
@@ -80,13 +95,18 @@ class BlackboxTest {
         try (Cluster cluster = new Cluster(new Mix("CG"), ClusterSettings.QUICK, 93).start()) {
             for (final Engine engine : cluster.engines()) {
                 engine.host().run("kill", "-ABRT", Long.toString(engine.pid())).orThrow();
-                Await.until("end of " + engine, TIMEOUT, () -> engine.isRunning() ? Optional.of("runs") : Optional.empty(),
-                    cluster::diagnosis);
+                Await.until(
+                        "end of " + engine,
+                        TIMEOUT,
+                        () -> engine.isRunning() ? Optional.of("runs") : Optional.empty(),
+                        cluster::diagnosis);
                 assertEquals(134, engine.exitStatus());
                 engine.kill();
-                final List<String> records = records(engine, gatunTool(), state(engine).resolve("fdata").toString());
-                assertTrue(records.stream().anyMatch(line -> line.matches("debug .* entering OPERATIONAL state\\.")),
-                    records::toString);
+                final List<String> records = records(
+                        engine, gatunTool(), state(engine).resolve("fdata").toString());
+                assertTrue(
+                        records.stream().anyMatch(line -> line.matches("debug .* entering OPERATIONAL state\\.")),
+                        records::toString);
             }
         }
     }
@@ -98,9 +118,20 @@ class BlackboxTest {
             engine.editConfiguration(text -> text + "gatun {\n    flight_recorder: on\n}\n");
             cluster.start();
             engine.run(gatunTool()).orThrow();
-            Await.until("a recording", TIMEOUT,
-                () -> engine.host().run("sh", "-c", "head -c 3 \"$0\"/fdata-*.jfr", state(engine).toString())
-                .output().equals("FLR") ? Optional.empty() : Optional.of("none"), cluster::diagnosis);
+            Await.until(
+                    "a recording",
+                    TIMEOUT,
+                    () -> engine.host()
+                                    .run(
+                                            "sh",
+                                            "-c",
+                                            "head -c 3 \"$0\"/fdata-*.jfr",
+                                            state(engine).toString())
+                                    .output()
+                                    .equals("FLR")
+                            ? Optional.empty()
+                            : Optional.of("none"),
+                    cluster::diagnosis);
         }
     }
 
@@ -111,9 +142,11 @@ class BlackboxTest {
             engine.editConfiguration(text -> text.replace("logging {", "logging {\n    blackbox: off"));
             cluster.start();
             assertEquals(1, engine.run(gatunTool()).status());
-            assertTrue(engine.log().stream()
-                .anyMatch(line -> line.matches(".*error +\\[MAIN  \\] Can't store blackbox file: .* is off")),
-                cluster::diagnosis);
+            assertTrue(
+                    engine.log().stream()
+                            .anyMatch(
+                                    line -> line.matches(".*error +\\[MAIN  \\] Can't store blackbox file: .* is off")),
+                    cluster::diagnosis);
         }
     }
 }

@@ -30,7 +30,8 @@ class CheckTest {
     /** Runs {@code gatun check} on a node with the configuration files of both nodes, its own first. */
     private static Commands.Result check(final Cluster cluster, final Engine engine) {
         final Path other = cluster.engine(3 - engine.nodeId()).configuration();
-        return engine.run(Layout.gatun().toString(), "check", engine.configuration().toString(), other.toString());
+        return engine.run(
+                Layout.gatun().toString(), "check", engine.configuration().toString(), other.toString());
     }
 
     private static void writeKey(final Cluster cluster, final String letter) throws IOException {
@@ -41,11 +42,14 @@ class CheckTest {
 
     @Test
     void shouldPredictEffectOfReload() throws IOException {
-        try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4),
-            96)) {
+        try (Cluster cluster =
+                new Cluster(new Mix("GC"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4), 96)) {
             writeKey(cluster, "a");
-            cluster.engines().forEach(engine -> engine.editConfiguration(text -> text.replace("version: 2",
-                "version: 2\n    secauth: on\n    keyfile: " + engine.configuration().resolveSibling("authkey"))));
+            cluster.engines()
+                    .forEach(engine -> engine.editConfiguration(text -> text.replace(
+                            "version: 2",
+                            "version: 2\n    secauth: on\n    keyfile: "
+                                    + engine.configuration().resolveSibling("authkey"))));
             cluster.start();
             for (final Engine engine : cluster.engines()) {
                 final Commands.Result result = check(cluster, engine);
@@ -53,7 +57,7 @@ class CheckTest {
                 assertTrue(result.output().contains("would change nothing on this node"), result::output);
             }
             cluster.engines()
-                .forEach(engine -> engine.editConfiguration(text -> text.replace("token: 1000", "token: 1700")));
+                    .forEach(engine -> engine.editConfiguration(text -> text.replace("token: 1000", "token: 1700")));
             for (final Engine engine : cluster.engines()) {
                 final String output = check(cluster, engine).orThrow().output();
                 assertTrue(output.contains("totem.token: 1000 -> 1700 (" + engine.configuration()), output);
@@ -66,8 +70,10 @@ class CheckTest {
                 final Commands.Result result = check(cluster, engine);
                 // A C node does not expose its key, so no mismatch can be detected.
                 assertEquals(engine.kind() == EngineKind.GATUN ? 1 : 0, result.status(), result::output);
-                assertEquals(engine.kind() == EngineKind.GATUN, result.output().contains("warning  totem.key: sha256 "),
-                    result::output);
+                assertEquals(
+                        engine.kind() == EngineKind.GATUN,
+                        result.output().contains("warning  totem.key: sha256 "),
+                        result::output);
             }
         }
     }
@@ -80,9 +86,11 @@ class CheckTest {
             final String[] words = change.split(" ");
             for (final Engine engine : cluster.engines()) {
                 if (engine.kind() == EngineKind.GATUN || !words[0].startsWith("interface.")) {
-                    assertEquals("runtime.config.totem." + words[0] + " (u32) = " + words[3] + "\n",
-                        engine.run("corosync-cmapctl", "-g", "runtime.config.totem." + words[0]).output(),
-                        engine::toString);
+                    assertEquals(
+                            "runtime.config.totem." + words[0] + " (u32) = " + words[3] + "\n",
+                            engine.run("corosync-cmapctl", "-g", "runtime.config.totem." + words[0])
+                                    .output(),
+                            engine::toString);
                 }
             }
         }

@@ -32,18 +32,22 @@ class ExplainTest {
      * last page.
      */
     private static final int PAGE = 4096;
+
     private static final int TORN = 100;
-    private static final String COMPLETE_AFTER_TORN =
-        "(?s).*\n\\{\"time\"[^\n]*[^}]\n(\\{\"time\"[^\n]*}\n)+";
+    private static final String COMPLETE_AFTER_TORN = "(?s).*\n\\{\"time\"[^\n]*[^}]\n(\\{\"time\"[^\n]*}\n)+";
     private static final String CHANGE = "A new membership (";
 
     @Test
     void shouldExplainLinesOfTheLog() {
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 98).start()) {
             for (final Engine engine : cluster.engines()) {
-                final String line =
-                    engine.log().stream().filter(text -> text.contains(CHANGE)).findFirst().orElseThrow();
-                final String output = engine.run(Layout.gatun().toString(), "explain", line).orThrow().output();
+                final String line = engine.log().stream()
+                        .filter(text -> text.contains(CHANGE))
+                        .findFirst()
+                        .orElseThrow();
+                final String output = engine.run(Layout.gatun().toString(), "explain", line)
+                        .orThrow()
+                        .output();
                 assertTrue(output.startsWith("membership-changed: "), output);
             }
         }
@@ -58,31 +62,44 @@ class ExplainTest {
             engine.run("corosync-cfgtool", "-R").orThrow();
             cluster.engine(2).stop();
             final String change = ".*\"text\":\"A new membership .*\"id\":\"membership-changed\""
-                + ",\"fields\":\\{\"ring\":\"1\\.\\p{XDigit}+\",\"left\":\\[2]},\"help\":\".+\"}";
-            Await.until("a line about the node that has left", Duration.ofSeconds(20),
-                () -> engine.host().run("cat", json.toString()).output().lines().anyMatch(line -> line.matches(change))
-                ? Optional.empty() : Optional.of("none"), cluster::diagnosis);
+                    + ",\"fields\":\\{\"ring\":\"1\\.\\p{XDigit}+\",\"left\":\\[2]},\"help\":\".+\"}";
+            Await.until(
+                    "a line about the node that has left",
+                    Duration.ofSeconds(20),
+                    () -> engine.host()
+                                    .run("cat", json.toString())
+                                    .output()
+                                    .lines()
+                                    .anyMatch(line -> line.matches(change))
+                            ? Optional.empty()
+                            : Optional.of("none"),
+                    cluster::diagnosis);
         }
     }
 
     @Test
     void shouldLoseOnlyOneLineWhenDiskIsFull() throws IOException {
         try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 105);
-            SmallDisk disk = new SmallDisk(cluster.engine(1).configuration().resolveSibling("json"), 16)) {
+                SmallDisk disk = new SmallDisk(cluster.engine(1).configuration().resolveSibling("json"), 16)) {
             final Engine engine = cluster.engine(1);
             final Path json = disk.directory().resolve("log");
             engine.editConfiguration(text -> text + "gatun {\n    json_log: " + json + "\n}\n");
             cluster.start();
             disk.fill();
             final long freeBytes = PAGE - Files.size(json) % PAGE;
-            Files.writeString(json, " ".repeat((int)Math.max(0, freeBytes - TORN - 1)) + '\n', StandardOpenOption.APPEND);
+            Files.writeString(
+                    json, " ".repeat((int) Math.max(0, freeBytes - TORN - 1)) + '\n', StandardOpenOption.APPEND);
             engine.run("corosync-cfgtool", "-R").orThrow();
             disk.empty();
             engine.run("corosync-cfgtool", "-R").orThrow();
-            Await.until("a whole line behind a torn one", Duration.ofSeconds(20), () -> {
-                final String text = engine.run("cat", json.toString()).output();
-                return text.matches(COMPLETE_AFTER_TORN) ? Optional.empty() : Optional.of(text);
-            }, cluster::diagnosis);
+            Await.until(
+                    "a whole line behind a torn one",
+                    Duration.ofSeconds(20),
+                    () -> {
+                        final String text = engine.run("cat", json.toString()).output();
+                        return text.matches(COMPLETE_AFTER_TORN) ? Optional.empty() : Optional.of(text);
+                    },
+                    cluster::diagnosis);
         }
     }
 }

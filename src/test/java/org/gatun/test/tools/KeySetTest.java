@@ -39,29 +39,32 @@ class KeySetTest {
     private static final Duration STEP = Duration.ofSeconds(20);
     /** Matches a row of the table in docs/DEVIATIONS.md: key, when, corosync, Gatun, reason. */
     private static final Pattern ROW =
-        Pattern.compile("\\| `([^`]+)` \\| after a reload \\| (absent|present) \\| (absent|present) \\| .*");
+            Pattern.compile("\\| `([^`]+)` \\| after a reload \\| (absent|present) \\| (absent|present) \\| .*");
+
     private static final long PAUSE_NS = 1_500_000_000L;
     /** Matches counters and keys with node-specific values. */
     private static final String NODE_SPECIFIC =
-        "(stats\\..*|runtime\\.services\\..*[rt]x|runtime\\.members\\..*\\.join_count|nodelist\\.local_node_pos"
-        + "|runtime\\.votequorum\\.this_node_id|system\\.state_dir|totem\\.interface\\.\\d\\.bindnetaddr) \\(.*";
+            "(stats\\..*|runtime\\.services\\..*[rt]x|runtime\\.members\\..*\\.join_count|nodelist\\.local_node_pos"
+                    + "|runtime\\.votequorum\\.this_node_id|system\\.state_dir|totem\\.interface\\.\\d\\.bindnetaddr) \\(.*";
     /** Matches the keys that only Gatun has. */
-    private static final Pattern GATUN =
-        Pattern.compile(
-        "(stats\\.engine\\.|runtime\\.safe_delivery ).*");
+    private static final Pattern GATUN = Pattern.compile("(stats\\.engine\\.|runtime\\.safe_delivery ).*");
 
     /** Returns one line per key with its type and, unless it is node-specific, its value. Omits Gatun-only keys. */
     private static String keys(final Engine engine, final int peer) {
         final TreeMap<String, String> keys = new TreeMap<>();
         for (final String[] command : new String[][] {{"corosync-cmapctl"}, {"corosync-cmapctl", "-m", "stats"}}) {
-            engine.run(command).orThrow().output().lines().filter(line -> !GATUN.matcher(line).matches())
-                .forEach(line -> {
-                final String key = line.replaceFirst(" = .*", "")
-                    .replaceFirst("(ipcs\\.service\\d+)\\.\\d+\\.0x\\p{XDigit}+", "$1.PID.CLIENT")
-                    .replace("knet.node" + engine.nodeId() + ".", "knet.nodeOWN.")
-                    .replace("knet.node" + peer + ".", "knet.nodePEER.");
-                keys.put(key, key.matches(NODE_SPECIFIC) ? "" : line.replaceFirst(".*? = ", " = "));
-            });
+            engine.run(command)
+                    .orThrow()
+                    .output()
+                    .lines()
+                    .filter(line -> !GATUN.matcher(line).matches())
+                    .forEach(line -> {
+                        final String key = line.replaceFirst(" = .*", "")
+                                .replaceFirst("(ipcs\\.service\\d+)\\.\\d+\\.0x\\p{XDigit}+", "$1.PID.CLIENT")
+                                .replace("knet.node" + engine.nodeId() + ".", "knet.nodeOWN.")
+                                .replace("knet.node" + peer + ".", "knet.nodePEER.");
+                        keys.put(key, key.matches(NODE_SPECIFIC) ? "" : line.replaceFirst(".*? = ", " = "));
+                    });
         }
         final List<String> lines = new ArrayList<>();
         keys.forEach((key, value) -> lines.add(key + value));
@@ -75,10 +78,12 @@ class KeySetTest {
      */
     private static Set<String> differences(final String c, final String gatun) {
         final Set<String> differences = new TreeSet<>();
-        c.lines().filter(line -> gatun.lines().noneMatch(line::equals))
-            .forEach(line -> differences.add("corosync: " + normalize(line)));
-        gatun.lines().filter(line -> c.lines().noneMatch(line::equals))
-            .forEach(line -> differences.add("gatun: " + normalize(line)));
+        c.lines()
+                .filter(line -> gatun.lines().noneMatch(line::equals))
+                .forEach(line -> differences.add("corosync: " + normalize(line)));
+        gatun.lines()
+                .filter(line -> c.lines().noneMatch(line::equals))
+                .forEach(line -> differences.add("gatun: " + normalize(line)));
         return differences;
     }
 
@@ -110,14 +115,22 @@ class KeySetTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UDPU_IPV4, ''", "UDP_MULTICAST_IPV4, ''", "KNET_TWO_LINKS, ''",
+    @CsvSource({
+        "UDPU_IPV4, ''",
+        "UDP_MULTICAST_IPV4, ''",
+        "KNET_TWO_LINKS, ''",
         "KNET_TWO_LINKS, 'wait_for_all: 1\nlast_man_standing: 1\nauto_tie_breaker: 1\nauto_tie_breaker_node: lowest'",
-        "UDPU_IPV4, 'expected_votes_tracking: 1\nallow_downscale: 1'"})
+        "UDPU_IPV4, 'expected_votes_tracking: 1\nallow_downscale: 1'"
+    })
     void shouldHaveTheSameKeys(final Transport transport, final String quorum) throws IOException {
         try (Cluster cluster = new Cluster(new Mix("CGC"), ClusterSettings.QUICK.withTransport(transport), 81)) {
-            cluster.engines().forEach(engine -> engine.editConfiguration(text -> text
-                .replace("provider: corosync_votequorum", "provider: corosync_votequorum\n" + quorum)
-                + "resources {\nsystem {\nmemory_used {\nrecovery: watchdog\n}\n}\n}\npload {\ncount: 5\n}\ngatun {\nthreading: shared\n}\n"));
+            cluster.engines()
+                    .forEach(
+                            engine -> engine.editConfiguration(
+                                    text -> text.replace(
+                                                    "provider: corosync_votequorum",
+                                                    "provider: corosync_votequorum\n" + quorum)
+                                            + "resources {\nsystem {\nmemory_used {\nrecovery: watchdog\n}\n}\n}\npload {\ncount: 5\n}\ngatun {\nthreading: shared\n}\n"));
             cluster.start();
             assertDifferences(Set.of(), "new ring", cluster);
             cluster.record(1, "keys");
@@ -125,9 +138,13 @@ class KeySetTest {
             assertDifferences(Set.of(), "with clients", cluster);
             cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
             // The tool returns as soon as the local node has replied.
-            Await.until("a reload on node 2", STEP,
-                () -> keys(cluster.engine(2), 1).contains("config.reload_in_progress (u8) = 0")
-                ? Optional.empty() : Optional.of("not yet"), cluster::diagnosis);
+            Await.until(
+                    "a reload on node 2",
+                    STEP,
+                    () -> keys(cluster.engine(2), 1).contains("config.reload_in_progress (u8) = 0")
+                            ? Optional.empty()
+                            : Optional.of("not yet"),
+                    cluster::diagnosis);
             assertDifferences(tableAfterReload(), "after a reload", cluster);
             cluster.engine(3).kill();
             cluster.awaitRing(List.of(1, 2), STEP);
@@ -138,22 +155,33 @@ class KeySetTest {
     @Test
     void shouldReportSchedulingPausesLikeCorosync() {
         try (Cluster c = new Cluster(new Mix("C"), ClusterSettings.QUICK, 82).start();
-            Cluster gatun = new Cluster(new Mix("G"), ClusterSettings.QUICK, 83).start()) {
+                Cluster gatun = new Cluster(new Mix("G"), ClusterSettings.QUICK, 83).start()) {
             final List<String> keys = new ArrayList<>();
             for (final Cluster cluster : List.of(c, gatun)) {
                 final Engine engine = cluster.engine(1);
                 engine.pause();
                 final long until = System.nanoTime() + PAUSE_NS;
-                Await.until("a pause above the token timeout", STEP,
-                    () -> System.nanoTime() - until > 0 ? Optional.empty()
-                    : Optional.of("shorter"), cluster::diagnosis);
+                Await.until(
+                        "a pause above the token timeout",
+                        STEP,
+                        () -> System.nanoTime() - until > 0 ? Optional.empty() : Optional.of("shorter"),
+                        cluster::diagnosis);
                 engine.resume();
-                Await.until("a line about it", STEP,
-                    () -> engine.log().stream().anyMatch(line -> line.matches(".*warning \\[MAIN  \\] "
-                    + "Corosync main process was not scheduled \\(@\\d+\\) for \\d+\\.\\d{4} ms \\(threshold is 800\\.0000 ms\\)\\. "
-                    + "Consider token timeout increase\\."
-                    + (cluster == c ? "" : " The process was stopped, or the whole machine was paused\\."))) ? Optional.empty()
-                    : Optional.of("none"), cluster::diagnosis);
+                Await.until(
+                        "a line about it",
+                        STEP,
+                        () -> engine.log().stream()
+                                        .anyMatch(
+                                                line -> line.matches(
+                                                        ".*warning \\[MAIN  \\] "
+                                                                + "Corosync main process was not scheduled \\(@\\d+\\) for \\d+\\.\\d{4} ms \\(threshold is 800\\.0000 ms\\)\\. "
+                                                                + "Consider token timeout increase\\."
+                                                                + (cluster == c
+                                                                        ? ""
+                                                                        : " The process was stopped, or the whole machine was paused\\.")))
+                                ? Optional.empty()
+                                : Optional.of("none"),
+                        cluster::diagnosis);
                 keys.add(keys(engine, 0));
                 engine.run("corosync-cmapctl", "-C", "schedmiss").orThrow();
                 keys.add(keys(engine, 0));

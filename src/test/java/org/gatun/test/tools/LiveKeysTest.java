@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.gatun.test.hosts.LinkFaults;
 import org.junit.jupiter.api.Tag;
@@ -69,7 +69,7 @@ class LiveKeysTest {
         """;
 
     private static final String COUNTER =
-        "stats\\.(srp\\.(?!token_hold_cancel_tx).*_(rx|tx|entered)|knet\\.(?!.*pmtu).*_(packets|bytes|count)|ipcs\\.global\\.closed)";
+            "stats\\.(srp\\.(?!token_hold_cancel_tx).*_(rx|tx|entered)|knet\\.(?!.*pmtu).*_(packets|bytes|count)|ipcs\\.global\\.closed)";
 
     private final Map<Integer, Map<String, String>> last = new HashMap<>();
     private final Map<Integer, Set<String>> changedKeys = new HashMap<>();
@@ -81,8 +81,12 @@ class LiveKeysTest {
     private void sample(final Engine engine) {
         final Map<String, String> now = new HashMap<>();
         for (final String[] command : new String[][] {{"corosync-cmapctl"}, {"corosync-cmapctl", "-m", "stats"}}) {
-            engine.run(command).orThrow().output().lines().filter(line -> line.contains(" = "))
-                .forEach(line -> now.put(line.replaceFirst(" .*", ""), line.replaceFirst(".*? = ", "")));
+            engine.run(command)
+                    .orThrow()
+                    .output()
+                    .lines()
+                    .filter(line -> line.contains(" = "))
+                    .forEach(line -> now.put(line.replaceFirst(" .*", ""), line.replaceFirst(".*? = ", "")));
         }
         final Map<String, String> before = last.put(engine.nodeId(), now);
         if (before != null) {
@@ -97,9 +101,10 @@ class LiveKeysTest {
 
     private static String normalize(final String key, final int ownId) {
         return key.replaceFirst("(ipcs\\.service\\d+)\\.\\d+\\.0x\\p{XDigit}+", "$1.CLIENT")
-            .replace("node" + ownId + ".", "nodeOWN.")
-            .replace("node" + OTHER + ".", "nodeOTHER.").replaceFirst("node\\d+\\.", "nodePEER.")
-            .replace("members." + OTHER + ".", "members.OTHER.");
+                .replace("node" + ownId + ".", "nodeOWN.")
+                .replace("node" + OTHER + ".", "nodeOTHER.")
+                .replaceFirst("node\\d+\\.", "nodePEER.")
+                .replace("members." + OTHER + ".", "members.OTHER.");
     }
 
     private void sample(final Cluster cluster) {
@@ -111,16 +116,16 @@ class LiveKeysTest {
     @ParameterizedTest
     @ValueSource(strings = {"CGC", "GCG"})
     void shouldUpdateKeysWhenEventsOccur(final String mix) {
-        final ClusterSettings settings = ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS)
-            .with(ClusterSettings.crypto("openssl", "aes256", "sha256"))
-            .with(List.of("knet_compression_model: zlib", "knet_compression_threshold: 200"));
+        final ClusterSettings settings = ClusterSettings.QUICK
+                .withTransport(Transport.KNET_TWO_LINKS)
+                .with(ClusterSettings.crypto("openssl", "aes256", "sha256"))
+                .with(List.of("knet_compression_model: zlib", "knet_compression_threshold: 200"));
         try (Cluster cluster = new Cluster(new Mix(mix), settings, 84)) {
             // An exit notice would exclude the member before any timeout is counted.
             cluster.engines()
-                .forEach(engine ->
-                engine.editConfiguration(text -> text
-                + "gatun {\nfailure_detection: timeout\n}\nresources {\nsystem {\nmemory_used {\nmax: 100\n"
-                + "poll_period: 500\n}\nload_15min {\nmax: 1000\npoll_period: 500\n}\n}\n}\n"));
+                    .forEach(engine -> engine.editConfiguration(text -> text
+                            + "gatun {\nfailure_detection: timeout\n}\nresources {\nsystem {\nmemory_used {\nmax: 100\n"
+                            + "poll_period: 500\n}\nload_15min {\nmax: 1000\npoll_period: 500\n}\n}\n}\n"));
             cluster.start();
             try (RecorderGroup group = new RecorderGroup(cluster, "live").join(List.of(1, 2))) {
                 sample(cluster);
@@ -163,10 +168,17 @@ class LiveKeysTest {
             group.recorder(id).pause();
             group.send(List.of(3 - id), 3, "20:1000000:1000000");
             final Engine engine = cluster.engine(id);
-            Await.until("a backlog on " + engine, STEP,
-                () -> engine.run("corosync-cmapctl", "-m", "stats", "stats.ipcs.service2.").orThrow()
-                .output().lines().anyMatch(line -> line.contains(".queueing ") && line.endsWith("= 1"))
-                ? Optional.empty() : Optional.of("none"), cluster::diagnosis);
+            Await.until(
+                    "a backlog on " + engine,
+                    STEP,
+                    () -> engine.run("corosync-cmapctl", "-m", "stats", "stats.ipcs.service2.")
+                                    .orThrow()
+                                    .output()
+                                    .lines()
+                                    .anyMatch(line -> line.contains(".queueing ") && line.endsWith("= 1"))
+                            ? Optional.empty()
+                            : Optional.of("none"),
+                    cluster::diagnosis);
             sample(cluster);
             group.recorder(id).resume();
             group.awaitSent(List.of(3 - id), 3, STEP);
@@ -186,26 +198,38 @@ class LiveKeysTest {
         for (final int id : List.of(1, 2)) {
             // The token may be lost before the links are.
             final CorosyncTools tools = new CorosyncTools(cluster.engine(id));
-            Await.until("node " + id + " alone", STEP,
-                () -> cluster.status(id).filter(status -> status.members().size() == 1).isPresent()
-                && tools.counter("stats.knet.node" + (OTHER - id) + ".link0.connected") == 0
-                && tools.counter("stats.knet.node" + OTHER + ".link1.connected") == 0
-                ? Optional.empty() : Optional.of("not yet"), cluster::diagnosis);
+            Await.until(
+                    "node " + id + " alone",
+                    STEP,
+                    () -> cluster.status(id)
+                                            .filter(status -> status.members().size() == 1)
+                                            .isPresent()
+                                    && tools.counter("stats.knet.node" + (OTHER - id) + ".link0.connected") == 0
+                                    && tools.counter("stats.knet.node" + OTHER + ".link1.connected") == 0
+                            ? Optional.empty()
+                            : Optional.of("not yet"),
+                    cluster::diagnosis);
         }
         sample(cluster);
         cluster.network().heal();
         sampleInRing(cluster, List.of(1, 2, OTHER));
-        cluster.engines().forEach(engine -> engine.editConfiguration(text -> text
-            .replace("    token: 1000", "    config_version: 2\n    token: 1500")));
+        cluster.engines()
+                .forEach(engine -> engine.editConfiguration(
+                        text -> text.replace("    token: 1000", "    config_version: 2\n    token: 1500")));
         cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
         sample(cluster);
         // A C engine computes the link timers from the token timeout before the reload, so reload twice.
         cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
-        Await.until("the same timers of links", STEP, () -> {
-            sample(cluster);
-            return timers(1).equals(timers(2)) && timers(1).contains("knet_ping_timeout=750") ? Optional.empty()
-                : Optional.of(timers(1) + "\n" + timers(2));
-        }, cluster::diagnosis);
+        Await.until(
+                "the same timers of links",
+                STEP,
+                () -> {
+                    sample(cluster);
+                    return timers(1).equals(timers(2)) && timers(1).contains("knet_ping_timeout=750")
+                            ? Optional.empty()
+                            : Optional.of(timers(1) + "\n" + timers(2));
+                },
+                cluster::diagnosis);
     }
 
     /** Waits for a ring of the given nodes, then samples the keys. */
@@ -228,21 +252,27 @@ class LiveKeysTest {
             sample(engine);
             final Set<String> decreased = new TreeSet<>();
             last.get(id).forEach((key, value) -> {
-                if (key.startsWith(prefixes.get(what)) && key.matches(COUNTER) && live.contains(normalize(key, id))
-                    && new BigInteger(value).compareTo(new BigInteger(before.getOrDefault(key, "0"))) < 0) {
+                if (key.startsWith(prefixes.get(what))
+                        && key.matches(COUNTER)
+                        && live.contains(normalize(key, id))
+                        && new BigInteger(value).compareTo(new BigInteger(before.getOrDefault(key, "0"))) < 0) {
                     decreased.add(normalize(key, id));
                 }
             });
             all.put(what, decreased);
         }
-        assertTrue(all.get("totem").contains("stats.srp.mcast_tx")
-            && all.get("knet").contains("stats.knet.handle.tx_crypt_packets"), all::toString);
+        assertTrue(
+                all.get("totem").contains("stats.srp.mcast_tx")
+                        && all.get("knet").contains("stats.knet.handle.tx_crypt_packets"),
+                all::toString);
         return all;
     }
 
     private String timers(final int nodeId) {
-        return last.get(nodeId).entrySet().stream().filter(entry -> entry.getKey().contains(".knet_ping_"))
-            .map(Map.Entry::toString).sorted()
-            .collect(Collectors.joining(" "));
+        return last.get(nodeId).entrySet().stream()
+                .filter(entry -> entry.getKey().contains(".knet_ping_"))
+                .map(Map.Entry::toString)
+                .sorted()
+                .collect(Collectors.joining(" "));
     }
 }

@@ -30,29 +30,43 @@ class MetricsTest {
     private static final Duration STEP = Duration.ofSeconds(20);
     /** Matches the history keys, which are for {@code gatun why} and are not metrics. */
     private static final String NON_METRIC_KEYS = "stats\\.engine\\.history\\..*";
+
     private static final Pattern ROW = Pattern.compile("\\| (?:`([^`]+)`)? \\| [^|]* \\| (?:`([^`]+)`)? \\| .*");
 
     private static Set<String> keys(final Engine engine) {
         final Set<String> keys = new TreeSet<>();
-        engine.run("corosync-cmapctl", "-m", "stats").orThrow().output().lines()
-            .map(line -> line.replaceFirst(" .*", ""))
-            .filter(key -> !key.matches(NON_METRIC_KEYS)).forEach(keys::add);
+        engine.run("corosync-cmapctl", "-m", "stats")
+                .orThrow()
+                .output()
+                .lines()
+                .map(line -> line.replaceFirst(" .*", ""))
+                .filter(key -> !key.matches(NON_METRIC_KEYS))
+                .forEach(keys::add);
         return keys;
     }
 
-    private static void awaitUp(final MetricsServerFixture page, final Engine engine, final int up, final Cluster cluster) {
-        Await.until("corosync_up " + up + " beside " + engine, STEP, () -> {
-            final String text = page.text("/metrics");
-            return text.contains("\ncorosync_up " + up + ".0\n") ? Optional.empty() : Optional.of(text);
-        }, cluster::diagnosis);
+    private static void awaitUp(
+            final MetricsServerFixture page, final Engine engine, final int up, final Cluster cluster) {
+        Await.until(
+                "corosync_up " + up + " beside " + engine,
+                STEP,
+                () -> {
+                    final String text = page.text("/metrics");
+                    return text.contains("\ncorosync_up " + up + ".0\n") ? Optional.empty() : Optional.of(text);
+                },
+                cluster::diagnosis);
     }
 
     /** Asserts that two responses are identical, which shows caching: each query to the engine changes its counters. */
     private static void assertResponsesAreCached(final MetricsServerFixture page, final Cluster cluster) {
-        Await.until("two answers from one reading", STEP, () -> {
-            final String text = page.text("/metrics");
-            return text.equals(page.text("/metrics")) ? Optional.empty() : Optional.of(text);
-        }, cluster::diagnosis);
+        Await.until(
+                "two answers from one reading",
+                STEP,
+                () -> {
+                    final String text = page.text("/metrics");
+                    return text.equals(page.text("/metrics")) ? Optional.empty() : Optional.of(text);
+                },
+                cluster::diagnosis);
     }
 
     @Test
@@ -60,14 +74,20 @@ class MetricsTest {
         Requirement.require(Requirement.PROMETHEUS);
         final Set<String> described = new TreeSet<>();
         final Set<String> metrics = new TreeSet<>();
-        Commands.run(Layout.gatun().toString(), "metrics", "--list").orThrow().output().lines().map(ROW::matcher)
-            .filter(row -> row.matches()).forEach(row -> {
-            Optional.ofNullable(row.group(1)).ifPresent(metrics::add);
-            Optional.ofNullable(row.group(2)).ifPresent(described::add);
-        });
+        Commands.run(Layout.gatun().toString(), "metrics", "--list")
+                .orThrow()
+                .output()
+                .lines()
+                .map(ROW::matcher)
+                .filter(row -> row.matches())
+                .forEach(row -> {
+                    Optional.ofNullable(row.group(1)).ifPresent(metrics::add);
+                    Optional.ofNullable(row.group(2)).ifPresent(described::add);
+                });
         final Set<String> unseen = new TreeSet<>(described);
-        try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS),
-            101).start()) {
+        try (Cluster cluster = new Cluster(
+                        new Mix("GC"), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 101)
+                .start()) {
             for (final Engine engine : cluster.engines()) {
                 try (MetricsServerFixture page = new MetricsServerFixture(engine)) {
                     awaitUp(page, engine, 1, cluster);
@@ -80,8 +100,9 @@ class MetricsTest {
                     final Set<String> undescribed = new TreeSet<>();
                     for (final String key : keys(engine)) {
                         final List<String> found = described.stream()
-                            .filter(one -> key.matches(one.replace(".", "\\.").replaceAll("\\{\\w+}", "[^.]+")))
-                            .toList();
+                                .filter(one ->
+                                        key.matches(one.replace(".", "\\.").replaceAll("\\{\\w+}", "[^.]+")))
+                                .toList();
                         unseen.removeAll(found);
                         if (found.isEmpty()) {
                             undescribed.add(key);
@@ -89,12 +110,16 @@ class MetricsTest {
                     }
                     assertEquals(Set.of(), undescribed, () -> "not described, of " + engine);
                     final String text = page.text("/metrics");
-                    assertTrue(text.contains("\nha_cluster_corosync_quorate 1.0\n")
-                        && text.contains("\nha_cluster_corosync_quorum_votes{type=\"quorum\"} 2.0\n"), text);
+                    assertTrue(
+                            text.contains("\nha_cluster_corosync_quorate 1.0\n")
+                                    && text.contains("\nha_cluster_corosync_quorum_votes{type=\"quorum\"} 2.0\n"),
+                            text);
                     final Commands.Result check = Commands.run(List.of("promtool", "check", "metrics"), text);
                     assertTrue(check.isSuccess(), () -> check.output() + text);
                     if (engine.nodeId() == 1) {
-                        metrics.removeIf(name -> Pattern.compile("\n" + name + "(_count)?[ {]").matcher(text).find());
+                        metrics.removeIf(name -> Pattern.compile("\n" + name + "(_count)?[ {]")
+                                .matcher(text)
+                                .find());
                         assertEquals(Set.of(), metrics, "not there");
                     }
                     engine.kill();

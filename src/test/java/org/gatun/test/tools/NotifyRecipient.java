@@ -41,25 +41,29 @@ final class NotifyRecipient implements AutoCloseable {
 
     NotifyRecipient(final Engine engine, final ToolRunner.Kind kind) {
         receiver = new TrapReceiver(engine.host());
-        final Path directory = Layout.work("bus-" + ProcessHandle.current().pid() + "-" + engine.nodeId() + "-"
-            + engine.kind() + "-" + kind);
+        final Path directory = Layout.work(
+                "bus-" + ProcessHandle.current().pid() + "-" + engine.nodeId() + "-" + engine.kind() + "-" + kind);
         final Path socket = directory.resolve("bus");
         log = new SyslogReceiver(directory);
         seen = directory.resolve("seen");
         try {
             final Path configuration = Files.writeString(directory.resolve("bus.conf"), BUS.formatted(socket));
-            start(engine, directory,
-                List.of("dbus-daemon", "--nofork", "--nopidfile", "--config-file=" + configuration));
+            start(
+                    engine,
+                    directory,
+                    List.of("dbus-daemon", "--nofork", "--nopidfile", "--config-file=" + configuration));
             await("the bus", () -> Files.exists(socket));
-            processes.add(new ProcessBuilder(engine.host()
-                .onHost(List.of("dbus-monitor", "--address", "unix:path=" + socket)))
-                .redirectErrorStream(true).redirectOutput(seen.toFile()).start());
+            processes.add(new ProcessBuilder(
+                            engine.host().onHost(List.of("dbus-monitor", "--address", "unix:path=" + socket)))
+                    .redirectErrorStream(true)
+                    .redirectOutput(seen.toFile())
+                    .start());
             // The monitor's first output is NameAcquired, or NameLost once it has become a monitor.
             await("the monitor", () -> lines().stream().anyMatch(line -> line.contains("member=Name")));
             final List<String> notifier =
-                new ArrayList<>(List.of("env", "DBUS_SYSTEM_BUS_ADDRESS=unix:path=" + socket));
-            notifier.addAll(ToolRunner.ToolProcess.command(kind, "notifyd", "-f", "-n", "-l", "-s", "-d", "-m",
-                receiver.manager(), "-c", COMMUNITY));
+                    new ArrayList<>(List.of("env", "DBUS_SYSTEM_BUS_ADDRESS=unix:path=" + socket));
+            notifier.addAll(ToolRunner.ToolProcess.command(
+                    kind, "notifyd", "-f", "-n", "-l", "-s", "-d", "-m", receiver.manager(), "-c", COMMUNITY));
             start(engine, directory, log.wrap(notifier));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
@@ -67,8 +71,11 @@ final class NotifyRecipient implements AutoCloseable {
     }
 
     private void start(final Engine engine, final Path directory, final List<String> command) throws IOException {
-        processes.add(new ProcessBuilder(engine.host().onHost(command)).redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile())).start());
+        processes.add(new ProcessBuilder(engine.host().onHost(command))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve("log").toFile()))
+                .start());
     }
 
     private interface Condition {
@@ -76,13 +83,17 @@ final class NotifyRecipient implements AutoCloseable {
     }
 
     private void await(final String what, final Condition condition) {
-        Await.until(what, TIMEOUT, () -> {
-            try {
-                return condition.holds() ? Optional.empty() : Optional.of("not there");
-            } catch (final IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }, () -> "in " + seen);
+        Await.until(
+                what,
+                TIMEOUT,
+                () -> {
+                    try {
+                        return condition.holds() ? Optional.empty() : Optional.of("not there");
+                    } catch (final IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                () -> "in " + seen);
     }
 
     private List<String> lines() throws IOException {
@@ -95,8 +106,9 @@ final class NotifyRecipient implements AutoCloseable {
 
     /** Returns the syslog messages about nodes, quorum and links. */
     List<String> logged() {
-        return log.messages().stream().filter(line -> line.matches(".*( joined| left|quorate|quorum| link .*)"))
-            .toList();
+        return log.messages().stream()
+                .filter(line -> line.matches(".*( joined| left|quorate|quorum| link .*)"))
+                .toList();
     }
 
     /**

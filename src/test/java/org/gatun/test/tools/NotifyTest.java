@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Transport;
 import org.gatun.test.hosts.Requirement;
 import org.junit.jupiter.api.Tag;
@@ -30,20 +30,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NotifyTest {
     private static final String CLIENT = "corosync-cpgtoo";
     private static final List<String> KINDS =
-        List.of(".* (joined|left)$", ".* (is now quorate|has lost quorum)$", ".* link 0 .*", ".* link 1 .*");
+            List.of(".* (joined|left)$", ".* (is now quorate|has lost quorum)$", ".* link 0 .*", ".* link 1 .*");
 
     @ParameterizedTest
     @ValueSource(strings = {"GC", "CG"})
     void shouldPrintSameEventsAsCProgram(final String mix) {
         Requirement.require(Requirement.C_NOTIFYD);
-        try (Cluster cluster = new Cluster(new Mix(mix), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS),
-            61).start()) {
+        try (Cluster cluster =
+                new Cluster(new Mix(mix), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 61).start()) {
             final Engine engine = cluster.engine(1);
             // The ring forms with one link. A link that came up later might be reported by one notifier before the
             // other has started.
             Await.until("both links", Cluster.FORMATION, () -> linkDown(engine), cluster::diagnosis);
-            try (ToolRunner.ToolProcess c = new ToolRunner.ToolProcess(engine, ToolRunner.Kind.C, "notifyd", "-f", "-o", "-n");
-                ToolRunner.ToolProcess gatun = new ToolRunner.ToolProcess(engine, ToolRunner.Kind.GATUN, "notifyd", "-f", "-o", "-n")) {
+            try (ToolRunner.ToolProcess c =
+                            new ToolRunner.ToolProcess(engine, ToolRunner.Kind.C, "notifyd", "-f", "-o", "-n");
+                    ToolRunner.ToolProcess gatun =
+                            new ToolRunner.ToolProcess(engine, ToolRunner.Kind.GATUN, "notifyd", "-f", "-o", "-n")) {
                 for (final ToolRunner.ToolProcess notifier : List.of(c, gatun)) {
                     notifier.awaitMatch("\\[notice\\] .*\\[1\\] is now quorate");
                 }
@@ -53,15 +55,17 @@ class NotifyTest {
                 }
                 cluster.engine(2).kill();
                 for (final ToolRunner.ToolProcess notifier : List.of(c, gatun)) {
-                    notifier.awaitMatch("\\[notice\\] .*\\[1\\] has lost quorum",
-                        "\\[notice\\] .*\\[1\\] link 0 to node 2 is now disconnected",
-                        "\\[notice\\] .*\\[1\\] link 1 to node 2 is now disconnected");
+                    notifier.awaitMatch(
+                            "\\[notice\\] .*\\[1\\] has lost quorum",
+                            "\\[notice\\] .*\\[1\\] link 0 to node 2 is now disconnected",
+                            "\\[notice\\] .*\\[1\\] link 1 to node 2 is now disconnected");
                 }
                 cluster.engine(2).start();
                 cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
                 for (final ToolRunner.ToolProcess notifier : List.of(c, gatun)) {
-                    notifier.awaitMatch("\\[notice\\] .*\\[1\\] link 0 to node 2 is now operational",
-                        "\\[notice\\] .*\\[1\\] link 1 to node 2 is now operational");
+                    notifier.awaitMatch(
+                            "\\[notice\\] .*\\[1\\] link 0 to node 2 is now operational",
+                            "\\[notice\\] .*\\[1\\] link 1 to node 2 is now operational");
                 }
                 engine.kill();
                 assertSame(c.awaitExit(), gatun.awaitExit());
@@ -73,23 +77,37 @@ class NotifyTest {
     @ValueSource(strings = {"GC", "CG"})
     void shouldSendAndLogTheSameAsTheCProgram(final String mix) {
         Requirement.require(Requirement.C_NOTIFYD, Requirement.SNMP_AND_DBUS);
-        try (Cluster cluster = new Cluster(new Mix(mix), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS),
-            62).start()) {
+        try (Cluster cluster =
+                new Cluster(new Mix(mix), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 62).start()) {
             final Engine engine = cluster.engine(1);
             Await.until("both links", Cluster.FORMATION, () -> linkDown(engine), cluster::diagnosis);
             try (NotifyRecipient c = new NotifyRecipient(engine, ToolRunner.Kind.C);
-                NotifyRecipient gatun = new NotifyRecipient(engine, ToolRunner.Kind.GATUN)) {
+                    NotifyRecipient gatun = new NotifyRecipient(engine, ToolRunner.Kind.GATUN)) {
                 awaitSame(c, gatun, cluster, 1, "=quorate");
                 assertEquals(0, engine.run("corosync-cpgtool").status());
                 // Connections cause only D-Bus signals, not traps.
                 awaitSame(c, gatun, cluster, 5, "=quorate");
                 cluster.engine(2).kill();
-                awaitSame(c, gatun, cluster, 9, "=left", "=not quorate", " 02=0 \\S+ 04=disconnected",
-                    " 02=1 \\S+ 04=disconnected");
+                awaitSame(
+                        c,
+                        gatun,
+                        cluster,
+                        9,
+                        "=left",
+                        "=not quorate",
+                        " 02=0 \\S+ 04=disconnected",
+                        " 02=1 \\S+ 04=disconnected");
                 cluster.engine(2).start();
                 cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
-                awaitSame(c, gatun, cluster, 13, "=joined", "=quorate", " 02=0 \\S+ 04=operational",
-                    " 02=1 \\S+ 04=operational");
+                awaitSame(
+                        c,
+                        gatun,
+                        cluster,
+                        13,
+                        "=joined",
+                        "=quorate",
+                        " 02=0 \\S+ 04=operational",
+                        " 02=1 \\S+ 04=operational");
             }
         }
     }
@@ -98,19 +116,30 @@ class NotifyTest {
      * Waits until both notifiers have sent traps that end in the given patterns and the given number of signals, and
      * their output is identical.
      */
-    private static void awaitSame(final NotifyRecipient c, final NotifyRecipient gatun,
-        final Cluster cluster, final int signals, final String... suffixes) {
-        Await.until("traps and signals " + List.of(suffixes), Cluster.FORMATION, () -> {
-            final List<String> traps = c.traps();
-            final boolean complete =
-                Stream.of(suffixes).allMatch(end -> traps.stream().anyMatch(trap -> trap.matches(".*" + end)))
-                && c.signals(CLIENT).size() == signals && c.logged().size() == traps.size();
-            return complete && sorted(traps).equals(sorted(gatun.traps()))
-                && sorted(c.signals(CLIENT)).equals(sorted(gatun.signals(CLIENT)))
-                && sorted(c.logged()).equals(sorted(gatun.logged())) ? Optional.empty()
-                : Optional.of("C: " + traps + "\n" + c.signals(CLIENT) + "\n"
-                + c.logged() + "\nGatun: " + gatun.traps() + "\n" + gatun.signals(CLIENT) + "\n" + gatun.logged());
-        }, cluster::diagnosis);
+    private static void awaitSame(
+            final NotifyRecipient c,
+            final NotifyRecipient gatun,
+            final Cluster cluster,
+            final int signals,
+            final String... suffixes) {
+        Await.until(
+                "traps and signals " + List.of(suffixes),
+                Cluster.FORMATION,
+                () -> {
+                    final List<String> traps = c.traps();
+                    final boolean complete = Stream.of(suffixes)
+                                    .allMatch(end -> traps.stream().anyMatch(trap -> trap.matches(".*" + end)))
+                            && c.signals(CLIENT).size() == signals
+                            && c.logged().size() == traps.size();
+                    return complete
+                                    && sorted(traps).equals(sorted(gatun.traps()))
+                                    && sorted(c.signals(CLIENT)).equals(sorted(gatun.signals(CLIENT)))
+                                    && sorted(c.logged()).equals(sorted(gatun.logged()))
+                            ? Optional.empty()
+                            : Optional.of("C: " + traps + "\n" + c.signals(CLIENT) + "\n" + c.logged() + "\nGatun: "
+                                    + gatun.traps() + "\n" + gatun.signals(CLIENT) + "\n" + gatun.logged());
+                },
+                cluster::diagnosis);
     }
 
     private static List<String> sorted(final List<String> lines) {
@@ -119,21 +148,25 @@ class NotifyTest {
 
     private static Optional<String> linkDown(final Engine engine) {
         final CorosyncTools tools = new CorosyncTools(engine);
-        return IntStream.of(0, 1).filter(link -> tools.counter("stats.knet.node2.link" + link + ".connected") != 1)
-            .mapToObj(link -> "no link " + link)
-            .findFirst();
+        return IntStream.of(0, 1)
+                .filter(link -> tools.counter("stats.knet.node2.link" + link + ".connected") != 1)
+                .mapToObj(link -> "no link " + link)
+                .findFirst();
     }
 
     /** Compares the events of each kind in order. The order between kinds depends on timing. */
     private static void assertSame(final List<String> c, final List<String> gatun) {
         for (final String kind : KINDS) {
-            final List<String> expected = c.stream().filter(line -> line.matches(kind)).toList();
+            final List<String> expected =
+                    c.stream().filter(line -> line.matches(kind)).toList();
             assertTrue(expected.size() >= 2, () -> kind + ": " + c);
-            assertEquals(expected, gatun.stream().filter(line -> line.matches(kind)).toList());
+            assertEquals(
+                    expected, gatun.stream().filter(line -> line.matches(kind)).toList());
         }
         final String client = ".*\\.corosync-cpgtoo is now .*";
-        assertEquals(c.stream().filter(line -> line.matches(client)).toList(),
-            gatun.stream().filter(line -> line.matches(client)).toList());
+        assertEquals(
+                c.stream().filter(line -> line.matches(client)).toList(),
+                gatun.stream().filter(line -> line.matches(client)).toList());
         assertEquals(c.getLast(), gatun.getLast());
     }
 }

@@ -30,14 +30,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("interop")
 class OptionCoverageTest {
     private static final Path LINES =
-        Layout.root().resolve("src/test/resources/org/gatun/test/tools/command-lines.txt");
+            Layout.root().resolve("src/test/resources/org/gatun/test/tools/command-lines.txt");
     private static final Path TESTS = Layout.root().resolve("src/test/java/org/gatun/test");
     /**
      * Matches a getopt string: letters and colons, with a letter after at least one colon. That excludes ordinary
      * message text.
      */
     private static final Pattern GETOPT =
-        Pattern.compile("(?<=\0)(?:[A-Za-z]:?)*[A-Za-z]:[A-Za-z](?:[A-Za-z]|:)*(?=\0)");
+            Pattern.compile("(?<=\0)(?:[A-Za-z]:?)*[A-Za-z]:[A-Za-z](?:[A-Za-z]|:)*(?=\0)");
+
     private static final Pattern LONG_NAME = Pattern.compile("'--([a-z-]+)'");
     private static final Pattern ELSEWHERE = Pattern.compile("@ (\\S+) (-.*) (\\w+)");
 
@@ -46,9 +47,15 @@ class OptionCoverageTest {
     }
 
     private static String getoptString(final String tool) throws IOException {
-        final Path path = Path.of(Commands.run("sh", "-c", "command -v " + program(tool)).orThrow().output().strip());
-        return GETOPT.matcher(Files.readString(path, StandardCharsets.ISO_8859_1)).results().map(match -> match.group())
-            .max(Comparator.comparingInt(String::length)).orElseThrow();
+        final Path path = Path.of(Commands.run("sh", "-c", "command -v " + program(tool))
+                .orThrow()
+                .output()
+                .strip());
+        return GETOPT.matcher(Files.readString(path, StandardCharsets.ISO_8859_1))
+                .results()
+                .map(match -> match.group())
+                .max(Comparator.comparingInt(String::length))
+                .orElseThrow();
     }
 
     /**
@@ -59,7 +66,8 @@ class OptionCoverageTest {
         final Set<String> names = new TreeSet<>();
         for (char letter = 'a'; letter <= 'z'; letter++) {
             for (final String argument : List.of("--" + letter, "--" + letter + "=")) {
-                final Matcher name = LONG_NAME.matcher(Commands.run("unshare", "-n", program(tool), argument).output());
+                final Matcher name = LONG_NAME.matcher(
+                        Commands.run("unshare", "-n", program(tool), argument).output());
                 while (name.find()) {
                     if (name.group(1).length() > 1) {
                         names.add("--" + name.group(1));
@@ -71,8 +79,8 @@ class OptionCoverageTest {
     }
 
     /** Adds the options of a command line to a set, parsed as by getopt. */
-    private static void collect(final String[] words, final String getopt, final Set<String> longNames,
-        final Set<String> into) {
+    private static void collect(
+            final String[] words, final String getopt, final Set<String> longNames, final Set<String> into) {
         for (int i = 1; i < words.length; i++) {
             final String word = words[i].replace("'", "");
             if (word.startsWith("--")) {
@@ -93,13 +101,14 @@ class OptionCoverageTest {
     }
 
     private static Set<String> covered(final String tool, final String getopt, final Set<String> longNames)
-        throws IOException {
+            throws IOException {
         final Set<String> covered = new HashSet<>();
         for (final String line : Files.readAllLines(LINES)) {
             final Matcher elsewhere = ELSEWHERE.matcher(line);
             if (elsewhere.matches()) {
                 if (tool.equals(elsewhere.group(1))) {
-                    covered.addAll(coveredBy(tool, elsewhere.group(3), elsewhere.group(2).split(" ")));
+                    covered.addAll(coveredBy(
+                            tool, elsewhere.group(3), elsewhere.group(2).split(" ")));
                 }
             } else if (!line.startsWith("#") && !line.startsWith("+")) {
                 for (final String command : line.split("[;|?~]")) {
@@ -115,16 +124,18 @@ class OptionCoverageTest {
 
     /** Asserts that the source of a test mentions the given options, and returns them. */
     private static List<String> coveredBy(final String tool, final String test, final String... options)
-        throws IOException {
+            throws IOException {
         final StringBuilder text = new StringBuilder();
         try (Stream<Path> files = Files.walk(TESTS)) {
-            for (final Path file : files.filter(path -> path.endsWith(test + ".java")).toList()) {
+            for (final Path file :
+                    files.filter(path -> path.endsWith(test + ".java")).toList()) {
                 text.append(Files.readString(file));
             }
         }
         for (final String option : options) {
-            assertTrue(text.indexOf(tool) >= 0 && text.toString().matches("(?s).*[\" ]\\Q" + option + "\\E[\" ].*"),
-                () -> test + " has no " + option + " of " + tool);
+            assertTrue(
+                    text.indexOf(tool) >= 0 && text.toString().matches("(?s).*[\" ]\\Q" + option + "\\E[\" ].*"),
+                    () -> test + " has no " + option + " of " + tool);
         }
         return List.of(options);
     }
@@ -136,7 +147,7 @@ class OptionCoverageTest {
         final String getopt = getoptString(tool);
         final Set<String> longNames = longNames(tool);
         final Set<String> missing = new TreeSet<>(longNames);
-        getopt.chars().filter(c -> c != ':').forEach(c -> missing.add("-" + (char)c));
+        getopt.chars().filter(c -> c != ':').forEach(c -> missing.add("-" + (char) c));
         missing.removeAll(covered(tool, getopt, longNames));
         assertEquals(Set.of(), missing, () -> "not in " + LINES + ", options \"" + getopt + "\" " + longNames);
     }

@@ -48,44 +48,57 @@ class PrometheusTest {
         Commands.run("promtool", "check", "rules", rules.toString()).orThrow();
         Files.createDirectories(directory);
         // Makes alerts fire immediately instead of after their waiting period.
-        Files.writeString(directory.resolve("rules.yml"), Files.readString(rules).replaceAll("for: \\w+", "for: 0s"));
+        Files.writeString(
+                directory.resolve("rules.yml"), Files.readString(rules).replaceAll("for: \\w+", "for: 0s"));
         Files.writeString(directory.resolve("prometheus.yml"), CONFIGURATION);
-        return List.of("prometheus", "--config.file=" + directory.resolve("prometheus.yml"),
-            "--storage.tsdb.path=" + directory.resolve("data"), "--web.listen-address=127.0.0.1:9090");
+        return List.of(
+                "prometheus",
+                "--config.file=" + directory.resolve("prometheus.yml"),
+                "--storage.tsdb.path=" + directory.resolve("data"),
+                "--web.listen-address=127.0.0.1:9090");
     }
 
     /** Returns the dashboard's queries with the Grafana variables substituted. */
     private static List<String> queries() throws IOException {
-        return QUERY.matcher(Files.readString(SHARE.resolve("grafana/corosync.json"))).results()
-            .map(found -> found.group(1).replace("\\\"", "\"").replace("$instance", ".*")
-            .replace("$__rate_interval", "5m")).toList();
+        return QUERY.matcher(Files.readString(SHARE.resolve("grafana/corosync.json")))
+                .results()
+                .map(found -> found.group(1)
+                        .replace("\\\"", "\"")
+                        .replace("$instance", ".*")
+                        .replace("$__rate_interval", "5m"))
+                .toList();
     }
 
     private static void awaitResult(final MetricsServerFixture page, final String query, final Cluster cluster) {
-        Await.until("an answer to " + query, STEP, () -> {
-            final String response =
-                page.textAt(SERVER + "query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
-            return response.contains("\"value\":[") ? Optional.empty() : Optional.of(response);
-        }, cluster::diagnosis);
+        Await.until(
+                "an answer to " + query,
+                STEP,
+                () -> {
+                    final String response =
+                            page.textAt(SERVER + "query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
+                    return response.contains("\"value\":[") ? Optional.empty() : Optional.of(response);
+                },
+                cluster::diagnosis);
     }
 
     @Test
     void shouldServeDashboardQueriesAndFireAlerts() throws IOException {
         Requirement.require(Requirement.PROMETHEUS);
-        try (Cluster cluster = new Cluster(new Mix("GGC"),
-            ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 103).start()) {
+        try (Cluster cluster = new Cluster(
+                        new Mix("GGC"), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 103)
+                .start()) {
             final Engine engine = cluster.engine(1);
             try (MetricsServerFixture page = new MetricsServerFixture(engine);
-                ToolRunner.ToolProcess prometheus =
-                    new ToolRunner.ToolProcess(engine, configure(engine.configuration().resolveSibling("prometheus")))) {
+                    ToolRunner.ToolProcess prometheus = new ToolRunner.ToolProcess(
+                            engine, configure(engine.configuration().resolveSibling("prometheus")))) {
                 prometheus.awaitMatch(".*Server is ready to receive web requests.*");
                 final List<String> queries = queries();
                 assertTrue(queries.size() > 10, queries::toString);
                 queries.forEach(query -> awaitResult(page, query, cluster));
                 assertFalse(page.textAt(SERVER + "alerts").contains("CorosyncNodeMissing"), "too early");
                 cluster.engine(3).kill();
-                awaitResult(page, "ALERTS{alertname=\"CorosyncNodeMissing\",alertstate=\"firing\",node_id=\"3\"}",
-                    cluster);
+                awaitResult(
+                        page, "ALERTS{alertname=\"CorosyncNodeMissing\",alertstate=\"firing\",node_id=\"3\"}", cluster);
                 engine.kill();
                 awaitResult(page, "ALERTS{alertname=\"CorosyncDown\",alertstate=\"firing\"}", cluster);
                 page.stopServer();

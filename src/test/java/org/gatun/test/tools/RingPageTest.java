@@ -29,19 +29,28 @@ class RingPageTest {
     /** Opens the page in headless Chromium on an engine's host, and returns the browser's output. */
     private static String browse(final Engine engine, final String... options) {
         final Path profile = engine.configuration().resolveSibling("browser");
-        final List<String> command = Stream.concat(Stream.of("chromium", "--headless", "--no-sandbox", "--disable-gpu",
-            "--user-data-dir=" + profile, "--window-size=1000,1000", "--virtual-time-budget=5000"),
-            Stream.concat(Stream.of(options), Stream.of(MetricsServerFixture.ADDRESS + "/"))).toList();
+        final List<String> command = Stream.concat(
+                        Stream.of(
+                                "chromium",
+                                "--headless",
+                                "--no-sandbox",
+                                "--disable-gpu",
+                                "--user-data-dir=" + profile,
+                                "--window-size=1000,1000",
+                                "--virtual-time-budget=5000"),
+                        Stream.concat(Stream.of(options), Stream.of(MetricsServerFixture.ADDRESS + "/")))
+                .toList();
         return Commands.run(engine.host().onHost(command), "").orThrow().output();
     }
 
     @Test
     void shouldDrawTheRing() {
         Requirement.require(Requirement.CHROMIUM);
-        try (Cluster cluster = new Cluster(new Mix("GCC"),
-            ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 104)) {
+        try (Cluster cluster =
+                new Cluster(new Mix("GCC"), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 104)) {
             cluster.engines()
-                .forEach(engine -> engine.editConfiguration(text -> text.replace("name: node2", "name: " + XSS_NAME)));
+                    .forEach(engine ->
+                            engine.editConfiguration(text -> text.replace("name: node2", "name: " + XSS_NAME)));
             cluster.start();
             cluster.engine(3).kill();
             cluster.awaitRing(List.of(1, 2), STEP);
@@ -53,8 +62,11 @@ class RingPageTest {
                     assertTrue(dom.contains(", 2 of 3 nodes, quorate. Links as seen from node " + id + "."), dom);
                     assertTrue(dom.contains("&lt;img/src=x/onerror=alert(1)&gt;"), dom);
                     assertFalse(dom.contains("<img"), dom);
-                    assertTrue(dom.contains("class=\"node gone\"") && dom.contains("class=\"link\"")
-                        && dom.contains("class=\"link down\""), dom);
+                    assertTrue(
+                            dom.contains("class=\"node gone\"")
+                                    && dom.contains("class=\"link\"")
+                                    && dom.contains("class=\"link down\""),
+                            dom);
                     browse(engine, "--screenshot=" + engine.configuration().resolveSibling("page.png"));
                 }
             }

@@ -67,7 +67,7 @@ final class SyslogReceiver implements AutoCloseable {
             final StringBuilder line = new StringBuilder();
             for (int c = reader.read(); c >= 0; c = reader.read()) {
                 if (c != 0) {
-                    line.append((char)c);
+                    line.append((char) c);
                 } else {
                     synchronized (lines) {
                         lines.add(line.toString());
@@ -83,7 +83,10 @@ final class SyslogReceiver implements AutoCloseable {
     /** Returns the messages received so far, without priority, timestamp and process name. */
     List<String> messages() {
         synchronized (lines) {
-            return lines.stream().map(line -> line.replaceFirst("^<\\d+>.{15} \\S+\\[\\d+\\]: ", "").strip()).toList();
+            return lines.stream()
+                    .map(line -> line.replaceFirst("^<\\d+>.{15} \\S+\\[\\d+\\]: ", "")
+                            .strip())
+                    .toList();
         }
     }
 

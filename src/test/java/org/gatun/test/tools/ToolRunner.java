@@ -32,7 +32,7 @@ final class ToolRunner implements AutoCloseable {
 
     /** A sed script that masks timestamps, which differ between runs. */
     private static final String MASK =
-        "s/^Date: .*/Date:/; s/^\\(# Corosync configuration .*\\) at 2.*\\(Z\\|[+-][0-9:]*\\)$/\\1 \\2/";
+            "s/^Date: .*/Date:/; s/^\\(# Corosync configuration .*\\) at 2.*\\(Z\\|[+-][0-9:]*\\)$/\\1 \\2/";
     /**
      * Script that runs a command line and prints its standard output, its standard error and its exit status, in that
      * order.
@@ -54,7 +54,9 @@ final class ToolRunner implements AutoCloseable {
     private final Map<Engine, Process> servers = new HashMap<>();
 
     static String prefix(final Kind kind) {
-        return kind == Kind.C ? "corosync-" : Layout.root().resolve("target/image/bin/corosync-").toString();
+        return kind == Kind.C
+                ? "corosync-"
+                : Layout.root().resolve("target/image/bin/corosync-").toString();
     }
 
     /** Runs a command line on a node and returns its output, with the exit status in the last line. */
@@ -69,9 +71,16 @@ final class ToolRunner implements AutoCloseable {
     }
 
     private static String run(final Engine engine, final Kind kind, final String mode, final String line) {
-        final List<String> command =
-            List.of("env", "PREFIX=" + prefix(kind), "MANNER=" + mode, "W=" + directory(engine),
-            "sh", "-c", SCRIPT, "sh", line);
+        final List<String> command = List.of(
+                "env",
+                "PREFIX=" + prefix(kind),
+                "MANNER=" + mode,
+                "W=" + directory(engine),
+                "sh",
+                "-c",
+                SCRIPT,
+                "sh",
+                line);
         return Commands.run(engine.host().onHost(command), "").orThrow().output();
     }
 
@@ -85,16 +94,27 @@ final class ToolRunner implements AutoCloseable {
 
     private static Process server(final Engine engine) {
         final Path directory = directory(engine);
-        Commands.run("sh", "-c", "cd \"$1\" && rm -f call done && mkfifo call done && : >out && : >err", "sh",
-            directory.toString())
-            .orThrow();
-        final List<String> command = List.of(ProcessHandle.current().info().command().orElseThrow(),
-            "--enable-native-access=ALL-UNNAMED", "-cp",
-            System.getProperty("java.class.path"), ToolServer.class.getName(), directory.toString());
+        Commands.run(
+                        "sh",
+                        "-c",
+                        "cd \"$1\" && rm -f call done && mkfifo call done && : >out && : >err",
+                        "sh",
+                        directory.toString())
+                .orThrow();
+        final List<String> command = List.of(
+                ProcessHandle.current().info().command().orElseThrow(),
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                ToolServer.class.getName(),
+                directory.toString());
         try {
             return new ProcessBuilder(engine.host().onHost(command))
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("out").toFile()))
-                .redirectError(ProcessBuilder.Redirect.appendTo(directory.resolve("err").toFile())).start();
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                            directory.resolve("out").toFile()))
+                    .redirectError(ProcessBuilder.Redirect.appendTo(
+                            directory.resolve("err").toFile()))
+                    .start();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -119,7 +139,9 @@ final class ToolRunner implements AutoCloseable {
 
         ToolProcess(final Engine engine, final List<String> command) {
             try {
-                process = new ProcessBuilder(engine.host().onHost(command)).redirectErrorStream(true).start();
+                process = new ProcessBuilder(engine.host().onHost(command))
+                        .redirectErrorStream(true)
+                        .start();
             } catch (final IOException e) {
                 throw new UncheckedIOException(e);
             }

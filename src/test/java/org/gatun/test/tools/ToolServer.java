@@ -22,21 +22,34 @@ import org.gatun.tools.admin.XmlTool;
  * exit status to {@code done}. Tools print to the process's own output. Exits when its standard input is closed.
  */
 final class ToolServer {
-    private static final Map<String, Supplier<Tool>> TOOLS =
-        Map.of("cfgtool", CfgTool::new, "cmapctl", CmapTool::new, "cpgtool", CpgTool::new, "quorumtool",
-        QuorumTool::new, "keygen", KeygenTool::new, "xmlproc", XmlTool::new, "notifyd", NotifyTool::new);
+    private static final Map<String, Supplier<Tool>> TOOLS = Map.of(
+            "cfgtool",
+            CfgTool::new,
+            "cmapctl",
+            CmapTool::new,
+            "cpgtool",
+            CpgTool::new,
+            "quorumtool",
+            QuorumTool::new,
+            "keygen",
+            KeygenTool::new,
+            "xmlproc",
+            XmlTool::new,
+            "notifyd",
+            NotifyTool::new);
 
-    private ToolServer() {
-    }
+    private ToolServer() {}
 
     /** Serves requests until the process exits. */
     public static void main(final String... args) throws IOException {
         Thread.ofPlatform().daemon().start(ToolServer::exitOnEndOfInput);
         final Path directory = Path.of(args[0]);
         while (true) {
-            final String[] words = Files.readString(directory.resolve("call"), StandardCharsets.UTF_8).split("\0", -1);
-            final int status = TOOLS.get(words[0]).get().execute("corosync-" + words[0],
-                Arrays.copyOfRange(words, 1, words.length - 1));
+            final String[] words = Files.readString(directory.resolve("call"), StandardCharsets.UTF_8)
+                    .split("\0", -1);
+            final int status = TOOLS.get(words[0])
+                    .get()
+                    .execute("corosync-" + words[0], Arrays.copyOfRange(words, 1, words.length - 1));
             Files.writeString(directory.resolve("done"), status + "\n");
         }
     }

@@ -84,14 +84,16 @@ class ToolsTest {
         final List<Line> lines = new ArrayList<>();
         String preparation = "";
         try (InputStream in = ToolsTest.class.getResourceAsStream(LINES)) {
-            for (final String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
+            for (final String line : new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList()) {
                 if (line.startsWith(PREPARATION)) {
                     preparation = line.substring(PREPARATION.length());
                 } else if (!line.isBlank() && !line.startsWith("#") && !line.startsWith(COVERED_ELSEWHERE)) {
                     final boolean isStatusOnly = line.startsWith(ONLY_STATUS);
                     final boolean hasInput = line.startsWith(WITH_INPUT);
-                    lines.add(new Line(isStatusOnly || hasInput ? line.substring(2) : line,
-                        preparation, isStatusOnly, hasInput));
+                    lines.add(new Line(
+                            isStatusOnly || hasInput ? line.substring(2) : line, preparation, isStatusOnly, hasInput));
                     preparation = "";
                 }
             }
@@ -113,8 +115,9 @@ class ToolsTest {
         prepare(engine, line);
         final String c = twins.run(engine, ToolRunner.Kind.C, line.text());
         prepare(engine, line);
-        final String gatun = line.hasInput() ? twins.run(engine, ToolRunner.Kind.GATUN, line.text())
-            : twins.runInServer(engine, line.text());
+        final String gatun = line.hasInput()
+                ? twins.run(engine, ToolRunner.Kind.GATUN, line.text())
+                : twins.runInServer(engine, line.text());
         if (line.isStatusOnly()) {
             assertEquals(lastLine(c), lastLine(gatun));
             assertEquals(c.lines().count() > 1, gatun.lines().count() > 1);
@@ -136,13 +139,15 @@ class ToolsTest {
     @Test
     void shouldReportErrorWhenNoEngineRuns() {
         final String line =
-            "for tool in 'cfgtool -s' 'cfgtool -n' 'cfgtool -R' 'cfgtool -L' 'cfgtool -k 1' 'cfgtool -a 1' 'cfgtool -H'"
-            + " cmapctl 'cmapctl -g a.b' cpgtool quorumtool 'quorumtool -l';"
-            + " do unshare -n $PREFIX$tool; echo $?; done";
+                "for tool in 'cfgtool -s' 'cfgtool -n' 'cfgtool -R' 'cfgtool -L' 'cfgtool -k 1' 'cfgtool -a 1' 'cfgtool -H'"
+                        + " cmapctl 'cmapctl -g a.b' cpgtool quorumtool 'quorumtool -l';"
+                        + " do unshare -n $PREFIX$tool; echo $?; done";
         final String c = twins.run(cluster.engine(1), ToolRunner.Kind.C, line);
         // Gatun adds one human-readable line after the output that scripts may parse.
-        final Map<Boolean, List<String>> gatun = twins.run(cluster.engine(1), ToolRunner.Kind.GATUN, line).lines()
-            .collect(Collectors.partitioningBy(text -> text.startsWith("error: cannot connect to the engine on this host")));
+        final Map<Boolean, List<String>> gatun = twins.run(cluster.engine(1), ToolRunner.Kind.GATUN, line)
+                .lines()
+                .collect(Collectors.partitioningBy(
+                        text -> text.startsWith("error: cannot connect to the engine on this host")));
         assertEquals(c.lines().toList(), gatun.get(false));
         assertEquals(12, gatun.get(true).size());
         assertEquals(12, c.lines().filter("1"::equals).count(), c);
@@ -150,18 +155,36 @@ class ToolsTest {
 
     /** Both daemons must report an invalid option identically. Their usage and version texts differ. */
     @ParameterizedTest
-    @ValueSource(strings = {"-h", "--help", "-x", "-c", "-f -c", "-t -c /nonexistent", "-f -t -c /nonexistent",
-        "-tc/nonexistent", "-t -c ''", "-v", "-v -c", "-fvz", "words -v", "-z -v",
-            "-- -t -v -c /nonexistent/corosync.conf -f"})
+    @ValueSource(
+            strings = {
+                "-h",
+                "--help",
+                "-x",
+                "-c",
+                "-f -c",
+                "-t -c /nonexistent",
+                "-f -t -c /nonexistent",
+                "-tc/nonexistent",
+                "-t -c ''",
+                "-v",
+                "-v -c",
+                "-fvz",
+                "words -v",
+                "-z -v",
+                "-- -t -v -c /nonexistent/corosync.conf -f"
+            })
     void shouldParseSameOptionsAsCDaemon(final String options) {
         // Options after "--" are ignored, so the daemon would start. Adding -t prevents that.
         final String line = options.startsWith("-- ") ? "-t -c /nonexistent " + options : options;
         final String script = "unshare -n \"$0\" " + line
-            + " >$1/daemon.out 2>$1/daemon.err </dev/null; echo $?; test -s $1/daemon.out; echo $?;"
-            + " head -1 $1/daemon.err | grep -o 'invalid option.*\\|option requires.*\\|^usage'";
+                + " >$1/daemon.out 2>$1/daemon.err </dev/null; echo $?; test -s $1/daemon.out; echo $?;"
+                + " head -1 $1/daemon.err | grep -o 'invalid option.*\\|option requires.*\\|^usage'";
         final String directory = Layout.work("daemon-options").toString();
         final String c = Commands.run("sh", "-c", script, "corosync", directory).output();
-        assertEquals(c, Commands.run("sh", "-c", script, Layout.gatund().toString(), directory).output());
+        assertEquals(
+                c,
+                Commands.run("sh", "-c", script, Layout.gatund().toString(), directory)
+                        .output());
     }
 
     @Test
@@ -172,15 +195,16 @@ class ToolsTest {
     }
 
     private static String models(final String daemon) {
-        return Commands.run("sh", "-c", "\"$0\" -v | grep 'Available.*models: .'", daemon).output();
+        return Commands.run("sh", "-c", "\"$0\" -v | grep 'Available.*models: .'", daemon)
+                .output();
     }
 
     @Test
     void shouldReportErrorWhenUserIsNotAuthorized() {
         final String line =
-            "for tool in 'cfgtool -s' 'cfgtool -n' 'cfgtool -R' 'cfgtool -L' 'cfgtool -k 1' 'cfgtool -a 1' 'cfgtool -H'"
-            + " cmapctl 'cmapctl -g a.b' 'cmapctl -C all' cpgtool quorumtool 'quorumtool -l' 'quorumtool -e 2';"
-            + " do setpriv --reuid 2 --regid 2 --clear-groups $PREFIX$tool; echo $?; done";
+                "for tool in 'cfgtool -s' 'cfgtool -n' 'cfgtool -R' 'cfgtool -L' 'cfgtool -k 1' 'cfgtool -a 1' 'cfgtool -H'"
+                        + " cmapctl 'cmapctl -g a.b' 'cmapctl -C all' cpgtool quorumtool 'quorumtool -l' 'quorumtool -e 2';"
+                        + " do setpriv --reuid 2 --regid 2 --clear-groups $PREFIX$tool; echo $?; done";
         for (final Engine engine : cluster.engines()) {
             final String c = twins.run(engine, ToolRunner.Kind.C, line);
             assertEquals(c, twins.run(engine, ToolRunner.Kind.GATUN, line), () -> "on " + engine);
@@ -206,22 +230,23 @@ class ToolsTest {
         engine.resume();
         cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
         assertEquals(1, result.status());
-        assertTrue(result.output().contains("gatun " + tool + ": the local engine is not responding"),
-            result::output);
+        assertTrue(result.output().contains("gatun " + tool + ": the local engine is not responding"), result::output);
     }
 
     @Test
     void shouldShowChangesAsTheCToolDoes() {
         for (final Engine engine : cluster.engines()) {
-            try (ToolRunner.ToolProcess c = new ToolRunner.ToolProcess(engine, ToolRunner.Kind.C, "cmapctl", "-b",
-                "-T", "watch.", "watch.one");
-                ToolRunner.ToolProcess gatun = new ToolRunner.ToolProcess(engine, ToolRunner.Kind.GATUN, "cmapctl", "-b", "-T", "watch.",
-                    "watch.one")) {
+            try (ToolRunner.ToolProcess c = new ToolRunner.ToolProcess(
+                            engine, ToolRunner.Kind.C, "cmapctl", "-b", "-T", "watch.", "watch.one");
+                    ToolRunner.ToolProcess gatun = new ToolRunner.ToolProcess(
+                            engine, ToolRunner.Kind.GATUN, "cmapctl", "-b", "-T", "watch.", "watch.one")) {
                 c.await("Type");
                 gatun.await("Type");
-                twins.run(engine, ToolRunner.Kind.C,
-                    "cmapctl -s watch.one u8 1; cmapctl -s watch.one u16 2; cmapctl -s watch.two str x;"
-                    + " cmapctl -s watch.two bin /dev/stdin; cmapctl -D watch.; cmapctl -s watch.end u8 1; cmapctl -d watch.end");
+                twins.run(
+                        engine,
+                        ToolRunner.Kind.C,
+                        "cmapctl -s watch.one u8 1; cmapctl -s watch.one u16 2; cmapctl -s watch.two str x;"
+                                + " cmapctl -s watch.two bin /dev/stdin; cmapctl -D watch.; cmapctl -s watch.end u8 1; cmapctl -d watch.end");
                 for (final ToolRunner.ToolProcess tool : List.of(c, gatun)) {
                     tool.await("delete> watch.end");
                     // Sends only one line, because the C tool misses a second line that arrives with the first.
@@ -236,7 +261,8 @@ class ToolsTest {
     void shouldMonitorQuorumLikeCToolUntilEngineExits() {
         final Engine engine = cluster.engine(2);
         try (ToolRunner.ToolProcess c = new ToolRunner.ToolProcess(engine, ToolRunner.Kind.C, "quorumtool", "-m");
-            ToolRunner.ToolProcess gatun = new ToolRunner.ToolProcess(engine, ToolRunner.Kind.GATUN, "quorumtool", "-m")) {
+                ToolRunner.ToolProcess gatun =
+                        new ToolRunner.ToolProcess(engine, ToolRunner.Kind.GATUN, "quorumtool", "-m")) {
             c.await("         2 ");
             gatun.await("         2 ");
             cluster.engine(1).kill();
@@ -253,8 +279,11 @@ class ToolsTest {
     }
 
     private void restart(final Engine engine) {
-        Await.until("the engine ends", Duration.ofSeconds(20),
-            () -> engine.isRunning() ? Optional.of("it runs") : Optional.empty(), cluster::diagnosis);
+        Await.until(
+                "the engine ends",
+                Duration.ofSeconds(20),
+                () -> engine.isRunning() ? Optional.of("it runs") : Optional.empty(),
+                cluster::diagnosis);
         engine.start();
         cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
     }
@@ -266,22 +295,25 @@ class ToolsTest {
         restart(cluster.engine(2));
         assertEquals("Shutting down corosync\nstatus: 0\n", twins.run(cluster.engine(1), kind, "cfgtool -H"));
         restart(cluster.engine(1));
-        assertEquals("Shutting down corosync\nstatus: 0\n",
-            twins.run(cluster.engine(2), kind, "cfgtool --shutdown --force"));
+        assertEquals(
+                "Shutting down corosync\nstatus: 0\n",
+                twins.run(cluster.engine(2), kind, "cfgtool --shutdown --force"));
         restart(cluster.engine(2));
     }
 
     @Test
     void shouldPrintJsonWhenRequested() {
         final Engine engine = cluster.engine(1);
-        final String json =
-            twins.run(engine, ToolRunner.Kind.GATUN, "cfgtool -s --json; cfgtool -n --json; cfgtool -a 2 --json;"
-            + " cmapctl --json -g totem.version; cpgtool -n --json; quorumtool --json");
+        final String json = twins.run(
+                engine,
+                ToolRunner.Kind.GATUN,
+                "cfgtool -s --json; cfgtool -n --json; cfgtool -a 2 --json;"
+                        + " cmapctl --json -g totem.version; cpgtool -n --json; quorumtool --json");
         final List<String> lines = json.lines().toList();
-        assertTrue(lines.get(0).startsWith("{\"localNodeId\":1,\"transport\":\"udpu\",\"nodes\":[{\"nodeId\":1,"),
-            json);
-        assertTrue(lines.get(1).startsWith("{\"localNodeId\":1,\"transport\":\"udpu\",\"nodes\":[{\"nodeId\":2,"),
-            json);
+        assertTrue(
+                lines.get(0).startsWith("{\"localNodeId\":1,\"transport\":\"udpu\",\"nodes\":[{\"nodeId\":1,"), json);
+        assertTrue(
+                lines.get(1).startsWith("{\"localNodeId\":1,\"transport\":\"udpu\",\"nodes\":[{\"nodeId\":2,"), json);
         assertEquals("[\"10.77.0.2\"]", lines.get(2));
         assertEquals("[{\"key\":\"totem.version\",\"type\":\"u32\",\"value\":2}]", lines.get(3));
         assertTrue(lines.get(4).startsWith("[") && lines.get(4).endsWith("]"), json);
@@ -313,7 +345,12 @@ class ToolsTest {
             for name in entity parameter dtd many; do xmlproc $W/$name.xml $W/no; echo $?; test -e $W/no; echo $?; done""");
         final List<String> all = lines.lines().toList();
         assertEquals(List.of("6", "1", "6", "1", "6", "1", "6", "1"), all.subList(0, 8), lines);
-        assertEquals(3, all.stream().filter(line -> line.contains("external entities are refused")).count(), lines);
+        assertEquals(
+                3,
+                all.stream()
+                        .filter(line -> line.contains("external entities are refused"))
+                        .count(),
+                lines);
     }
 
     @Test
@@ -331,7 +368,9 @@ class ToolsTest {
             }
             complete_line gatun xmlp
             complete_line gatun cfgtool --st
-            complete_line corosync-keygen --si""", "bash", scripts.toString()).orThrow().output();
+            complete_line corosync-keygen --si""", "bash", scripts.toString())
+                .orThrow()
+                .output();
         assertEquals("""
             gatun
             corosync-blackbox

@@ -33,11 +33,11 @@ class TopTest {
      */
     private static String show(final Engine engine, final String key) {
         final String script = "trap : INT; stty rows " + HEIGHT + " cols " + WIDTH
-            + "; echo before $(stty -g); " + Layout.gatun()
-            + " top --seconds=1; echo status $?; echo after $(stty -g)";
+                + "; echo before $(stty -g); " + Layout.gatun()
+                + " top --seconds=1; echo status $?; echo after $(stty -g)";
         // Restores SIGINT, so that Ctrl-C works even if the tests were started in the background.
-        try (ToolRunner.ToolProcess terminal = new ToolRunner.ToolProcess(engine,
-            List.of("env", "--default-signal=INT", "script", "-qec", script, "/dev/null"))) {
+        try (ToolRunner.ToolProcess terminal = new ToolRunner.ToolProcess(
+                engine, List.of("env", "--default-signal=INT", "script", "-qec", script, "/dev/null"))) {
             terminal.awaitMatch(".*NODE:PROCESS.*");
             terminal.type(key);
             terminal.closeInput();
@@ -52,41 +52,62 @@ class TopTest {
             final Engine engine = cluster.engine(1);
             final Path end = engine.configuration().resolveSibling("end");
             final String script = "stty rows " + HEIGHT + " cols 65000; timeout --foreground --kill-after=20 10 "
-                + Layout.gatun() + " top; echo $? >" + end;
-            try (ToolRunner.ToolProcess _ = new ToolRunner.ToolProcess(engine, List.of("script", "-qec", script, "/dev/null"))) {
-                Await.until("the end by SIGTERM", Duration.ofSeconds(60), () -> {
-                    final String status = engine.run("cat", end.toString()).output();
-                    return "124\n".equals(status) ? Optional.empty() : Optional.of(status);
-                }, cluster::diagnosis);
+                    + Layout.gatun() + " top; echo $? >" + end;
+            try (ToolRunner.ToolProcess _ =
+                    new ToolRunner.ToolProcess(engine, List.of("script", "-qec", script, "/dev/null"))) {
+                Await.until(
+                        "the end by SIGTERM",
+                        Duration.ofSeconds(60),
+                        () -> {
+                            final String status =
+                                    engine.run("cat", end.toString()).output();
+                            return "124\n".equals(status) ? Optional.empty() : Optional.of(status);
+                        },
+                        cluster::diagnosis);
             }
         }
     }
 
     private static String after(final String word, final String text) {
-        return text.lines().filter(line -> line.contains(word)).map(line -> line.replaceFirst(".*" + word, ""))
-            .findFirst().orElse("no " + word);
+        return text.lines()
+                .filter(line -> line.contains(word))
+                .map(line -> line.replaceFirst(".*" + word, ""))
+                .findFirst()
+                .orElse("no " + word);
     }
 
     @Test
     void shouldRestoreTerminalOnExit() {
-        try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS),
-            102).start()) {
+        try (Cluster cluster = new Cluster(
+                        new Mix("GC"), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 102)
+                .start()) {
             for (final Engine engine : cluster.engines()) {
                 for (final String key : List.of("q", "\u0003", "\u0013q")) {
                     final String text = show(engine, key);
                     assertEquals(after("before ", text), after("after ", text), text);
                     assertEquals("0", after("status ", text), text);
-                    assertTrue(text.indexOf(ENTER_ALTERNATE_SCREEN) >= 0
-                        && text.lastIndexOf(LEAVE_ALTERNATE_SCREEN) > text.lastIndexOf(ENTER_ALTERNATE_SCREEN), text);
+                    assertTrue(
+                            text.indexOf(ENTER_ALTERNATE_SCREEN) >= 0
+                                    && text.lastIndexOf(LEAVE_ALTERNATE_SCREEN)
+                                            > text.lastIndexOf(ENTER_ALTERNATE_SCREEN),
+                            text);
                 }
                 final List<String> screen = engine.run(Layout.gatun().toString(), "top", "--once")
-                    .orThrow().output().lines().toList();
-                assertTrue(screen.size() <= HEIGHT && screen.stream().allMatch(line -> line.length() <= WIDTH),
-                    () -> String.join("\n", screen));
-                assertTrue(screen.get(1).startsWith("2 of 2 nodes, quorate with 2 votes of 2, 2 needed"),
-                    screen.get(1));
-                assertEquals(2, screen.stream().filter(line -> line.matches(".* [01] up .*")).count(),
-                    () -> String.join("\n", screen));
+                        .orThrow()
+                        .output()
+                        .lines()
+                        .toList();
+                assertTrue(
+                        screen.size() <= HEIGHT && screen.stream().allMatch(line -> line.length() <= WIDTH),
+                        () -> String.join("\n", screen));
+                assertTrue(
+                        screen.get(1).startsWith("2 of 2 nodes, quorate with 2 votes of 2, 2 needed"), screen.get(1));
+                assertEquals(
+                        2,
+                        screen.stream()
+                                .filter(line -> line.matches(".* [01] up .*"))
+                                .count(),
+                        () -> String.join("\n", screen));
             }
         }
     }

@@ -45,7 +45,9 @@ final class TrapReceiver implements AutoCloseable {
                 packet.setLength(DATAGRAM_MAX);
                 socket.receive(packet);
                 final StringBuilder text = new StringBuilder();
-                append(text, ByteBuffer.wrap(packet.getData(), 0, packet.getLength()).slice());
+                append(
+                        text,
+                        ByteBuffer.wrap(packet.getData(), 0, packet.getLength()).slice());
                 synchronized (traps) {
                     traps.add(text.toString().strip());
                 }
@@ -71,11 +73,15 @@ final class TrapReceiver implements AutoCloseable {
                     append(text, ByteBuffer.wrap(value));
                 }
             } else if (tag != TIME_TICKS) {
-                text.append(' ').append(HexFormat.of().toHexDigits((byte)tag)).append('=').append(switch (tag) {
-                    case OCTETS -> new String(value, StandardCharsets.UTF_8);
-                    case OBJECT_ID -> HexFormat.of().formatHex(value);
-                    default -> new BigInteger(value).toString();
-                });
+                text.append(' ')
+                        .append(HexFormat.of().toHexDigits((byte) tag))
+                        .append('=')
+                        .append(
+                                switch (tag) {
+                                    case OCTETS -> new String(value, StandardCharsets.UTF_8);
+                                    case OBJECT_ID -> HexFormat.of().formatHex(value);
+                                    default -> new BigInteger(value).toString();
+                                });
             }
         }
     }

@@ -30,21 +30,27 @@ class TuneTest {
     Path root;
 
     private String tune(final Engine engine, final String option) {
-        return engine.run(Layout.gatun().toString(), "tune", "--root=" + root, option).orThrow().output();
+        return engine.run(Layout.gatun().toString(), "tune", "--root=" + root, option)
+                .orThrow()
+                .output();
     }
 
     @Test
     void shouldMeasureEffectOfSettingAndUndoIt() throws IOException {
-        final Path setting = Files.createDirectories(root.resolve("proc/sys/kernel")).resolve("timer_migration");
+        final Path setting =
+                Files.createDirectories(root.resolve("proc/sys/kernel")).resolve("timer_migration");
         Files.writeString(setting, "1\n");
         // Accepts writes but keeps nothing, like a setting that the kernel does not allow to change.
-        final Path refused = Files.createDirectories(root.resolve("proc/sys/net/core")).resolve("busy_poll");
+        final Path refused =
+                Files.createDirectories(root.resolve("proc/sys/net/core")).resolve("busy_poll");
         Files.createSymbolicLink(refused, Path.of("/dev/null"));
         try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 100).start()) {
             for (final Engine engine : cluster.engines()) {
                 final String output = tune(engine, "--apply");
-                assertTrue(output.matches("Before: " + LATENCY + "\npolling: rejected by the kernel\\.\ntimers: "
-                    + LATENCY + " .+\n"), output);
+                assertTrue(
+                        output.matches("Before: " + LATENCY + "\npolling: rejected by the kernel\\.\ntimers: " + LATENCY
+                                + " .+\n"),
+                        output);
                 assertEquals("0", Files.readString(setting));
                 assertEquals("Settings restored: 1\n", tune(engine, "--undo"));
                 assertEquals("1", Files.readString(setting));

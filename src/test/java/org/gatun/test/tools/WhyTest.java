@@ -29,26 +29,30 @@ class WhyTest {
     private static final Duration STEP = Duration.ofSeconds(20);
 
     private final Cluster cluster =
-        new Cluster(new Mix("GGC"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4), 98);
+            new Cluster(new Mix("GGC"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4), 98);
 
     private static Commands.Result why(final Engine engine, final String... node) {
-        return engine.run(Stream.concat(Stream.of(Layout.gatun().toString(), "why"),
-            Stream.of(node)).toArray(String[]::new));
+        return engine.run(Stream.concat(Stream.of(Layout.gatun().toString(), "why"), Stream.of(node))
+                .toArray(String[]::new));
     }
 
     /** Waits until the output on node 1 contains the given texts in order. */
     private void assertReported(final String... texts) {
-        Await.until("lines with " + List.of(texts), STEP, () -> {
-            final String output = why(cluster.engine(1)).orThrow().output();
-            int at = 0;
-            for (final String text : texts) {
-                at = output.indexOf(text, at);
-                if (at < 0) {
-                    return Optional.of("no \"" + text + "\" in its place in\n" + output);
-                }
-            }
-            return Optional.empty();
-        }, cluster::diagnosis);
+        Await.until(
+                "lines with " + List.of(texts),
+                STEP,
+                () -> {
+                    final String output = why(cluster.engine(1)).orThrow().output();
+                    int at = 0;
+                    for (final String text : texts) {
+                        at = output.indexOf(text, at);
+                        if (at < 0) {
+                            return Optional.of("no \"" + text + "\" in its place in\n" + output);
+                        }
+                    }
+                    return Optional.empty();
+                },
+                cluster::diagnosis);
     }
 
     @Test
@@ -66,10 +70,16 @@ class WhyTest {
             cluster.awaitRing(List.of(2), STEP);
             cluster.network().heal();
             cluster.awaitRing(ALL, Cluster.FORMATION);
-            assertReported(": node 2 started.", ": nodes 1 3 formed a ring without node 2. Node 1 received no ", "Members now 1 3",
-                ": node 2 rejoined. Members now 1 2 3");
-            assertReported(": node 2 started.", ": node 2 formed a ring without nodes 1 3. Node 2 received no ", "Members now 2,",
-                ": node 2 rejoined. Members now 1 2 3");
+            assertReported(
+                    ": node 2 started.",
+                    ": nodes 1 3 formed a ring without node 2. Node 1 received no ",
+                    "Members now 1 3",
+                    ": node 2 rejoined. Members now 1 2 3");
+            assertReported(
+                    ": node 2 started.",
+                    ": node 2 formed a ring without nodes 1 3. Node 2 received no ",
+                    "Members now 2,",
+                    ": node 2 rejoined. Members now 1 2 3");
             cluster.engine(2).pause();
             cluster.awaitRing(List.of(1, 3), STEP);
             cluster.engine(2).resume();
@@ -83,12 +93,14 @@ class WhyTest {
             final String ofNode = why(cluster.engine(2), "3").orThrow().output();
             assertTrue(ofNode.contains(": node 3 left cleanly."), ofNode);
             assertFalse(ofNode.contains(": node 2 rejoined."), ofNode);
-            assertEquals("No member has recorded a change involving node 9.\n",
-                why(cluster.engine(2), "9").orThrow().output());
+            assertEquals(
+                    "No member has recorded a change involving node 9.\n",
+                    why(cluster.engine(2), "9").orThrow().output());
             cluster.engine(2).stop();
             final Commands.Result without = why(cluster.engine(2));
-            assertTrue(!without.isSuccess() && without.output().contains("cannot connect to the engine on this host"),
-                without::output);
+            assertTrue(
+                    !without.isSuccess() && without.output().contains("cannot connect to the engine on this host"),
+                    without::output);
         }
     }
 }

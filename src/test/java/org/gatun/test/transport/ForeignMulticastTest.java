@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ForeignMulticastTest {
     private static final ClusterSettings SETTINGS =
-        ClusterSettings.DEFAULT.withTransport(Transport.UDP_MULTICAST_IPV4).withTokenMs(3000);
+            ClusterSettings.DEFAULT.withTransport(Transport.UDP_MULTICAST_IPV4).withTokenMs(3000);
     private static final List<Integer> BOTH = List.of(1, 2);
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -42,7 +42,10 @@ class ForeignMulticastTest {
             for (final int id : BOTH) {
                 awaitLine(cluster, id, "Dropping multicasts from 10.77.0.3 that claim to be from node 2");
             }
-            final String why = cluster.engine(1).run(Layout.gatun().toString(), "why").orThrow().output();
+            final String why = cluster.engine(1)
+                    .run(Layout.gatun().toString(), "why")
+                    .orThrow()
+                    .output();
             assertTrue(why.contains("node 1 received multicasts with the id of node 2 from an unlisted address"), why);
             foreign.stop();
 
@@ -57,9 +60,14 @@ class ForeignMulticastTest {
         try (Cluster cluster = Cluster.bridged(new Mix("GC"), SETTINGS).start()) {
             final String ring = cluster.awaitRing(BOTH, TIMEOUT);
 
-            cluster.engine(2).host().run("nft", "add table ip gatun; "
-                + "add chain ip gatun out { type filter hook postrouting priority 0; }; "
-                + "add rule ip gatun out ip daddr 239.255.77.1 ip saddr set 10.77.0.99").orThrow();
+            cluster.engine(2)
+                    .host()
+                    .run(
+                            "nft",
+                            "add table ip gatun; "
+                                    + "add chain ip gatun out { type filter hook postrouting priority 0; }; "
+                                    + "add rule ip gatun out ip daddr 239.255.77.1 ip saddr set 10.77.0.99")
+                    .orThrow();
             cluster.record(2, "after");
 
             awaitLine(cluster, 1, "Accepting multicasts from 10.77.0.99 that claim to be from node 2");
@@ -73,8 +81,12 @@ class ForeignMulticastTest {
     }
 
     private static void awaitLine(final Cluster cluster, final int nodeId, final String text) {
-        Await.until("node " + nodeId + " logs: " + text, TIMEOUT,
-            () -> cluster.engine(nodeId).log().stream().anyMatch(line -> line.contains(text)) ? Optional.empty()
-                : Optional.of("not logged"), cluster::diagnosis);
+        Await.until(
+                "node " + nodeId + " logs: " + text,
+                TIMEOUT,
+                () -> cluster.engine(nodeId).log().stream().anyMatch(line -> line.contains(text))
+                        ? Optional.empty()
+                        : Optional.of("not logged"),
+                cluster::diagnosis);
     }
 }

@@ -65,13 +65,19 @@ final class HostTransport implements AutoCloseable, TotemInput {
 
     /** Polls and runs the timers until {@code wanted} holds on the host's thread. */
     void await(final String what, final Supplier<Boolean> wanted) {
-        Await.until(what, TIMEOUT, () -> onHost(() -> {
-            transport.doWork(System.nanoTime());
-            while (transport.receive(System.nanoTime()) > 0) {
-                continue;
-            }
-            return wanted.get() ? Optional.empty() : Optional.of("frames=" + frames.size() + ", reports=" + reports);
-        }), () -> "");
+        Await.until(
+                what,
+                TIMEOUT,
+                () -> onHost(() -> {
+                    transport.doWork(System.nanoTime());
+                    while (transport.receive(System.nanoTime()) > 0) {
+                        continue;
+                    }
+                    return wanted.get()
+                            ? Optional.empty()
+                            : Optional.of("frames=" + frames.size() + ", reports=" + reports);
+                }),
+                () -> "");
     }
 
     void multicast(final byte[] frame) {

@@ -41,13 +41,16 @@ class UdpTransportTest {
         final List<HostTransport> nodes = new ArrayList<>();
         try (Network network = new BridgedNetwork(3)) {
             network.hosts()
-                .forEach(host -> nodes.add(new HostTransport(host, parameters(kind, host, network.hosts()))));
+                    .forEach(host -> nodes.add(new HostTransport(host, parameters(kind, host, network.hosts()))));
             nodes.forEach(node -> node.await("up", () -> node.reports().equals(List.of(true))));
             final List<byte[]> sent = List.of(frame(1, 13), frame(2, 1410), frame(3, 1500), frame(4, 9000));
             sent.forEach(nodes.get(0)::multicast);
             nodes.get(0).token(2, frame(9, 73));
             nodes.get(0).flush();
-            nodes.get(1).await("4 multicasts and the token", () -> nodes.get(1).frames().size() == 5);
+            nodes.get(1)
+                    .await(
+                            "4 multicasts and the token",
+                            () -> nodes.get(1).frames().size() == 5);
             nodes.get(2).await("4 multicasts", () -> nodes.get(2).frames().size() == 4);
             for (int i = 0; i < 4; i++) {
                 assertArrayEquals(sent.get(i), nodes.get(1).frames().get(i));
@@ -68,7 +71,7 @@ class UdpTransportTest {
         final List<HostTransport> nodes = new ArrayList<>();
         try (Network network = new BridgedNetwork(2)) {
             network.hosts()
-                .forEach(host -> nodes.add(new HostTransport(host, parameters(kind, host, network.hosts()))));
+                    .forEach(host -> nodes.add(new HostTransport(host, parameters(kind, host, network.hosts()))));
             nodes.forEach(node -> node.await("up", () -> node.reports().equals(List.of(true))));
             network.host(2).setInterfaceUp(false);
             nodes.get(1).reportTokenLoss();
@@ -76,8 +79,12 @@ class UdpTransportTest {
             network.host(2).setInterfaceUp(true);
             if (kind != Transport.UDPU_IPV4) {
                 // The kernel removes the routes of an interface that goes down. Restore those that udp needs.
-                network.host(2).run("ip", "route", "replace", "224.0.0.0/4", "dev", "eth0").orThrow();
-                network.host(2).run("ip", "route", "replace", "255.255.255.255/32", "dev", "eth0").orThrow();
+                network.host(2)
+                        .run("ip", "route", "replace", "224.0.0.0/4", "dev", "eth0")
+                        .orThrow();
+                network.host(2)
+                        .run("ip", "route", "replace", "255.255.255.255/32", "dev", "eth0")
+                        .orThrow();
             }
             nodes.get(1).await("up again", () -> nodes.get(1).reports().equals(List.of(true, false, true)));
             nodes.get(0).multicast(frame(1, 100));
@@ -103,16 +110,20 @@ class UdpTransportTest {
             final List<Host> hosts = cluster.network().hosts();
             try (HostTransport ours = new HostTransport(hosts.get(1), parameters(kind, hosts.get(1), hosts))) {
                 ours.await("a frame of node 1", () -> ours.frames().stream().anyMatch(f -> isFrameOf(f, 1)));
-                Await.until("C counts 100 of our frames", Duration.ofSeconds(20), () -> {
-                    for (int i = 0; i < 20; i++) {
-                        ours.multicast(holdCancel());
-                    }
-                    ours.flush();
-                    final String output =
-                        cluster.engine(1).run("corosync-cmapctl", "-m", "stats", "-g", "stats.srp.token_hold_cancel_rx")
-                        .output();
-                    return output.matches("(?s).*= [1-9][0-9]{2,}.*") ? Optional.empty() : Optional.of(output);
-                }, cluster::diagnosis);
+                Await.until(
+                        "C counts 100 of our frames",
+                        Duration.ofSeconds(20),
+                        () -> {
+                            for (int i = 0; i < 20; i++) {
+                                ours.multicast(holdCancel());
+                            }
+                            ours.flush();
+                            final String output = cluster.engine(1)
+                                    .run("corosync-cmapctl", "-m", "stats", "-g", "stats.srp.token_hold_cancel_rx")
+                                    .output();
+                            return output.matches("(?s).*= [1-9][0-9]{2,}.*") ? Optional.empty() : Optional.of(output);
+                        },
+                        cluster::diagnosis);
             }
         }
     }
@@ -124,9 +135,14 @@ class UdpTransportTest {
 
     /** Returns a token hold cancel from node 2 for a ring that does not exist. */
     private static byte[] holdCancel() {
-        return ByteBuffer.allocate(25).order(ByteOrder.nativeOrder()).putShort(MAGIC)
-            .put((byte) 3).put((byte) HOLD_CANCEL)
-            .put((byte) 0).putInt(2).array();
+        return ByteBuffer.allocate(25)
+                .order(ByteOrder.nativeOrder())
+                .putShort(MAGIC)
+                .put((byte) 3)
+                .put((byte) HOLD_CANCEL)
+                .put((byte) 0)
+                .putInt(2)
+                .array();
     }
 
     private static byte[] frame(final int kind, final int length) {
@@ -137,16 +153,23 @@ class UdpTransportTest {
 
     private static UdpTransportParameters parameters(final Transport kind, final Host host, final List<Host> hosts) {
         final boolean ipv6 = kind == Transport.UDPU_IPV6 || kind == Transport.UDP_MULTICAST_IPV6;
-        final List<UdpMember> members =
-            hosts.stream().map(h -> new UdpMember(h.index(), InetAddress.ofLiteral(ipv6 ? h.ipv6() : h.ipv4())))
-            .toList();
+        final List<UdpMember> members = hosts.stream()
+                .map(h -> new UdpMember(h.index(), InetAddress.ofLiteral(ipv6 ? h.ipv6() : h.ipv4())))
+                .toList();
         final InetAddress bind = members.get(host.index() - 1).address();
         return switch (kind) {
             case UDPU_IPV4, UDPU_IPV6 ->
                 UdpTransportParameters.unicast(host.index(), bind, PORT, members, true, DOWNCHECK);
-            case UDP_MULTICAST_IPV4,
-                UDP_MULTICAST_IPV6 -> UdpTransportParameters.multicast(host.index(), bind, PORT, members,
-                true, DOWNCHECK, InetAddress.ofLiteral(ipv6 ? "ff15::77" : "239.255.77.1"), 1);
+            case UDP_MULTICAST_IPV4, UDP_MULTICAST_IPV6 ->
+                UdpTransportParameters.multicast(
+                        host.index(),
+                        bind,
+                        PORT,
+                        members,
+                        true,
+                        DOWNCHECK,
+                        InetAddress.ofLiteral(ipv6 ? "ff15::77" : "239.255.77.1"),
+                        1);
             case UDP_BROADCAST -> UdpTransportParameters.broadcast(host.index(), bind, PORT, members, true, DOWNCHECK);
             case KNET_IPV4, KNET_IPV6, KNET_TWO_LINKS -> throw new IllegalArgumentException("no udp: kind=" + kind);
         };

@@ -27,16 +27,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 class NetDeviceTest {
     private static final int ARBITER = 3;
     private static final String DEVICE =
-        "device {\n        model: net\n        votes: 1\n        timeout: 3000\n        sync_timeout: 4000\n"
-        + "        net {\n            host: 10.77.0.3\n            algorithm: %s\n"
-        + "            tls: off\n        }\n    }";
+            "device {\n        model: net\n        votes: 1\n        timeout: 3000\n        sync_timeout: 4000\n"
+                    + "        net {\n            host: 10.77.0.3\n            algorithm: %s\n"
+                    + "            tls: off\n        }\n    }";
 
     private final List<CompanionDaemon> daemons = new ArrayList<>();
 
     /** Returns each mix with a qnetd algorithm. Both algorithms behave the same for an even split. */
     static Stream<Arguments> mixes() {
-        return Mix.selected("GCC", "CGG", "GGG").map(mix ->
-            Arguments.of(mix, mix.letters().startsWith("G") ? "lms" : "ffsplit"));
+        return Mix.selected("GCC", "CGG", "GGG")
+                .map(mix -> Arguments.of(mix, mix.letters().startsWith("G") ? "lms" : "ffsplit"));
     }
 
     @AfterEach
@@ -45,16 +45,21 @@ class NetDeviceTest {
     }
 
     private CompanionDaemon arbiter(final VoteCluster ring) {
-        daemons.add(new CompanionDaemon(ring.engine(ARBITER), "mkdir /run/corosync-qnetd", "corosync-qnetd", "-f", "-s", "off"));
+        daemons.add(new CompanionDaemon(
+                ring.engine(ARBITER), "mkdir /run/corosync-qnetd", "corosync-qnetd", "-f", "-s", "off"));
         return daemons.getLast();
     }
 
     /** Starts a node's quorum device once its engine accepts clients. */
     private void device(final VoteCluster ring, final int node) {
-        Await.until("node " + node + " answers", Cluster.FORMATION, () -> {
-            final Commands.Result result = ring.engine(node).run("corosync-cmapctl", "-g", "totem.version");
-            return result.isSuccess() ? Optional.empty() : Optional.of(result.output());
-        }, ring::diagnosis);
+        Await.until(
+                "node " + node + " answers",
+                Cluster.FORMATION,
+                () -> {
+                    final Commands.Result result = ring.engine(node).run("corosync-cmapctl", "-g", "totem.version");
+                    return result.isSuccess() ? Optional.empty() : Optional.of(result.output());
+                },
+                ring::diagnosis);
         daemons.add(new CompanionDaemon(ring.engine(node), "mkdir /run/corosync-qdevice", "corosync-qdevice", "-f"));
     }
 

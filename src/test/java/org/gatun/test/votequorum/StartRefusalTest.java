@@ -19,24 +19,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StartRefusalTest {
     /** Corosync's exit status when a service fails to initialize. */
     private static final int SERVICE_FAILED = 20;
+
     private static final String DEVICE = "device {\n        model: net\n";
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "two_node: 1\n    " + DEVICE + "        votes: 1\n    }",
-        "last_man_standing: 1\n    " + DEVICE + "        votes: 1\n    }",
-        "auto_tie_breaker: 1\n    wait_for_all: 1\n    " + DEVICE + "        votes: 1\n    }",
-        "allow_downscale: 1\n    " + DEVICE + "        votes: 1\n    }",
-        "auto_tie_breaker: 1\n    last_man_standing: 1",
-        "expected_votes: 4\n    " + DEVICE + "    }",
-        "expected_votes: 4\n    " + DEVICE + "        votes: 3\n    }"})
+    @ValueSource(
+            strings = {
+                "two_node: 1\n    " + DEVICE + "        votes: 1\n    }",
+                "last_man_standing: 1\n    " + DEVICE + "        votes: 1\n    }",
+                "auto_tie_breaker: 1\n    wait_for_all: 1\n    " + DEVICE + "        votes: 1\n    }",
+                "allow_downscale: 1\n    " + DEVICE + "        votes: 1\n    }",
+                "auto_tie_breaker: 1\n    last_man_standing: 1",
+                "expected_votes: 4\n    " + DEVICE + "    }",
+                "expected_votes: 4\n    " + DEVICE + "        votes: 3\n    }"
+            })
     void shouldExitAtStartupWhenQuorumOptionsConflict(final String lines) {
         try (VoteCluster ring = new VoteCluster(new Mix("CGC"), "", lines)) {
             ring.start("1 2");
             for (int id = 1; id <= 2; id++) {
                 final Engine engine = ring.engine(id);
-                Await.until(engine + " ends", Duration.ofSeconds(20),
-                    () -> engine.isRunning() ? Optional.of("it runs") : Optional.empty(), ring::diagnosis);
+                Await.until(
+                        engine + " ends",
+                        Duration.ofSeconds(20),
+                        () -> engine.isRunning() ? Optional.of("it runs") : Optional.empty(),
+                        ring::diagnosis);
                 assertEquals(SERVICE_FAILED, engine.exitStatus(), ring::diagnosis);
             }
         }

@@ -35,8 +35,9 @@ final class VoteCluster implements AutoCloseable {
 
     /** Replaces the quorum section in all configuration files. Use {@link #run} to reload them. */
     VoteCluster configure(final String flagNames, final String... lines) {
-        cluster.engines().forEach(engine -> engine.editConfiguration(text ->
-            text.replaceAll(PROVIDER + "[^}]*", PROVIDER + "\n    " + String.join("\n    ", lines) + "\n")));
+        cluster.engines()
+                .forEach(engine -> engine.editConfiguration(text -> text.replaceAll(
+                        PROVIDER + "[^}]*", PROVIDER + "\n    " + String.join("\n    ", lines) + "\n")));
         flags.clear();
         flags.addAll(ids(flagNames));
         return this;
@@ -56,8 +57,9 @@ final class VoteCluster implements AutoCloseable {
 
     /** Sets a node's votes in all configuration files. */
     VoteCluster votes(final int id, final int votes) {
-        cluster.engines().forEach(engine -> engine.editConfiguration(text -> text.replace("name: node" + id + "\n",
-            "name: node" + id + "\n        quorum_votes: " + votes + "\n")));
+        cluster.engines()
+                .forEach(engine -> engine.editConfiguration(text -> text.replace(
+                        "name: node" + id + "\n", "name: node" + id + "\n        quorum_votes: " + votes + "\n")));
         return this;
     }
 
@@ -116,8 +118,8 @@ final class VoteCluster implements AutoCloseable {
         final Set<Integer> live = new TreeSet<>();
         cluster.engines().stream().filter(Engine::isRunning).forEach(engine -> live.add(engine.nodeId()));
         if (!live.equals(expected.keySet())) {
-            throw new AssertionError("expected to live: " + expected.keySet() + ", live: " + live
-                + "\n" + cluster.diagnosis());
+            throw new AssertionError(
+                    "expected to live: " + expected.keySet() + ", live: " + live + "\n" + cluster.diagnosis());
         }
         Await.until(cluster.mix() + ": " + rings, Cluster.FORMATION, () -> difference(expected), cluster::diagnosis);
         return this;
@@ -136,8 +138,8 @@ final class VoteCluster implements AutoCloseable {
         for (final VoteView one : views) {
             for (final VoteView other : views) {
                 if (one.contradicts(other)) {
-                    throw new AssertionError(cluster.mix() + ": two quorate parts: " + one + " and " + other
-                        + "\n" + cluster.diagnosis());
+                    throw new AssertionError(cluster.mix() + ": two quorate parts: " + one + " and " + other + "\n"
+                            + cluster.diagnosis());
                 }
             }
         }

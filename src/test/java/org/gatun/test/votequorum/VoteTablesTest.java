@@ -64,7 +64,8 @@ class VoteTablesTest {
             ring.start("1").expect("1", "no 2 2 1 1").start("2").expect("1 2", "yes 2 2 2 1");
             ring.kill("1").expect("2", "yes 2 2 1 1").start("1").expect("1 2", "yes 2 2 2 1");
             ring.leave("2").expect("1", "yes 2 2 1 1").kill("1").start("2").expect("2", "no 2 2 1 1");
-            ring.run(2, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1").expect("2", "yes 2 2 1 1");
+            ring.run(2, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1")
+                    .expect("2", "yes 2 2 1 1");
         }
     }
 
@@ -78,7 +79,8 @@ class VoteTablesTest {
             ring.heal().expect("1 2 3", "yes 3 3 3 2");
             ring.kill("1").expect("2 3", "yes 3 3 2 2").kill("2").expect("3", "no 3 3 1 2");
             ring.start("2").expect("2 3", "no 3 3 2 2");
-            ring.run(3, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1").expect("2 3", "yes 3 3 2 2");
+            ring.run(3, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1")
+                    .expect("2 3", "yes 3 3 2 2");
             ring.start("1").expect("1 2 3", "yes 3 3 3 2");
         }
     }
@@ -87,8 +89,8 @@ class VoteTablesTest {
     @ParameterizedTest
     @MethodSource("five")
     void shouldLowerExpectedVotesWithLastManStanding(final Mix mix) {
-        try (VoteCluster ring = new VoteCluster(mix, "LastManStanding WaitForAll",
-            "last_man_standing: 1", WINDOW, "wait_for_all: 1")) {
+        try (VoteCluster ring =
+                new VoteCluster(mix, "LastManStanding WaitForAll", "last_man_standing: 1", WINDOW, "wait_for_all: 1")) {
             ring.start("1 2 3 4 5").expect("1 2 3 4 5", "yes 5 5 5 3");
             ring.kill("1 5").expect("2 3 4", "yes 5 5 3 3").expect("2 3 4", "yes 3 3 3 2");
             ring.partition("2", "3 4").expect(Map.of("2", "no 3 3 1 2", "3 4", "yes 3 3 2 2"));
@@ -101,8 +103,13 @@ class VoteTablesTest {
     @ParameterizedTest
     @MethodSource("four")
     void shouldShrinkToOneNodeWithLastManStandingAndTieBreaker(final Mix mix) {
-        try (VoteCluster ring = new VoteCluster(mix, "LastManStanding AutoTieBreaker WaitForAll",
-            "last_man_standing: 1", WINDOW, "wait_for_all: 1", "auto_tie_breaker: 1")) {
+        try (VoteCluster ring = new VoteCluster(
+                mix,
+                "LastManStanding AutoTieBreaker WaitForAll",
+                "last_man_standing: 1",
+                WINDOW,
+                "wait_for_all: 1",
+                "auto_tie_breaker: 1")) {
             ring.start("1 2 3 4").expect("1 2 3 4", "yes 4 4 4 3");
             ring.partition("1 2", "3 4").expect(Map.of("1 2", "yes 4 4 2 3", "3 4", "no 4 4 2 3"));
             ring.expect(Map.of("1 2", "yes 2 2 2 2", "3 4", "no 4 4 2 3"));
@@ -114,8 +121,8 @@ class VoteTablesTest {
     @ParameterizedTest
     @MethodSource("four")
     void shouldBreakTiesByConfiguredNodeList(final Mix mix) {
-        try (VoteCluster ring = new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1",
-            "auto_tie_breaker_node: 9 3 1")) {
+        try (VoteCluster ring =
+                new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1", "auto_tie_breaker_node: 9 3 1")) {
             ring.start("1 2 3 4").expect("1 2 3 4", "yes 4 4 4 3");
             ring.partition("1 2", "3 4").expect(Map.of("1 2", "no 4 4 2 3", "3 4", "yes 4 4 2 3"));
             ring.heal().expect("1 2 3 4", "yes 4 4 4 3");
@@ -128,8 +135,8 @@ class VoteTablesTest {
     @ParameterizedTest
     @MethodSource("four")
     void shouldGiveTiesToTheHalfWithTheHighestNode(final Mix mix) {
-        try (VoteCluster ring = new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1",
-            "auto_tie_breaker_node: highest")) {
+        try (VoteCluster ring =
+                new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1", "auto_tie_breaker_node: highest")) {
             ring.start("1 2").expect("1 2", "no 4 4 2 3").start("3 4").expect("1 2 3 4", "yes 4 4 4 3");
             ring.partition("1 4", "2 3").expect(Map.of("1 4", "yes 4 4 2 3", "2 3", "no 4 4 2 3"));
             ring.kill("4").expect(Map.of("1", "no 4 4 1 3", "2 3", "no 4 4 2 3"));
@@ -141,8 +148,8 @@ class VoteTablesTest {
     @ParameterizedTest
     @MethodSource("five")
     void shouldGiveTiesToTheLowestNodeOfAnOddRingThatWaitedForAll(final Mix mix) {
-        try (VoteCluster ring = new VoteCluster(mix, "AutoTieBreaker WaitForAll", "auto_tie_breaker: 1",
-            "wait_for_all: 1")) {
+        try (VoteCluster ring =
+                new VoteCluster(mix, "AutoTieBreaker WaitForAll", "auto_tie_breaker: 1", "wait_for_all: 1")) {
             ring.start("1 2 3 4").expect("1 2 3 4", "no 5 5 4 3").start("5").expect("1 2 3 4 5", "yes 5 5 5 3");
             // Two of five nodes would count as half, but three left at once.
             ring.partition("1 2", "3 4 5").expect(Map.of("1 2", "no 5 5 2 3", "3 4 5", "yes 5 5 3 3"));
@@ -159,14 +166,22 @@ class VoteTablesTest {
     void shouldDecideQuorumOfLoneNodeByTwoNodeOptions(final Mix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1")) {
             ring.start("1 2").expect("1 2", "yes 2 2 2 2").kill("2").expect("1", "yes 2 2 1 2");
-            ring.start("2").expect("1 2", "yes 2 2 2 2").kill("1").expect("2", "no 2 2 1 2").leave("2");
+            ring.start("2")
+                    .expect("1 2", "yes 2 2 2 2")
+                    .kill("1")
+                    .expect("2", "no 2 2 1 2")
+                    .leave("2");
             ring.configure("2Node", "two_node: 1", "wait_for_all: 0");
             // The other node would also be quorate before the two merge, so this configuration needs fencing.
             ring.start("2").expect("2", "yes 2 2 1 1").leave("2");
             // auto_tie_breaker disables two_node, but the implied wait_for_all remains.
             ring.configure("AutoTieBreaker WaitForAll", "two_node: 1", "auto_tie_breaker: 1");
-            ring.start("1").expect("1", "no 2 2 1 2").start("2").expect("1 2", "yes 2 2 2 2").kill("2")
-                .expect("1", "yes 2 2 1 2");
+            ring.start("1")
+                    .expect("1", "no 2 2 1 2")
+                    .start("2")
+                    .expect("1 2", "yes 2 2 2 2")
+                    .kill("2")
+                    .expect("1", "yes 2 2 1 2");
         }
     }
 
@@ -174,8 +189,9 @@ class VoteTablesTest {
     @ParameterizedTest
     @MethodSource("three")
     void shouldBreakTiesOfWeightedVotes(final Mix mix) {
-        try (VoteCluster ring = new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1",
-            "auto_tie_breaker_node: 3 2").votes(1, 2)) {
+        try (VoteCluster ring = new VoteCluster(
+                        mix, "AutoTieBreaker", "auto_tie_breaker: 1", "auto_tie_breaker_node: 3 2")
+                .votes(1, 2)) {
             ring.start("1 2 3").expect("1 2 3", "yes 4 4 4 3");
             ring.partition("1", "2 3").expect(Map.of("1", "no 4 4 2 3", "2 3", "yes 4 4 2 3"));
             ring.heal().expect("1 2 3", "yes 4 4 4 3").leave("3").expect("1 2", "yes 4 4 3 3");
@@ -202,8 +218,10 @@ class VoteTablesTest {
     void shouldRememberHighestExpectedVotesWithTracking(final String mix) {
         try (VoteCluster ring = new VoteCluster(new Mix(mix), "", "expected_votes_tracking: 1")) {
             ring.start("1 2 3").expect("1 2 3", "yes 3 3 3 2").run(2, "corosync-quorumtool", "-e", "5");
-            ring.expect("1 2 3", "yes 5 5 3 3").run(1, "corosync-quorumtool", "-e", "3").kill("2")
-                .expect("1 3", "no 5 5 2 3");
+            ring.expect("1 2 3", "yes 5 5 3 3")
+                    .run(1, "corosync-quorumtool", "-e", "3")
+                    .kill("2")
+                    .expect("1 3", "no 5 5 2 3");
             ring.start("2").expect("1 2 3", "yes 5 5 3 3");
         }
     }
@@ -228,10 +246,13 @@ class VoteTablesTest {
     void shouldApplyQuorumOptionsOnReload(final Mix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "")) {
             ring.start("1 2").expect("1 2", "yes 2 2 2 2");
-            ring.configure("2Node WaitForAll", "two_node: 1").run(1, "corosync-cfgtool", "-R")
-                .expect("1 2", "yes 2 2 2 1");
+            ring.configure("2Node WaitForAll", "two_node: 1")
+                    .run(1, "corosync-cfgtool", "-R")
+                    .expect("1 2", "yes 2 2 2 1");
             ring.kill("1").expect("2", "yes 2 2 1 1").start("1").expect("1 2", "yes 2 2 2 1");
-            ring.configure("", "expected_votes: 3").run(2, "corosync-cfgtool", "-R").expect("1 2", "yes 3 3 2 2");
+            ring.configure("", "expected_votes: 3")
+                    .run(2, "corosync-cfgtool", "-R")
+                    .expect("1 2", "yes 3 3 2 2");
             ring.kill("2").expect("1", "no 3 3 1 2");
         }
     }

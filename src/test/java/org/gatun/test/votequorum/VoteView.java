@@ -16,15 +16,16 @@ import org.gatun.test.engines.Engine;
  * @param members the node ids, without the quorum device
  */
 record VoteView(String voteCounts, Set<String> flags, Set<Integer> members) {
-    private static final Pattern STATUS =
-        Pattern.compile("(?s).*\\nQuorate:\\s+(Yes|No)\\n.*\\nExpected votes:\\s+(\\d+)"
-        + "\\nHighest expected: (\\d+)\\nTotal votes:\\s+(\\d+)\\nQuorum:\\s+(\\d+) (Activity blocked)?\\s*\\nFlags:[ \\t]*(.*?)\\n(.*)");
+    private static final Pattern STATUS = Pattern.compile(
+            "(?s).*\\nQuorate:\\s+(Yes|No)\\n.*\\nExpected votes:\\s+(\\d+)"
+                    + "\\nHighest expected: (\\d+)\\nTotal votes:\\s+(\\d+)\\nQuorum:\\s+(\\d+) (Activity blocked)?\\s*\\nFlags:[ \\t]*(.*?)\\n(.*)");
     private static final Pattern MEMBER = Pattern.compile("(?m)^\\s+([1-9]\\d*)\\s+\\d+\\s");
 
     /** Queries a node. Returns an empty Optional if the tool fails or its output is inconsistent. */
     static Optional<VoteView> of(final Engine engine) {
         // The exit status reflects quorum, so it is ignored.
-        final Matcher status = STATUS.matcher(engine.run("corosync-quorumtool", "-s").output());
+        final Matcher status =
+                STATUS.matcher(engine.run("corosync-quorumtool", "-s").output());
         if (!status.matches()) {
             return Optional.empty();
         }
@@ -39,8 +40,18 @@ record VoteView(String voteCounts, Set<String> flags, Set<Integer> members) {
         }
         final Set<String> flags = new TreeSet<>(Set.of(status.group(7).strip().split("\\s+")));
         flags.remove("");
-        return Optional.of(new VoteView((blocked ? "no" : "yes") + ' ' + status.group(2) + ' ' + status.group(3) + ' '
-            + status.group(4) + ' ' + status.group(5), flags, members));
+        return Optional.of(new VoteView(
+                (blocked ? "no" : "yes")
+                        + ' '
+                        + status.group(2)
+                        + ' '
+                        + status.group(3)
+                        + ' '
+                        + status.group(4)
+                        + ' '
+                        + status.group(5),
+                flags,
+                members));
     }
 
     boolean isQuorate() {

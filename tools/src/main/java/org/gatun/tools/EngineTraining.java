@@ -21,8 +21,7 @@ final class EngineTraining {
     private static final int FRAME_BYTES = 100;
     private static final int CHECK_MS = 1000;
 
-    private EngineTraining() {
-    }
+    private EngineTraining() {}
 
     public static void main(final String[] args) throws UnknownHostException {
         final int port = Integer.parseInt(args[0]);
@@ -33,8 +32,8 @@ final class EngineTraining {
             final int[] received = new int[1];
             final TotemInput ring = new TotemInput() {
                 @Override
-                public void onFrame(final MemorySegment segment, final long offset, final int length,
-                    final long nowNs) {
+                public void onFrame(
+                        final MemorySegment segment, final long offset, final int length, final long nowNs) {
                     received[0]++;
                 }
 
@@ -44,8 +43,8 @@ final class EngineTraining {
                 }
             };
             for (final UdpMember member : members) {
-                final SocketTransport transport = SocketTransport.create(
-                    UdpTransportParameters.unicast(member.nodeId(), member.address(), port, members, true, CHECK_MS));
+                final SocketTransport transport = SocketTransport.create(UdpTransportParameters.unicast(
+                        member.nodeId(), member.address(), port, members, true, CHECK_MS));
                 final long nowNs = System.nanoTime();
                 transport.start(ring, nowNs);
                 // Advances to the first interface check, which opens the socket.
@@ -74,6 +73,6 @@ final class EngineTraining {
     }
 
     private static InetAddress address(final int host) throws UnknownHostException {
-        return InetAddress.getByAddress(new byte[] {127, 0, 0, (byte)host});
+        return InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) host});
     }
 }

@@ -28,29 +28,61 @@ import org.gatun.tools.admin.XmlTool;
 import org.gatun.tools.demo.Demo;
 import org.gatun.tools.sam.SamCommand;
 import picocli.AutoComplete;
-import picocli.CommandLine.Command;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 
 /** The {@code gatun} command, which is the entry point of every tool. */
-@Command(name = "gatun", description = "The Corosync Cluster Engine for the JVM.", mixinStandardHelpOptions = true,
-    versionProvider = Gatun.Version.class,
-    subcommands = {Gatun.VersionCommand.class, Demo.class, SamCommand.class, Gatun.CompletionCommand.class},
-    footer = {"", "The corosync tools are also available under their own names, such as corosync-cfgtool.",
-        "If the engine sets gatun.ipc_name_suffix, set GATUN_IPC_NAME_SUFFIX to the same value."})
+@Command(
+        name = "gatun",
+        description = "The Corosync Cluster Engine for the JVM.",
+        mixinStandardHelpOptions = true,
+        versionProvider = Gatun.Version.class,
+        subcommands = {Gatun.VersionCommand.class, Demo.class, SamCommand.class, Gatun.CompletionCommand.class},
+        footer = {
+            "",
+            "The corosync tools are also available under their own names, such as corosync-cfgtool.",
+            "If the engine sets gatun.ipc_name_suffix, set GATUN_IPC_NAME_SUFFIX to the same value."
+        })
 public final class Gatun implements Runnable {
     private static final String C_PREFIX = "corosync-";
     /** The tools that have a C corosync counterpart, by name. */
-    private static final Map<String, Supplier<Tool>> COROSYNC_TOOLS = new TreeMap<>(Map.of("blackbox", BlackboxTool::new,
-        "cfgtool", CfgTool::new, "cmapctl", CmapTool::new, "cpgtool", CpgTool::new, "keygen",
-        KeygenTool::new, "notifyd", NotifyTool::new, "quorumtool", QuorumTool::new, "xmlproc", XmlTool::new));
+    private static final Map<String, Supplier<Tool>> COROSYNC_TOOLS = new TreeMap<>(Map.of(
+            "blackbox",
+            BlackboxTool::new,
+            "cfgtool",
+            CfgTool::new,
+            "cmapctl",
+            CmapTool::new,
+            "cpgtool",
+            CpgTool::new,
+            "keygen",
+            KeygenTool::new,
+            "notifyd",
+            NotifyTool::new,
+            "quorumtool",
+            QuorumTool::new,
+            "xmlproc",
+            XmlTool::new));
 
-    private static final Map<String, Supplier<Tool>> GATUN_TOOLS =
-        new TreeMap<>(Map.of("adopt", AdoptTool::new, "advise", AdviseTool::new, "check", CheckTool::new, "explain",
-        ExplainTool::new, "metrics", MetricsTool::new, "top", TopTool::new, "tune", TuneTool::new, "why",
-        WhyTool::new));
+    private static final Map<String, Supplier<Tool>> GATUN_TOOLS = new TreeMap<>(Map.of(
+            "adopt",
+            AdoptTool::new,
+            "advise",
+            AdviseTool::new,
+            "check",
+            CheckTool::new,
+            "explain",
+            ExplainTool::new,
+            "metrics",
+            MetricsTool::new,
+            "top",
+            TopTool::new,
+            "tune",
+            TuneTool::new,
+            "why",
+            WhyTool::new));
 
-    private Gatun() {
-    }
+    private Gatun() {}
 
     /** Runs one command and exits with its status. */
     public static void main(final String[] args) {
@@ -64,8 +96,9 @@ public final class Gatun implements Runnable {
     static int execute(final String... args) {
         final String first = args.length == 0 ? "" : args[0];
         final boolean isCorosyncName = first.startsWith(C_PREFIX);
-        final Supplier<Tool> tool = isCorosyncName ? COROSYNC_TOOLS.get(first.substring(C_PREFIX.length()))
-            : COROSYNC_TOOLS.getOrDefault(first, GATUN_TOOLS.get(first));
+        final Supplier<Tool> tool = isCorosyncName
+                ? COROSYNC_TOOLS.get(first.substring(C_PREFIX.length()))
+                : COROSYNC_TOOLS.getOrDefault(first, GATUN_TOOLS.get(first));
         if (tool == null) {
             return fullCommandLine().execute(args);
         }
@@ -84,7 +117,8 @@ public final class Gatun implements Runnable {
         // Everything after the first positional argument, or after --, belongs to the command that sam runs.
         final CommandLine line = new CommandLine(new Gatun()).setExpandAtFiles(false);
         line.getSubcommands().get("sam").setStopAtPositional(true);
-        COROSYNC_TOOLS.forEach((name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
+        COROSYNC_TOOLS.forEach(
+                (name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
         GATUN_TOOLS.forEach((name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
         return line;
     }
@@ -125,8 +159,8 @@ public final class Gatun implements Runnable {
         @Override
         public void run() {
             System.out.println(AutoComplete.bash("gatun", fullCommandLine()));
-            COROSYNC_TOOLS.forEach((name, tool) ->
-                System.out.println(AutoComplete.bash(C_PREFIX + name, tool.get().commandLine(C_PREFIX + name))));
+            COROSYNC_TOOLS.forEach((name, tool) -> System.out.println(
+                    AutoComplete.bash(C_PREFIX + name, tool.get().commandLine(C_PREFIX + name))));
         }
     }
 }

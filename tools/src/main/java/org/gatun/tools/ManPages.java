@@ -45,28 +45,47 @@ final class ManPages {
         for (final CommandLine command : new LinkedHashSet<>(gatun.subcommands().values())) {
             final CommandSpec spec = command.getCommandSpec();
             final boolean isInCorosync = Gatun.isInCorosync(spec.name());
-            commands.append(".TP\n.B ").append(text(spec.name())).append('\n').append(description(spec)).append('\n');
-            if (isInCorosync || !spec.options().isEmpty() || !spec.positionalParameters().isEmpty()) {
+            commands.append(".TP\n.B ")
+                    .append(text(spec.name()))
+                    .append('\n')
+                    .append(description(spec))
+                    .append('\n');
+            if (isInCorosync
+                    || !spec.options().isEmpty()
+                    || !spec.positionalParameters().isEmpty()) {
                 final String name = (isInCorosync ? "corosync-" : "gatun-") + spec.name();
                 final int section = isInCorosync ? 8 : 1;
                 write(name, section, spec, "");
-                commands.append("See\n.BR ").append(text(name)).append(" (").append(section).append(").\n");
+                commands.append("See\n.BR ")
+                        .append(text(name))
+                        .append(" (")
+                        .append(section)
+                        .append(").\n");
             }
         }
         write("gatun", 1, gatun, commands.toString());
     }
 
     private void write(final String name, final int section, final CommandSpec spec, final String more)
-        throws IOException {
-        final StringBuilder page = new StringBuilder(heading(name, section, spec.usageMessage().description()[0]));
+            throws IOException {
+        final StringBuilder page =
+                new StringBuilder(heading(name, section, spec.usageMessage().description()[0]));
         final String called = section == 1 ? name.replace("gatun-", "gatun ") : name;
         spec.usageMessage().width(WIDTH);
-        final String synopsis = new Help(spec, Help.defaultColorScheme(Help.Ansi.OFF)).synopsis(0)
-            .strip().replaceAll("\\s+", " ");
-        page.append(".SH SYNOPSIS\n.B ").append(text(called)).append('\n')
-            .append(text(synopsis.substring(Math.min(synopsis.length(), spec.qualifiedName().length())).strip()))
-            .append('\n')
-            .append(".SH DESCRIPTION\n").append(description(spec)).append('\n');
+        final String synopsis = new Help(spec, Help.defaultColorScheme(Help.Ansi.OFF))
+                .synopsis(0)
+                .strip()
+                .replaceAll("\\s+", " ");
+        page.append(".SH SYNOPSIS\n.B ")
+                .append(text(called))
+                .append('\n')
+                .append(text(synopsis.substring(
+                                Math.min(synopsis.length(), spec.qualifiedName().length()))
+                        .strip()))
+                .append('\n')
+                .append(".SH DESCRIPTION\n")
+                .append(description(spec))
+                .append('\n');
         final List<OptionSpec> options = new ArrayList<>(spec.options());
         options.removeIf(OptionSpec::hidden);
         options.sort(Comparator.comparing(option -> option.longestName().replaceFirst("^-+", "")));
@@ -78,10 +97,14 @@ final class ManPages {
         }
         for (final ArgSpec argument : arguments) {
             final String names = argument instanceof final OptionSpec option
-                ? "\\fB" + text(String.join(", ", option.names())) + "\\fP " : "";
+                    ? "\\fB" + text(String.join(", ", option.names())) + "\\fP "
+                    : "";
             final String label = argument.arity().max() == 0 ? "" : "\\fI" + text(argument.paramLabel()) + "\\fP";
-            page.append(".TP\n").append((names + label).strip()).append('\n')
-                .append(text(String.join(" ", argument.description()))).append('\n');
+            page.append(".TP\n")
+                    .append((names + label).strip())
+                    .append('\n')
+                    .append(text(String.join(" ", argument.description())))
+                    .append('\n');
         }
         page.append(more).append("""
             .SH ENVIRONMENT
@@ -103,7 +126,8 @@ final class ManPages {
     }
 
     private void writeKeys() throws IOException {
-        final StringBuilder page = new StringBuilder(heading("corosync.conf", 5, "configuration of the cluster engine.")).append("""
+        final StringBuilder page =
+                new StringBuilder(heading("corosync.conf", 5, "configuration of the cluster engine.")).append("""
             .SH DESCRIPTION
             .B /etc/corosync/corosync.conf
             consists of sections, which contain keys and nested sections:
@@ -124,13 +148,19 @@ final class ManPages {
             reloads the configuration on all nodes.
             """);
         for (final KeySection section : KeySection.all()) {
-            page.append(".SH \"SECTION ").append(text(section.name())).append("\"\n")
-                .append(formatDescription(section.description()));
+            page.append(".SH \"SECTION ")
+                    .append(text(section.name()))
+                    .append("\"\n")
+                    .append(formatDescription(section.description()));
             for (final KeySection.Key key : section.keys()) {
-                page.append(".TP\n\\fB").append(text(key.name())).append("\\fP: \\fI")
-                    .append(text(key.values())).append("\\fP")
-                    .append(key.defaultValue().isEmpty() ? "" : " (default: " + text(key.defaultValue()) + ")").append('\n')
-                    .append(formatDescription(key.description()));
+                page.append(".TP\n\\fB")
+                        .append(text(key.name()))
+                        .append("\\fP: \\fI")
+                        .append(text(key.values()))
+                        .append("\\fP")
+                        .append(key.defaultValue().isEmpty() ? "" : " (default: " + text(key.defaultValue()) + ")")
+                        .append('\n')
+                        .append(formatDescription(key.description()));
             }
         }
         page.append("""
@@ -167,7 +197,10 @@ final class ManPages {
             If a section can be repeated, an index follows its name.
             """);
         for (final KeySection section : KeySection.all()) {
-            page.append(".TP\n.B ").append(text(section.name())).append(".*\n").append(formatDescription(section.description()));
+            page.append(".TP\n.B ")
+                    .append(text(section.name()))
+                    .append(".*\n")
+                    .append(formatDescription(section.description()));
         }
         page.append("""
             .SH STATE
@@ -217,8 +250,12 @@ final class ManPages {
             .SH STATISTICS
             These keys are in the stats map. A word in braces is a placeholder.
             """);
-        MetricsList.keys().forEach((key, help) ->
-            page.append(".TP\n.B ").append(text(key)).append('\n').append(text(help)).append(".\n"));
+        MetricsList.keys()
+                .forEach((key, help) -> page.append(".TP\n.B ")
+                        .append(text(key))
+                        .append('\n')
+                        .append(text(help))
+                        .append(".\n"));
         page.append("""
             .SH SEE ALSO
             .BR corosync\\-cmapctl (8),
@@ -235,13 +272,13 @@ final class ManPages {
 
     private static String heading(final String name, final int section, final String description) {
         return ".TH " + text(name) + " " + section + " \"\" \"Gatun " + DaemonOptions.version()
-            + "\"\n.SH NAME\n" + text(name) + " \\- "
-            + text(description.replaceFirst("\\.( .*)?$", "")) + "\n";
+                + "\"\n.SH NAME\n" + text(name) + " \\- "
+                + text(description.replaceFirst("\\.( .*)?$", "")) + "\n";
     }
 
     private void put(final String name, final int section, final CharSequence page) throws IOException {
-        Files.writeString(Files.createDirectories(directory.resolve("man" + section)).resolve(name + "." + section),
-            page);
+        Files.writeString(
+                Files.createDirectories(directory.resolve("man" + section)).resolve(name + "." + section), page);
     }
 
     /** Escapes plain text for roff. */

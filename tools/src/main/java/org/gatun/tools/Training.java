@@ -28,15 +28,16 @@ final class Training {
      * ring to hold the token.
      */
     private static final int REQUESTS = 300;
+
     private static final int IDLE_MS = 8;
     /** Pairs of message size in bytes and message count. */
     private static final int[][] LOADS = {{64, 20_000}, {1400, 4000}, {65_536, 100}};
     /** Maximum number of in-flight messages. */
     private static final int WINDOW = 16;
+
     private static final int TIMEOUT_MS = 10_000;
 
-    private Training() {
-    }
+    private Training() {}
 
     public static void main(final String[] args) {
         int status = 0;
@@ -82,9 +83,11 @@ final class Training {
     private static int talk(final String suffix) throws CsException {
         final int[] received = new int[2];
         try (Cpg local = Cpg.open(Tool.endpoint(), (nodeId, pid, message, offset, length) -> received[0]++, false);
-            Cpg remote = Cpg.open(IpcEndpoint.standard().withNames("", suffix),
-                (nodeId, pid, message, offset, length) -> received[1]++, false);
-            Arena arena = Arena.ofConfined()) {
+                Cpg remote = Cpg.open(
+                        IpcEndpoint.standard().withNames("", suffix),
+                        (nodeId, pid, message, offset, length) -> received[1]++,
+                        false);
+                Arena arena = Arena.ofConfined()) {
             final MemorySegment message = arena.allocate(Long.BYTES, Long.BYTES);
             CsError error = join(local);
             error = error == CsError.OK ? join(remote) : error;
@@ -92,7 +95,7 @@ final class Training {
             for (int waited = 0; local.membership(GROUP).size() < 2 && waited < TIMEOUT_MS; waited += IDLE_MS) {
                 LockSupport.parkNanos(IDLE_MS * 1_000_000L);
             }
-            for (int sentCount = 0; sentCount < 2 * REQUESTS && error == CsError.OK;) {
+            for (int sentCount = 0; sentCount < 2 * REQUESTS && error == CsError.OK; ) {
                 error = (sentCount % 2 == 0 ? local : remote).multicast(message, 0, Long.BYTES);
                 if (error == CsError.TRY_AGAIN) {
                     error = CsError.OK;
@@ -101,7 +104,8 @@ final class Training {
                 sentCount++;
                 while (error == CsError.OK && (received[0] < sentCount || received[1] < sentCount)) {
                     error = (received[0] < sentCount ? local : remote).dispatch(1, TIMEOUT_MS) > 0
-                        ? CsError.OK : CsError.TIMEOUT;
+                            ? CsError.OK
+                            : CsError.TIMEOUT;
                 }
                 if (sentCount % 2 == 0) {
                     LockSupport.parkNanos(IDLE_MS * 1_000_000L);
@@ -114,12 +118,12 @@ final class Training {
     private static int load() throws CsException {
         final int[] delivered = new int[1];
         try (Cpg cpg = Cpg.open(Tool.endpoint(), (nodeId, pid, message, offset, length) -> delivered[0]++, false);
-            Arena arena = Arena.ofConfined()) {
+                Arena arena = Arena.ofConfined()) {
             CsError error = join(cpg);
             for (final int[] size : LOADS) {
                 final MemorySegment message = arena.allocate(size[0], 8);
                 final int end = delivered[0] + size[1];
-                for (int sent = delivered[0]; sent < end && error == CsError.OK;) {
+                for (int sent = delivered[0]; sent < end && error == CsError.OK; ) {
                     error = cpg.multicast(message, 0, size[0]);
                     if (error == CsError.OK) {
                         sent++;

@@ -13,77 +13,108 @@ import picocli.CommandLine.Option;
  * {@code bench compare}: measures a C corosync ring and a Gatun ring alternately under the same load, for several
  * rounds. The engines run with their defaults, including real-time priority, on hosts connected by a Linux bridge.
  */
-@Command(name = "compare", mixinStandardHelpOptions = true,
-    description =
-        "Runs the same libcpg load on a C ring and on a Gatun ring, alternately, and prints medians and ratios. "
-            + "Needs root.")
+@Command(
+        name = "compare",
+        mixinStandardHelpOptions = true,
+        description =
+                "Runs the same libcpg load on a C ring and on a Gatun ring, alternately, and prints medians and ratios. "
+                        + "Needs root.")
 public final class Compare implements Callable<Integer> {
     /** Seconds discarded at the start of a measurement, until the load is steady. */
     private static final double SETTLE_S = 0.5;
 
-    @Option(names = "--engines", split = ",", defaultValue = "corosync,gatun", paramLabel = "NAME",
-        description = {"What to measure: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.",
-            "JGROUPS is not directly comparable: it is a library (with the SEQUENCER stack) inside the Java load "
-                + "programs. It uses no IPC, encryption or real-time priority, and its CPU time and memory "
-                + "include those of the load programs."})
+    @Option(
+            names = "--engines",
+            split = ",",
+            defaultValue = "corosync,gatun",
+            paramLabel = "NAME",
+            description = {
+                "What to measure: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.",
+                "JGROUPS is not directly comparable: it is a library (with the SEQUENCER stack) inside the Java load "
+                        + "programs. It uses no IPC, encryption or real-time priority, and its CPU time and memory "
+                        + "include those of the load programs."
+            })
     private List<Contender> contenders;
 
-    @Option(names = "--rounds", defaultValue = "5",
-        description = "Number of rounds; each starts and measures a new ring. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--rounds",
+            defaultValue = "5",
+            description = "Number of rounds; each starts and measures a new ring. Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
-    @Option(names = "--seconds", defaultValue = "4",
-        description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--seconds",
+            defaultValue = "4",
+            description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
     private double seconds;
 
-    @Option(names = "--warm", defaultValue = "7",
-        description = "Warm-up time in seconds for each load on a new ring. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--warm",
+            defaultValue = "7",
+            description = "Warm-up time in seconds for each load on a new ring. Default: ${DEFAULT-VALUE}.")
     private double warm;
 
-    @Option(names = "--nodes", defaultValue = "3",
-        description = "Number of nodes. With 1, loads that need a second node are skipped. Default: "
-            + "${DEFAULT-VALUE}.")
+    @Option(
+            names = "--nodes",
+            defaultValue = "3",
+            description = "Number of nodes. With 1, loads that need a second node are skipped. Default: "
+                    + "${DEFAULT-VALUE}.")
     private int nodes;
 
-    @Option(names = "--ring", defaultValue = "sealed",
-        description =
-            "Transport: UDPU, KNET (not encrypted), SEALED (knet with aes256 and sha256). Default: "
-                + "${DEFAULT-VALUE}.")
+    @Option(
+            names = "--ring",
+            defaultValue = "sealed",
+            description = "Transport: UDPU, KNET (not encrypted), SEALED (knet with aes256 and sha256). Default: "
+                    + "${DEFAULT-VALUE}.")
     private Ring ring;
 
-    @Option(names = "--loads", split = ",", defaultValue = "RING,OWN,TRIP,OPEN,RATE", paramLabel = "MODE",
-        description =
-            "What to measure: RING (startup time, memory and CPU time), OWN (self-delivery latency), TRIP (round "
-                + "trip via an echo node), OPEN (open-loop self-delivery latency at 1000 messages a second, "
-                + "measured from each scheduled send time), RATE (throughput). Default: all.")
+    @Option(
+            names = "--loads",
+            split = ",",
+            defaultValue = "RING,OWN,TRIP,OPEN,RATE",
+            paramLabel = "MODE",
+            description =
+                    "What to measure: RING (startup time, memory and CPU time), OWN (self-delivery latency), TRIP (round "
+                            + "trip via an echo node), OPEN (open-loop self-delivery latency at 1000 messages a second, "
+                            + "measured from each scheduled send time), RATE (throughput). Default: all.")
     private Set<Load.Mode> modes;
 
-    @Option(names = "--states", split = ",", defaultValue = "COLD,WARM,BUSY", paramLabel = "STATE",
-        description =
-            "Ring states to measure: COLD (just started, 20 messages a second), WARM (after some load), BUSY "
-                + "(while the other nodes saturate it). Default: all.")
+    @Option(
+            names = "--states",
+            split = ",",
+            defaultValue = "COLD,WARM,BUSY",
+            paramLabel = "STATE",
+            description =
+                    "Ring states to measure: COLD (just started, 20 messages a second), WARM (after some load), BUSY "
+                            + "(while the other nodes saturate it). Default: all.")
     private Set<Load.State> states;
 
-    @Option(names = "--no-real-time",
-        description = "Run engines without real-time priority (sched_rr: no). Otherwise they starve the load "
-            + "programs when both share all CPUs.")
+    @Option(
+            names = "--no-real-time",
+            description = "Run engines without real-time priority (sched_rr: no). Otherwise they starve the load "
+                    + "programs when both share all CPUs.")
     private boolean ordinary;
 
-    @Option(names = "--pinned",
-        description = "Pin each engine to its own CPU, in order, as long as there are enough CPUs.")
+    @Option(
+            names = "--pinned",
+            description = "Pin each engine to its own CPU, in order, as long as there are enough CPUs.")
     private boolean pinned;
 
-    @Option(names = "--awake", description = "Keep CPUs out of idle states by running a lowest-priority busy "
-        + "loop on each.")
+    @Option(
+            names = "--awake",
+            description = "Keep CPUs out of idle states by running a lowest-priority busy " + "loop on each.")
     private boolean awake;
 
-    @Option(names = "--report", paramLabel = "FILE.svg",
-        description = "Write a chart of the ratios, with the medians and a machine description, to this file.")
+    @Option(
+            names = "--report",
+            paramLabel = "FILE.svg",
+            description = "Write a chart of the ratios, with the medians and a machine description, to this file.")
     private Path report;
 
-    @Option(names = "--require",
-        description = "Exit with status 1 if Gatun is worse than C corosync in p50 or p99 latency, startup time "
-            + "or throughput.")
+    @Option(
+            names = "--require",
+            description = "Exit with status 1 if Gatun is worse than C corosync in p50 or p99 latency, startup time "
+                    + "or throughput.")
     private boolean require;
 
     @Override
@@ -92,9 +123,10 @@ public final class Compare implements Callable<Integer> {
             System.err.println("out of range: nodes=" + nodes + ", rounds=" + rounds);
             return 2;
         }
-        final List<Load> loads =
-            Load.ALL.stream().filter(load -> modes.contains(load.mode()) && states.contains(load.state()))
-            .filter(load -> nodes > 1 || !load.needsOthers()).toList();
+        final List<Load> loads = Load.ALL.stream()
+                .filter(load -> modes.contains(load.mode()) && states.contains(load.state()))
+                .filter(load -> nodes > 1 || !load.needsOthers())
+                .toList();
         if (loads.isEmpty()) {
             System.err.println("nothing to measure: loads=" + modes + ", states=" + states + ", nodes=" + nodes);
             return 2;
@@ -129,13 +161,22 @@ public final class Compare implements Callable<Integer> {
         return missed.isEmpty() ? 0 : 1;
     }
 
-    private void measure(final Contender contender, final RingOptions options, final int sender,
-        final List<Load> loads, final Results results) {
+    private void measure(
+            final Contender contender,
+            final RingOptions options,
+            final int sender,
+            final List<Load> loads,
+            final Results results) {
         try (MeasuredRing measured = contender.ring(ring, options, sender)) {
             final long beginNs = System.nanoTime();
             measured.start();
-            final Map<String, Double> costs = new HashMap<>(Map.of("start", (System.nanoTime() - beginNs) / 1e9,
-                "memory", memory(measured), Load.Metric.CPU, measured.cpuTimeMs() / nodes));
+            final Map<String, Double> costs = new HashMap<>(Map.of(
+                    "start",
+                    (System.nanoTime() - beginNs) / 1e9,
+                    "memory",
+                    memory(measured),
+                    Load.Metric.CPU,
+                    measured.cpuTimeMs() / nodes));
             measured.join();
             Load.State state = Load.State.COLD;
             for (final Load load : loads) {
@@ -184,25 +225,26 @@ public final class Compare implements Callable<Integer> {
         return measured.residentKib() / 1024.0;
     }
 
-    private static void add(final Results results, final Contender contender, final Load load,
-        final Map<String, Double> numbers) {
+    private static void add(
+            final Results results, final Contender contender, final Load load, final Map<String, Double> numbers) {
         results.add(contender, load, numbers);
         final StringBuilder line = new StringBuilder("    " + load.description() + ", " + load.bytes() + " bytes:");
         for (final Load.Metric metric : load.metrics()) {
-            line.append(String.format(" %s=%.1f %s", metric.name(), metric.printed(numbers.get(metric.name())),
-                metric.unit()));
+            line.append(String.format(
+                    " %s=%.1f %s", metric.name(), metric.printed(numbers.get(metric.name())), metric.unit()));
         }
         System.out.println(line);
     }
 
     private String conditions() {
         return (nodes == 1 ? "1 node (multi-node loads skipped)" : nodes + " nodes")
-            + ", " + ring.description() + ", "
-            + (ordinary ? "ordinary" : "real-time") + " priority, " + rounds + " rounds of " + seconds + " s after "
-            + warm + " s of warm-up per load, a different sender in each round; "
-            + Machine.hardware() + (pinned ? ", one for each engine" : "")
-            + (awake ? ", idle states prevented" : "") + ", " + Machine.software()
-            + (contenders.contains(Contender.JGROUPS)
-                ? "; JGroups inside the load programs, without IPC, real-time priority or encryption" : "");
+                + ", " + ring.description() + ", "
+                + (ordinary ? "ordinary" : "real-time") + " priority, " + rounds + " rounds of " + seconds + " s after "
+                + warm + " s of warm-up per load, a different sender in each round; "
+                + Machine.hardware() + (pinned ? ", one for each engine" : "")
+                + (awake ? ", idle states prevented" : "") + ", " + Machine.software()
+                + (contenders.contains(Contender.JGROUPS)
+                        ? "; JGroups inside the load programs, without IPC, real-time priority or encryption"
+                        : "");
     }
 }

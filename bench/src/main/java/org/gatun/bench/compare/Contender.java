@@ -29,8 +29,9 @@ enum Contender {
      * @param sender the node that generates the load
      */
     MeasuredRing ring(final Ring ring, final RingOptions options, final int sender) {
-        return hasEngines() ? new LibcpgRing(cluster(ring.settings(), options), sender)
-            : new JGroupsRing(options, sender);
+        return hasEngines()
+                ? new LibcpgRing(cluster(ring.settings(), options), sender)
+                : new JGroupsRing(options, sender);
     }
 
     boolean hasEngines() {
@@ -39,8 +40,9 @@ enum Contender {
 
     /** Creates a cluster of this contender's engines without starting it. */
     Cluster cluster(final ClusterSettings settings, final RingOptions options) {
-        final Cluster cluster = Cluster.bridged(new Mix(Character.toString(kind.letter()).repeat(options.nodes())),
-            settings.withRealTime(options.realTime()));
+        final Cluster cluster = Cluster.bridged(
+                new Mix(Character.toString(kind.letter()).repeat(options.nodes())),
+                settings.withRealTime(options.realTime()));
         cluster.engines().forEach(engine -> engine.setWrapper(options.wrapper(engine.nodeId())));
         return cluster;
     }

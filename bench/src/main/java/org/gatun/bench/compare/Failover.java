@@ -22,36 +22,54 @@ import picocli.CommandLine.Option;
  * {@code bench failover}: injects node failures into a C corosync ring and a Gatun ring alternately, and measures how
  * long it takes until libcpg clients on the surviving nodes see the new ring.
  */
-@Command(name = "failover", mixinStandardHelpOptions = true,
-    description =
-        "Fails nodes of a C ring and of a Gatun ring, alternately, and prints how long the other nodes take to "
-            + "form a new ring. Needs root.")
+@Command(
+        name = "failover",
+        mixinStandardHelpOptions = true,
+        description =
+                "Fails nodes of a C ring and of a Gatun ring, alternately, and prints how long the other nodes take to "
+                        + "form a new ring. Needs root.")
 public final class Failover implements Callable<Integer> {
     private static final String GROUP = "gatun-bench";
     /** The default token timeout. */
     private static final int TOKEN_MS = 3000;
+
     private static final ClusterSettings SETTINGS = Ring.SEALED.settings().withTokenMs(TOKEN_MS);
     /** Added to the token timeout for each node beyond the second. */
     private static final int TOKEN_COEFFICIENT_MS = 650;
+
     private static final int PAUSE_S = 2;
 
-    @Option(names = "--nodes", defaultValue = "3", paramLabel = "N",
-        description = "Number of nodes in each ring. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--nodes",
+            defaultValue = "3",
+            paramLabel = "N",
+            description = "Number of nodes in each ring. Default: ${DEFAULT-VALUE}.")
     private int nodes;
 
-    @Option(names = "--engines", split = ",", defaultValue = "corosync,gatun", paramLabel = "NAME",
-        description = "What to measure: COROSYNC, GATUN. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--engines",
+            split = ",",
+            defaultValue = "corosync,gatun",
+            paramLabel = "NAME",
+            description = "What to measure: COROSYNC, GATUN. Default: ${DEFAULT-VALUE}.")
     private List<Contender> contenders;
 
-    @Option(names = "--events", split = ",", defaultValue = "KILL,HOST,STOP,PAUSE", paramLabel = "EVENT",
-        description =
-            "Failure to inject: KILL (the engine is killed), HOST (the host stops responding), STOP (clean "
-                + "shutdown), PAUSE (the engine is suspended for less than the token timeout; the ring must "
-                + "survive). Default: all.")
+    @Option(
+            names = "--events",
+            split = ",",
+            defaultValue = "KILL,HOST,STOP,PAUSE",
+            paramLabel = "EVENT",
+            description =
+                    "Failure to inject: KILL (the engine is killed), HOST (the host stops responding), STOP (clean "
+                            + "shutdown), PAUSE (the engine is suspended for less than the token timeout; the ring must "
+                            + "survive). Default: all.")
     private Set<Event> events;
 
-    @Option(names = "--kills", defaultValue = "5", paramLabel = "N",
-        description = "Repetitions of each failure on each ring. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--kills",
+            defaultValue = "5",
+            paramLabel = "N",
+            description = "Repetitions of each failure on each ring. Default: ${DEFAULT-VALUE}.")
     private int kills;
 
     private final Map<Event, Map<Contender, Samples>> results = new EnumMap<>(Event.class);
@@ -100,15 +118,16 @@ public final class Failover implements Callable<Integer> {
                 measure(contender, round);
             }
         }
-        System.out.printf("%n%d nodes, %s, default timers, real-time priority, %d rounds; %s, %s%n", nodes,
-            Ring.SEALED.description(), kills, Machine.hardware(), Machine.software());
+        System.out.printf(
+                "%n%d nodes, %s, default timers, real-time priority, %d rounds; %s, %s%n",
+                nodes, Ring.SEALED.description(), kills, Machine.hardware(), Machine.software());
         System.out.print(table());
         return 0;
     }
 
     private void measure(final Contender contender, final int round) {
         final int nodeId = (round - 1) % nodes + 1;
-        final long delayNs = (long)(holdNs() * (round - 1) / kills);
+        final long delayNs = (long) (holdNs() * (round - 1) / kills);
         final Path program = LoadProgram.build();
         try (Cluster cluster = contender.cluster(SETTINGS, new RingOptions(nodes, true, false))) {
             cluster.start();
@@ -116,11 +135,16 @@ public final class Failover implements Callable<Integer> {
                 restore(cluster);
                 final OptionalDouble ms = changeMs(program, cluster, nodeId, event, delayNs);
                 final Samples samples = results.computeIfAbsent(event, k -> new EnumMap<>(Contender.class))
-                    .computeIfAbsent(contender, k -> new Samples());
+                        .computeIfAbsent(contender, k -> new Samples());
                 ms.ifPresent(samples::add);
-                System.out.printf(Locale.ROOT, "    %s, node %d: %s%n", event.text, nodeId,
-                    ms.isPresent() ? String.format(Locale.ROOT, "a new ring after %.1f ms", ms.getAsDouble())
-                    : "ring unchanged");
+                System.out.printf(
+                        Locale.ROOT,
+                        "    %s, node %d: %s%n",
+                        event.text,
+                        nodeId,
+                        ms.isPresent()
+                                ? String.format(Locale.ROOT, "a new ring after %.1f ms", ms.getAsDouble())
+                                : "ring unchanged");
             }
         }
     }
@@ -143,7 +167,7 @@ public final class Failover implements Callable<Integer> {
      * token timeout.
      */
     private int observationS(final Event event) {
-        return (int)(tokenS() * (event.leaves ? 10 : 3.3));
+        return (int) (tokenS() * (event.leaves ? 10 : 3.3));
     }
 
     /** Restarts the failed node and waits for the full ring. */
@@ -160,18 +184,22 @@ public final class Failover implements Callable<Integer> {
     /**
      * Returns the time from the fault until the last survivor sees a new ring, or empty if the ring does not change.
      */
-    private OptionalDouble changeMs(final Path program, final Cluster cluster, final int nodeId, final Event event,
-        final long delayNs) {
-        final List<LoadProgram> others = cluster.engines().stream().filter(engine -> engine.nodeId() != nodeId)
-            .map(engine -> LoadProgram.passive(program, engine, "rings", GROUP, Integer.toString(observationS(event))))
-            .toList();
+    private OptionalDouble changeMs(
+            final Path program, final Cluster cluster, final int nodeId, final Event event, final long delayNs) {
+        final List<LoadProgram> others = cluster.engines().stream()
+                .filter(engine -> engine.nodeId() != nodeId)
+                .map(engine ->
+                        LoadProgram.passive(program, engine, "rings", GROUP, Integer.toString(observationS(event))))
+                .toList();
         try {
             LockSupport.parkNanos(delayNs);
             // On Linux, the load generators use the same clock.
             final long sinceNs = System.nanoTime();
             event.action.accept(cluster.engine(nodeId));
-            final OptionalDouble lastNs =
-                others.stream().map(other -> ringNs(other, event)).flatMapToDouble(OptionalDouble::stream).max();
+            final OptionalDouble lastNs = others.stream()
+                    .map(other -> ringNs(other, event))
+                    .flatMapToDouble(OptionalDouble::stream)
+                    .max();
             return lastNs.isPresent() ? OptionalDouble.of((lastNs.getAsDouble() - sinceNs) / 1e6) : lastNs;
         } finally {
             others.forEach(LoadProgram::close);
@@ -196,7 +224,7 @@ public final class Failover implements Callable<Integer> {
 
     private String table() {
         final StringBuilder text =
-            new StringBuilder(String.format("%-56s", "ms until the others have a new ring: median, worst"));
+                new StringBuilder(String.format("%-56s", "ms until the others have a new ring: median, worst"));
         contenders.forEach(contender -> text.append(String.format(" %24s", contender.text())));
         final boolean both = contenders.containsAll(List.of(Contender.COROSYNC, Contender.GATUN));
         text.append(both ? String.format(" %18s%n", "Gatun/C corosync") : System.lineSeparator());
@@ -206,8 +234,8 @@ public final class Failover implements Callable<Integer> {
             if (both && event.leaves) {
                 final Samples gatun = measured.get(Contender.GATUN);
                 final Samples corosync = measured.get(Contender.COROSYNC);
-                text.append(String.format(Locale.ROOT, " %9.3f %8.3f", gatun.median() / corosync.median(),
-                    gatun.max() / corosync.max()));
+                text.append(String.format(
+                        Locale.ROOT, " %9.3f %8.3f", gatun.median() / corosync.median(), gatun.max() / corosync.max()));
             }
             text.append(System.lineSeparator());
         });
@@ -220,6 +248,6 @@ public final class Failover implements Callable<Integer> {
             return "ring unchanged";
         }
         return (samples.count() < kills ? samples.count() + " in " + kills + ": " : "")
-            + String.format(Locale.ROOT, "%.1f %10.1f", samples.median(), samples.max());
+                + String.format(Locale.ROOT, "%.1f %10.1f", samples.median(), samples.max());
     }
 }

@@ -14,9 +14,18 @@ final class IdleSpinners {
             try {
                 // Use SCHED_IDLE in a separate session: autogrouping shares CPU time equally between sessions,
                 // regardless of priority.
-                spinners.add(new ProcessBuilder("setsid", "taskset", "-c", Integer.toString(cpu),
-                    "chrt", "-i", "0", "sh", "-c", "echo 19 >/proc/self/autogroup 2>/dev/null; while :; do :; done")
-                    .start());
+                spinners.add(new ProcessBuilder(
+                                "setsid",
+                                "taskset",
+                                "-c",
+                                Integer.toString(cpu),
+                                "chrt",
+                                "-i",
+                                "0",
+                                "sh",
+                                "-c",
+                                "echo 19 >/proc/self/autogroup 2>/dev/null; while :; do :; done")
+                        .start());
             } catch (final IOException e) {
                 stop();
                 throw new UncheckedIOException("cannot start the busy loops that keep the CPUs awake", e);

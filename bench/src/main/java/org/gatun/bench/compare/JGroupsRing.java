@@ -48,7 +48,8 @@ final class JGroupsRing implements MeasuredRing {
         try {
             for (final Host host : network.hosts()) {
                 final Process process = new ProcessBuilder(host.onHost(command(host)))
-                    .redirectError(ProcessBuilder.Redirect.DISCARD).start();
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
                 members.add(new Member(process, process.outputWriter(), process.inputReader()));
             }
             for (final Member member : members) {
@@ -61,10 +62,15 @@ final class JGroupsRing implements MeasuredRing {
 
     private List<String> command(final Host host) {
         final List<String> command = new ArrayList<>(List.of(options.wrapper(host.index())));
-        command.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--enable-native-access=ALL-UNNAMED", "-Djava.net.preferIPv4Stack=true",
-            "-Djgroups.bind_addr=" + host.ipv4(), "-cp", System.getProperty("java.class.path"),
-            JGroupsMember.class.getName(), Integer.toString(options.nodes())));
+        command.addAll(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
+                "-Djava.net.preferIPv4Stack=true",
+                "-Djgroups.bind_addr=" + host.ipv4(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                JGroupsMember.class.getName(),
+                Integer.toString(options.nodes())));
         if (host.index() == MeasuredRing.echo(sender, options.nodes())) {
             command.add("echo");
         }
@@ -105,13 +111,17 @@ final class JGroupsRing implements MeasuredRing {
 
     @Override
     public double cpuTimeMs() {
-        return members.stream().mapToDouble(member -> ProcessUsage.cpuMs(member.process().pid())).sum();
+        return members.stream()
+                .mapToDouble(member -> ProcessUsage.cpuMs(member.process().pid()))
+                .sum();
     }
 
     @Override
     public long residentKib() {
-        return members.stream().mapToLong(member -> ProcessUsage.residentKib(member.process().pid())).max()
-            .orElseThrow();
+        return members.stream()
+                .mapToLong(member -> ProcessUsage.residentKib(member.process().pid()))
+                .max()
+                .orElseThrow();
     }
 
     @Override

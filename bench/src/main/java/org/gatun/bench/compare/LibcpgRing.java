@@ -17,6 +17,7 @@ final class LibcpgRing implements MeasuredRing {
     private final Engine sender;
     /** The engine whose client echoes the sender's messages. */
     private final Engine echo;
+
     private final List<LoadProgram> peerPrograms = new ArrayList<>();
 
     LibcpgRing(final Cluster cluster, final int sender) {
@@ -53,7 +54,9 @@ final class LibcpgRing implements MeasuredRing {
 
     @Override
     public double cpuTimeMs() {
-        return cluster.engines().stream().mapToDouble(engine -> ProcessUsage.cpuMs(engine.pid())).sum();
+        return cluster.engines().stream()
+                .mapToDouble(engine -> ProcessUsage.cpuMs(engine.pid()))
+                .sum();
     }
 
     @Override

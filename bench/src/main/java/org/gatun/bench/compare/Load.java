@@ -54,22 +54,35 @@ record Load(State state, Mode mode, int bytes) {
     static final Load RING = new Load(State.COLD, Mode.RING, 0);
 
     /** All workloads, in execution order. */
-    static final List<Load> ALL = List.of(RING, new Load(State.COLD, Mode.OWN, 64), new Load(State.COLD, Mode.TRIP, 64),
-        new Load(State.WARM, Mode.OWN, 64), new Load(State.WARM, Mode.TRIP, 64), new Load(State.WARM, Mode.OPEN, 64),
-        new Load(State.WARM, Mode.RATE, 64), new Load(State.WARM, Mode.RATE, 1400),
-        new Load(State.WARM, Mode.RATE, 64 * 1024), new Load(State.BUSY, Mode.OWN, 64));
+    static final List<Load> ALL = List.of(
+            RING,
+            new Load(State.COLD, Mode.OWN, 64),
+            new Load(State.COLD, Mode.TRIP, 64),
+            new Load(State.WARM, Mode.OWN, 64),
+            new Load(State.WARM, Mode.TRIP, 64),
+            new Load(State.WARM, Mode.OPEN, 64),
+            new Load(State.WARM, Mode.RATE, 64),
+            new Load(State.WARM, Mode.RATE, 1400),
+            new Load(State.WARM, Mode.RATE, 64 * 1024),
+            new Load(State.BUSY, Mode.OWN, 64));
 
-    private static final List<Metric> LATENCY =
-        List.of(latency("p50", true), latency("p90", false), latency("p99", true),
-        latency("p99.9", false), latency("max", false));
+    private static final List<Metric> LATENCY = List.of(
+            latency("p50", true),
+            latency("p90", false),
+            latency("p99", true),
+            latency("p99.9", false),
+            latency("max", false));
     /** The latency metrics for runs of only a few hundred or thousand messages. */
     private static final List<Metric> SMALL_SAMPLE_LATENCY =
-        List.of(latency("p50", true), latency("p90", false), latency("p99", true), latency("max", false));
-    private static final List<Metric> RATE = List.of(new Metric("rate", "msg/s", 1, true, true),
-        new Metric(Metric.CPU, "us/msg", 1, false, false));
-    private static final List<Metric> COST =
-        List.of(new Metric("start", "s", 1, false, true), new Metric("memory", "MiB", 1, false, false),
-        new Metric(Metric.CPU, "ms", 1, false, false), new Metric(Metric.LOADED, "MiB", 1, false, false));
+            List.of(latency("p50", true), latency("p90", false), latency("p99", true), latency("max", false));
+
+    private static final List<Metric> RATE =
+            List.of(new Metric("rate", "msg/s", 1, true, true), new Metric(Metric.CPU, "us/msg", 1, false, false));
+    private static final List<Metric> COST = List.of(
+            new Metric("start", "s", 1, false, true),
+            new Metric("memory", "MiB", 1, false, false),
+            new Metric(Metric.CPU, "ms", 1, false, false),
+            new Metric(Metric.LOADED, "MiB", 1, false, false));
 
     /**
      * A measured quantity.
@@ -81,6 +94,7 @@ record Load(State state, Mode mode, int bytes) {
     record Metric(String name, String unit, double divisor, boolean moreIsBetter, boolean required) {
         /** The CPU time per engine, or of all engines per message. */
         static final String CPU = "processor";
+
         static final String LOADED = "memory after all loads";
 
         double printed(final double value) {

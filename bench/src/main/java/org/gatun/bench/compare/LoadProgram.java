@@ -28,8 +28,9 @@ final class LoadProgram implements AutoCloseable {
         command.addAll(arguments);
         name = String.join(" ", arguments) + " on " + engine;
         try {
-            process = new ProcessBuilder(engine.host().onHost(command)).redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
+            process = new ProcessBuilder(engine.host().onHost(command))
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
         } catch (final IOException e) {
             throw new UncheckedIOException("cannot start " + name, e);
         }
@@ -57,15 +58,27 @@ final class LoadProgram implements AutoCloseable {
     }
 
     /** Runs a workload to completion and returns the reported metrics. */
-    static Map<String, Double> measure(final Path program, final Engine engine, final Load load, final String group,
-        final double warmS, final double seconds) {
-        try (LoadProgram run = new LoadProgram(program, engine,
-            List.of(load.mode().toString(), group, Integer.toString(load.bytes()), Double.toString(warmS),
-            Double.toString(seconds), Integer.toString(load.pause())))) {
+    static Map<String, Double> measure(
+            final Path program,
+            final Engine engine,
+            final Load load,
+            final String group,
+            final double warmS,
+            final double seconds) {
+        try (LoadProgram run = new LoadProgram(
+                program,
+                engine,
+                List.of(
+                        load.mode().toString(),
+                        group,
+                        Integer.toString(load.bytes()),
+                        Double.toString(warmS),
+                        Double.toString(seconds),
+                        Integer.toString(load.pause())))) {
             final String line = run.line();
             return load.state() == Load.State.BUSY && line != null && line.startsWith(STALLED)
-                ? stalled(load, line)
-                : run.report(line).orElseThrow(() -> new IllegalStateException(run.name + " has exited"));
+                    ? stalled(load, line)
+                    : run.report(line).orElseThrow(() -> new IllegalStateException(run.name + " has exited"));
         }
     }
 

@@ -20,33 +20,43 @@ import picocli.CommandLine.Option;
  * {@code bench local}: measures the round-trip latency between a Java client and its engine on a single-node ring,
  * without network delay.
  */
-@Command(name = "local", mixinStandardHelpOptions = true,
-    description = "Measures the round-trip latency of 64-byte messages that a Java program sends to itself, one "
-        + "at a time: through the daemon, through an embedded engine, and through Aeron IPC to another thread. "
-        + "Prints the median over all rounds and, in parentheses, the ratio to the first variant. Needs root.")
+@Command(
+        name = "local",
+        mixinStandardHelpOptions = true,
+        description = "Measures the round-trip latency of 64-byte messages that a Java program sends to itself, one "
+                + "at a time: through the daemon, through an embedded engine, and through Aeron IPC to another thread. "
+                + "Prints the median over all rounds and, in parentheses, the ratio to the first variant. Needs root.")
 public final class Local implements Callable<Integer> {
     private static final int BYTES = 64;
     private static final List<String> PERCENTILES = List.of("p50", "p90", "p99");
     private static final double NS_PER_US = 1000;
 
-    @Option(names = "--ways", split = ",", defaultValue = "DAEMON,PROCESS,AERON", paramLabel = "WAY",
-        description = "What to measure: ${COMPLETION-CANDIDATES}. Default: all.")
+    @Option(
+            names = "--ways",
+            split = ",",
+            defaultValue = "DAEMON,PROCESS,AERON",
+            paramLabel = "WAY",
+            description = "What to measure: ${COMPLETION-CANDIDATES}. Default: all.")
     private List<LocalTransport> ways;
 
-    @Option(names = "--rounds", defaultValue = "5",
-        description = "Number of rounds; each starts and measures every variant. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--rounds",
+            defaultValue = "5",
+            description = "Number of rounds; each starts and measures every variant. Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
-    @Option(names = "--seconds", defaultValue = "2",
-        description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--seconds",
+            defaultValue = "2",
+            description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
     private double seconds;
 
-    @Option(names = "--warm", defaultValue = "5",
-        description = "Warm-up time in seconds. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--warm", defaultValue = "5", description = "Warm-up time in seconds. Default: ${DEFAULT-VALUE}.")
     private double warm;
 
-    @Option(names = "--no-real-time",
-        description = "Run the daemon without real-time priority (sched_rr: no), like an embedded engine.")
+    @Option(
+            names = "--no-real-time",
+            description = "Run the daemon without real-time priority (sched_rr: no), like an embedded engine.")
     private boolean ordinary;
 
     @Override
@@ -56,19 +66,24 @@ public final class Local implements Callable<Integer> {
             // Alternate the order in each round.
             for (final LocalTransport way : round % 2 == 0 ? ways : ways.reversed()) {
                 final Map<String, Samples> samples = results.computeIfAbsent(way, key -> new HashMap<>());
-                measure(way).forEach((name, value) ->
-                    samples.computeIfAbsent(name, key -> new Samples()).add(value));
+                measure(way)
+                        .forEach((name, value) -> samples.computeIfAbsent(name, key -> new Samples())
+                                .add(value));
             }
         }
         System.out.println("round trip to the engine in us, " + BYTES + " bytes, " + Machine.hardware() + ", "
-            + Machine.software());
+                + Machine.software());
         final Map<String, Samples> first = results.get(ways.getFirst());
         for (final LocalTransport way : ways) {
             System.out.printf("%-32s", way.text());
             for (final String name : PERCENTILES) {
                 final double median = results.get(way).get(name).median();
-                System.out.printf(Locale.ROOT, "  %s %7.1f (%4.2f)", name, median / NS_PER_US,
-                    median / first.get(name).median());
+                System.out.printf(
+                        Locale.ROOT,
+                        "  %s %7.1f (%4.2f)",
+                        name,
+                        median / NS_PER_US,
+                        median / first.get(name).median());
             }
             System.out.println();
         }
@@ -76,13 +91,13 @@ public final class Local implements Callable<Integer> {
     }
 
     private Map<String, Double> measure(final LocalTransport way) {
-        try (Cluster cluster =
-            Contender.GATUN.cluster(Ring.KNET.settings(), new RingOptions(1, !ordinary, false))) {
+        try (Cluster cluster = Contender.GATUN.cluster(Ring.KNET.settings(), new RingOptions(1, !ordinary, false))) {
             if (way == LocalTransport.DAEMON) {
                 cluster.start();
             }
             final Process program = new ProcessBuilder(cluster.engine(1).host().onHost(command(way)))
-                .redirectError(ProcessBuilder.Redirect.DISCARD).start();
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
             try (BufferedReader output = program.inputReader()) {
                 final String line = output.readLine();
                 if (line == null) {
@@ -98,11 +113,18 @@ public final class Local implements Callable<Integer> {
     }
 
     private List<String> command(final LocalTransport way) {
-        return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
-            // Required by Aeron's buffers.
-            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
-            LocalProgram.class.getName(), way.name(), Integer.toString(BYTES), Double.toString(warm),
-            Double.toString(seconds));
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                // Required by Aeron's buffers.
+                "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                LocalProgram.class.getName(),
+                way.name(),
+                Integer.toString(BYTES),
+                Double.toString(warm),
+                Double.toString(seconds));
     }
 }

@@ -20,15 +20,16 @@ import org.gatun.natives.linux.Processes;
 final class Machine {
     private static final int MASK_BYTES = 1024;
 
-    private Machine() {
-    }
+    private Machine() {}
 
     /** Returns the CPUs in this process's affinity mask, in ascending order. */
     static List<Integer> cpus() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment mask = arena.allocate(MASK_BYTES, Long.BYTES);
             Errno.check("sched_getaffinity", Processes.schedGetaffinity(0, mask));
-            return BitSet.valueOf(mask.toArray(ValueLayout.JAVA_BYTE)).stream().boxed().toList();
+            return BitSet.valueOf(mask.toArray(ValueLayout.JAVA_BYTE)).stream()
+                    .boxed()
+                    .toList();
         }
     }
 

@@ -23,8 +23,9 @@ final class Results {
             if (number == null) {
                 throw new IllegalStateException("the load program reports no " + metric.name() + ": " + numbers);
             }
-            values.computeIfAbsent(contender, k -> new HashMap<>()).computeIfAbsent(key(load, metric),
-                k -> new Samples()).add(number);
+            values.computeIfAbsent(contender, k -> new HashMap<>())
+                    .computeIfAbsent(key(load, metric), k -> new Samples())
+                    .add(number);
         }
     }
 
@@ -40,7 +41,10 @@ final class Results {
     List<Contender> others() {
         final Set<Contender> measured = values.keySet();
         return measured.contains(Contender.GATUN)
-            ? measured.stream().filter(contender -> contender != Contender.GATUN).toList() : List.of();
+                ? measured.stream()
+                        .filter(contender -> contender != Contender.GATUN)
+                        .toList()
+                : List.of();
     }
 
     /** Returns the median of all rounds, or NaN if there are no samples. */
@@ -69,8 +73,13 @@ final class Results {
         for (final Load load : loads) {
             for (final Load.Metric metric : load.metrics()) {
                 if (metric.required() && !isMet(Contender.COROSYNC, load, metric)) {
-                    missed.add(String.format(Locale.ROOT, "%s of %d bytes, %s: ratio=%.3f",
-                        load.description(), load.bytes(), metric.name(), ratio(Contender.COROSYNC, load, metric)));
+                    missed.add(String.format(
+                            Locale.ROOT,
+                            "%s of %d bytes, %s: ratio=%.3f",
+                            load.description(),
+                            load.bytes(),
+                            metric.name(),
+                            ratio(Contender.COROSYNC, load, metric)));
                 }
             }
         }
@@ -80,7 +89,7 @@ final class Results {
     /** Returns a table of medians, ranges and Gatun's ratios to the other contenders. */
     String table() {
         final StringBuilder text =
-            new StringBuilder(String.format(Locale.ROOT, "%-64s %6s %-9s %-6s", "load", "bytes", "", "unit"));
+                new StringBuilder(String.format(Locale.ROOT, "%-64s %6s %-9s %-6s", "load", "bytes", "", "unit"));
         for (final Contender contender : values.keySet()) {
             text.append(String.format(Locale.ROOT, " %34s", contender.text() + " median (min..max)"));
         }
@@ -90,16 +99,28 @@ final class Results {
         text.append('\n');
         for (final Load load : loads) {
             for (final Load.Metric metric : load.metrics()) {
-                text.append(String.format(Locale.ROOT, "%-64s %6d %-9s %-6s", load.description(),
-                    load.bytes(), metric.name(), metric.unit()));
+                text.append(String.format(
+                        Locale.ROOT,
+                        "%-64s %6d %-9s %-6s",
+                        load.description(),
+                        load.bytes(),
+                        metric.name(),
+                        metric.unit()));
                 for (final Contender contender : values.keySet()) {
                     final Samples samples = samples(contender, load, metric);
-                    text.append(String.format(Locale.ROOT, " %12.1f (%9.1f..%9.1f)", metric.printed(samples.median()),
-                        metric.printed(samples.min()), metric.printed(samples.max())));
+                    text.append(String.format(
+                            Locale.ROOT,
+                            " %12.1f (%9.1f..%9.1f)",
+                            metric.printed(samples.median()),
+                            metric.printed(samples.min()),
+                            metric.printed(samples.max())));
                 }
                 for (final Contender other : others()) {
-                    text.append(String.format(Locale.ROOT, " %10.3f %-7s", ratio(other, load, metric),
-                        isMet(other, load, metric) ? "" : "worse"));
+                    text.append(String.format(
+                            Locale.ROOT,
+                            " %10.3f %-7s",
+                            ratio(other, load, metric),
+                            isMet(other, load, metric) ? "" : "worse"));
                 }
                 text.append('\n');
             }

@@ -12,7 +12,10 @@ record RingOptions(int nodes, boolean realTime, boolean pinned) {
     /** Returns the command prefix that pins the node to its CPU, or an empty array without pinning. */
     String[] wrapper(final int nodeId) {
         final List<Integer> cpus = Machine.cpus();
-        return pinned ? new String[] {"taskset", "-c", cpus.get((nodeId - 1) % cpus.size()).toString()}
-            : new String[0];
+        return pinned
+                ? new String[] {
+                    "taskset", "-c", cpus.get((nodeId - 1) % cpus.size()).toString()
+                }
+                : new String[0];
     }
 }

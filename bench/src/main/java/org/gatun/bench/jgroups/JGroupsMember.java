@@ -35,6 +35,7 @@ public final class JGroupsMember implements Receiver {
     private static final byte REPLY = 3;
     /** A measured open-loop message, whose index is its scheduled send time. */
     private static final byte DUE = 4;
+
     private static final int PR_SET_TIMERSLACK = 29;
     private static final double NS_PER_S = 1e9;
     private static final long STALL_NS = 10_000_000_000L;
@@ -49,6 +50,7 @@ public final class JGroupsMember implements Receiver {
     private final Histogram samples = new Histogram(3);
     /** The number of own messages delivered, followed by the indexes of the last own message and the last reply. */
     private volatile long delivered;
+
     private volatile long lastOwn;
     private volatile long lastReply;
 
@@ -104,16 +106,17 @@ public final class JGroupsMember implements Receiver {
         for (String line = loads.readLine(); line != null; line = loads.readLine()) {
             final String[] words = line.split(" ");
             final int size = Integer.parseInt(words[1]);
-            final long startNs = System.nanoTime() + (long)(Double.parseDouble(words[2]) * NS_PER_S);
-            final long endNs = startNs + (long)(Double.parseDouble(words[3]) * NS_PER_S);
+            final long startNs = System.nanoTime() + (long) (Double.parseDouble(words[2]) * NS_PER_S);
+            final long endNs = startNs + (long) (Double.parseDouble(words[3]) * NS_PER_S);
             final long pauseNs = TimeUnit.MICROSECONDS.toNanos(Long.parseLong(words[4]));
             samples.reset();
-            out.println(switch (words[0]) {
-                case "own" -> latency(OWN, size, startNs, endNs, pauseNs);
-                case "trip" -> latency(REQUEST, size, startNs, endNs, pauseNs);
-                case "open" -> openLoop(size, startNs, endNs, pauseNs);
-                default -> rate(size, startNs, endNs);
-            });
+            out.println(
+                    switch (words[0]) {
+                        case "own" -> latency(OWN, size, startNs, endNs, pauseNs);
+                        case "trip" -> latency(REQUEST, size, startNs, endNs, pauseNs);
+                        case "open" -> openLoop(size, startNs, endNs, pauseNs);
+                        default -> rate(size, startNs, endNs);
+                    });
         }
     }
 
@@ -167,8 +170,8 @@ public final class JGroupsMember implements Receiver {
 
     private String percentiles() {
         return "p50=" + samples.getValueAtPercentile(50) + " p90=" + samples.getValueAtPercentile(90) + " p99="
-            + samples.getValueAtPercentile(99)
-            + " p99.9=" + samples.getValueAtPercentile(99.9) + " max=" + samples.getMaxValue();
+                + samples.getValueAtPercentile(99)
+                + " p99.9=" + samples.getValueAtPercentile(99.9) + " max=" + samples.getMaxValue();
     }
 
     /**
@@ -196,7 +199,7 @@ public final class JGroupsMember implements Receiver {
         long sinceNs = startNs;
         long nowNs = System.nanoTime();
         for (long index = 0; nowNs - endNs < 0; index++, nowNs = System.nanoTime()) {
-            send((byte)0, index, size);
+            send((byte) 0, index, size);
             if (countedFrom < 0 && nowNs - startNs >= 0) {
                 countedFrom = delivered;
                 sinceNs = nowNs;

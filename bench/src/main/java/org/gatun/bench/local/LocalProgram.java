@@ -5,14 +5,13 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures closed-loop latency by sending messages to itself. The arguments are the {@link LocalTransport}, the message size, the
- * warm-up seconds and the measurement seconds. Prints one line of NAME=VALUE pairs in nanoseconds.
+ * Measures closed-loop latency by sending messages to itself. The arguments are the {@link LocalTransport}, the message
+ * size, the warm-up seconds and the measurement seconds. Prints one line of NAME=VALUE pairs in nanoseconds.
  */
 public final class LocalProgram {
     private static final double NS_PER_S = TimeUnit.SECONDS.toNanos(1);
 
-    private LocalProgram() {
-    }
+    private LocalProgram() {}
 
     /** Runs the measurement; the class comment describes the arguments. */
     public static void main(final String[] args) {
@@ -24,12 +23,12 @@ public final class LocalProgram {
             run(trip, Double.parseDouble(args[2]), new Histogram(3));
             run(trip, Double.parseDouble(args[3]), samples);
         }
-        out.println("p50=" + samples.getValueAtPercentile(50) + " p90=" + samples.getValueAtPercentile(90)
-            + " p99=" + samples.getValueAtPercentile(99));
+        out.println("p50=" + samples.getValueAtPercentile(50) + " p90=" + samples.getValueAtPercentile(90) + " p99="
+                + samples.getValueAtPercentile(99));
     }
 
     private static void run(final LocalTransport.RoundTrip trip, final double seconds, final Histogram samples) {
-        final long endNs = System.nanoTime() + (long)(seconds * NS_PER_S);
+        final long endNs = System.nanoTime() + (long) (seconds * NS_PER_S);
         long beforeNs = System.nanoTime();
         while (beforeNs - endNs < 0) {
             trip.run();

@@ -24,14 +24,15 @@ public enum LocalTransport {
     DAEMON("Gatun's daemon") {
         @Override
         RoundTrip open(final int bytes) {
-            return new GroupRoundTrip(IpcEndpoint.abstractNames(), bytes, () -> { });
+            return new GroupRoundTrip(IpcEndpoint.abstractNames(), bytes, () -> {});
         }
     },
     /** Through an embedded engine. */
     PROCESS("embedded Gatun") {
         @Override
         RoundTrip open(final int bytes) {
-            final GatunEngine engine = GatunEngine.builder().node(1, "127.0.0.1").start();
+            final GatunEngine engine =
+                    GatunEngine.builder().node(1, "127.0.0.1").start();
             return new GroupRoundTrip(engine.endpoint(), bytes, engine::close);
         }
     },
@@ -99,12 +100,12 @@ public enum LocalTransport {
         private static final int BACK = 2;
 
         private final MediaDriver driver = MediaDriver.launchEmbedded(
-            new MediaDriver.Context().threadingMode(ThreadingMode.SHARED).dirDeleteOnShutdown(true));
+                new MediaDriver.Context().threadingMode(ThreadingMode.SHARED).dirDeleteOnShutdown(true));
         private final Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
         private final Publication there = aeron.addPublication(CommonContext.IPC_CHANNEL, THERE);
         private final Subscription back = aeron.addSubscription(CommonContext.IPC_CHANNEL, BACK);
         private final IdleStrategy idle = new BackoffIdleStrategy();
-        private final FragmentHandler arrival = (buffer, offset, length, header) -> { };
+        private final FragmentHandler arrival = (buffer, offset, length, header) -> {};
         private final UnsafeBuffer message;
         private final Thread echo = Thread.ofPlatform().start(this::echo);
 
@@ -115,7 +116,7 @@ public enum LocalTransport {
         private void echo() {
             final IdleStrategy pause = new BackoffIdleStrategy();
             try (Subscription from = aeron.addSubscription(CommonContext.IPC_CHANNEL, THERE);
-                Publication to = aeron.addPublication(CommonContext.IPC_CHANNEL, BACK)) {
+                    Publication to = aeron.addPublication(CommonContext.IPC_CHANNEL, BACK)) {
                 final FragmentHandler reply = (buffer, offset, length, header) -> {
                     while (to.offer(buffer, offset, length) < 0) {
                         Thread.onSpinWait();

@@ -61,8 +61,8 @@ public class NativeCallsBenchmark {
         timespec = arena.allocate(Clock.TIMESPEC_SIZE, 8);
         events = Epoll.allocateEvents(arena, 16);
         sink = DatagramChannel.open(StandardProtocolFamily.INET)
-            .bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0));
-        address = (InetSocketAddress)sink.getLocalAddress();
+                .bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0));
+        address = (InetSocketAddress) sink.getLocalAddress();
         channel = DatagramChannel.open(StandardProtocolFamily.INET);
         channel.configureBlocking(false);
         selector = Selector.open();
@@ -75,10 +75,10 @@ public class NativeCallsBenchmark {
         final int nameLength = SocketAddresses.setInet(name, 0, address.getAddress(), address.getPort(), 0);
         final MemorySegment iovec = arena.allocate(MessageHeaders.IOVEC_SIZE, 8);
         MessageHeaders.setIovec(iovec, 0, arena.allocate(SIZE, 8).address(), SIZE);
-        vector = arena.allocate((long)MessageHeaders.MMSGHDR_SIZE * BATCH, 8);
+        vector = arena.allocate((long) MessageHeaders.MMSGHDR_SIZE * BATCH, 8);
         for (int i = 0; i < BATCH; i++) {
-            MessageHeaders.setName(vector, (long)i * MessageHeaders.MMSGHDR_SIZE, name.address(), nameLength);
-            MessageHeaders.setIovecs(vector, (long)i * MessageHeaders.MMSGHDR_SIZE, iovec.address(), 1);
+            MessageHeaders.setName(vector, (long) i * MessageHeaders.MMSGHDR_SIZE, name.address(), nameLength);
+            MessageHeaders.setIovecs(vector, (long) i * MessageHeaders.MMSGHDR_SIZE, iovec.address(), 1);
         }
     }
 

@@ -15,7 +15,7 @@ final class LibraryControl implements ControlPort {
     private final Cfg cfg;
 
     LibraryControl(final LibraryPort engine, final ClientEndpoint endpoint, final CfgListener listener)
-        throws CsException {
+            throws CsException {
         this.engine = engine;
         cfg = Cfg.open(endpoint, listener);
     }

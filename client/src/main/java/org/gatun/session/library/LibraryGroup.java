@@ -14,8 +14,7 @@ final class LibraryGroup implements GroupPort {
     private final LibraryPort port;
     private final Cpg cpg;
 
-    LibraryGroup(final LibraryPort port, final ClientEndpoint endpoint, final CpgListener listener)
-        throws CsException {
+    LibraryGroup(final LibraryPort port, final ClientEndpoint endpoint, final CpgListener listener) throws CsException {
         this.port = port;
         cpg = Cpg.open(endpoint, listener, true);
     }
@@ -43,10 +42,11 @@ final class LibraryGroup implements GroupPort {
     }
 
     @Override
-    public CsError multicast(final DeliveryGuarantee delivery, final MemorySegment message, final long offset,
-        final int length) {
+    public CsError multicast(
+            final DeliveryGuarantee delivery, final MemorySegment message, final long offset, final int length) {
         return delivery == DeliveryGuarantee.SAFE
-            ? cpg.multicastSafe(message, offset, length) : cpg.multicast(message, offset, length);
+                ? cpg.multicastSafe(message, offset, length)
+                : cpg.multicast(message, offset, length);
     }
 
     @Override

@@ -18,7 +18,7 @@ final class LibraryKeys implements KeysPort {
     private final CmapListener listener;
 
     LibraryKeys(final LibraryPort engine, final ClientEndpoint endpoint, final CmapListener listener)
-        throws CsException {
+            throws CsException {
         this.engine = engine;
         cmap = Cmap.open(endpoint, CmapMap.ICMAP);
         this.listener = listener;

@@ -42,6 +42,7 @@ public final class LibraryPort implements EnginePort {
     private final int wakeFd;
     /** Whether the last leave request timed out and the engine has not responded since. */
     private volatile boolean isUnresponsive;
+
     private boolean isClosed;
 
     private LibraryPort(final ClientEndpoint endpoint, final int epollFd, final int wakeFd) {
@@ -141,12 +142,12 @@ public final class LibraryPort implements EnginePort {
     @Override
     public VoteQuorumInfo votes() throws CsException {
         // Without a quorum provider, the votequorum service is missing, which would look like a missing engine.
-        try (Quorum quorum = open(() -> Quorum.open(endpoint, QuorumModel.V1, new QuorumListener() { }))) {
+        try (Quorum quorum = open(() -> Quorum.open(endpoint, QuorumModel.V1, new QuorumListener() {}))) {
             if (!quorum.hasProvider()) {
                 throw new CsException("votes", CsError.NOT_EXIST);
             }
         }
-        try (VoteQuorum votes = open(() -> VoteQuorum.open(endpoint, new VoteQuorumListener() { }))) {
+        try (VoteQuorum votes = open(() -> VoteQuorum.open(endpoint, new VoteQuorumListener() {}))) {
             return votes.info(0);
         }
     }

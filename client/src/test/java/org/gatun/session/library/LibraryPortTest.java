@@ -12,8 +12,8 @@ import org.gatun.ipc.IpcConnection;
 import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.IpcHandler;
-import org.gatun.ipc.IpcServerListener;
 import org.gatun.ipc.IpcServer;
+import org.gatun.ipc.IpcServerListener;
 import org.gatun.ipc.Transport;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.CsError;
@@ -32,8 +32,14 @@ class LibraryPortTest {
         private static final int POLL_TIMEOUT_MS = 5;
 
         private final int epollFd = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
-        private final IpcServer server = new IpcServer(epollFd, 1, IpcEndpoint.abstractNames(), Transport.IN_PROCESS,
-            IpcServer.DEFAULT_QUEUE_LIMIT, this, Runnable::run);
+        private final IpcServer server = new IpcServer(
+                epollFd,
+                1,
+                IpcEndpoint.abstractNames(),
+                Transport.IN_PROCESS,
+                IpcServer.DEFAULT_QUEUE_LIMIT,
+                this,
+                Runnable::run);
         private final ClientEndpoint endpoint = server.inProcess();
         private final MemorySegment message = Arena.ofAuto().allocate(CpgMessages.DELIVER_DATA, 8);
         private final Thread thread = new Thread(this::run);
@@ -58,13 +64,13 @@ class LibraryPortTest {
         }
 
         @Override
-        public void request(final IpcConnection connection, final MemorySegment request, final long offset,
-            final int length) {
-            message.fill((byte)0);
+        public void request(
+                final IpcConnection connection, final MemorySegment request, final long offset, final int length) {
+            message.fill((byte) 0);
             ResponseHeader.put(message, 0, CpgMessages.DELIVER_EVENT, CpgMessages.DELIVER_DATA, CsError.OK);
             connection.event(message, 0, CpgMessages.DELIVER_DATA, MemorySegment.NULL, 0, 0);
-            ResponseHeader.put(message, 0, CpgMessages.LOCAL_GET_RESPONSE, CpgMessages.LOCAL_GET_RESPONSE_LENGTH,
-                CsError.OK);
+            ResponseHeader.put(
+                    message, 0, CpgMessages.LOCAL_GET_RESPONSE, CpgMessages.LOCAL_GET_RESPONSE_LENGTH, CsError.OK);
             connection.respond(message, 0, CpgMessages.LOCAL_GET_RESPONSE_LENGTH);
         }
 
@@ -74,24 +80,19 @@ class LibraryPortTest {
         }
 
         @Override
-        public void connected(final IpcConnection connection) {
-        }
+        public void connected(final IpcConnection connection) {}
 
         @Override
-        public void disconnected(final IpcConnection connection) {
-        }
+        public void disconnected(final IpcConnection connection) {}
 
         @Override
-        public void dropped(final IpcConnection connection, final String reason) {
-        }
+        public void dropped(final IpcConnection connection, final String reason) {}
 
         @Override
-        public void failed(final String service, final int uid, final String reason) {
-        }
+        public void failed(final String service, final int uid, final String reason) {}
 
         @Override
-        public void queueEmpty(final IpcConnection connection, final int queued, final int sent) {
-        }
+        public void queueEmpty(final IpcConnection connection, final int queued, final int sent) {}
 
         @Override
         public void close() {
@@ -108,7 +109,7 @@ class LibraryPortTest {
     void shouldRestoreLeaveTimeoutWhenEngineRespondsAgain() throws IpcException, CsException {
         try (FakeCpgService services = new FakeCpgService()) {
             final LibraryPort port = LibraryPort.open(services.endpoint);
-            final GroupPort group = port.openGroup((nodeId, pid, message, offset, length) -> { });
+            final GroupPort group = port.openGroup((nodeId, pid, message, offset, length) -> {});
             group.localNodeId();
             port.setResponsive(false);
             assertEquals(0, port.leaveTimeoutMs());

@@ -6,8 +6,7 @@ import java.net.InetAddress;
 public final class AddressText {
     private static final int GROUPS = 8;
 
-    private AddressText() {
-    }
+    private AddressText() {}
 
     /**
      * Returns dotted decimal for IPv4. For IPv6, compresses the longest run of two or more zero groups and omits the

@@ -50,7 +50,7 @@ public final class ConfigFile {
 
     /** Parses configuration text held in memory. */
     static ConfigFile parse(final String name, final byte[] text, final AccountResolver accounts)
-        throws ConfigurationException {
+            throws ConfigurationException {
         final ConfigFile file = new ConfigFile(name, new ConfigMap());
         ConfigParser.parse(name, text, new ConfigSectionHandler(file, accounts), ConfigSectionHandler.TOP);
         return file;
@@ -62,8 +62,9 @@ public final class ConfigFile {
             try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory, Files::isRegularFile)) {
                 stream.forEach(files::add);
             } catch (final IOException e) {
-                throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION,
-                    "Can't read directory " + directory + ": " + FileErrors.reason(e));
+                throw new ConfigurationException(
+                        ConfigurationException.EXIT_CONFIGURATION,
+                        "Can't read directory " + directory + ": " + FileErrors.reason(e));
             }
             files.sort(null);
         }
@@ -111,8 +112,8 @@ public final class ConfigFile {
 
     /** Returns an exception that reports an invalid key and its location. */
     public ConfigurationException invalid(final int exitStatus, final String key, final String problem) {
-        return new ConfigurationException(exitStatus, "parse error in config: " + where(key)
-            + ": " + key + ": " + problem);
+        return new ConfigurationException(
+                exitStatus, "parse error in config: " + where(key) + ": " + key + ": " + problem);
     }
 
     ConfigurationException invalid(final String key, final String problem) {

@@ -40,14 +40,15 @@ public final class ConfigMap {
 
     /** Maps keys to {@link Value} or {@link Counter} objects. Keys are ASCII, so natural order is byte order. */
     private final TreeMap<String, Object> entries = new TreeMap<>();
+
     private final ReadOnlyKeys readOnly = new ReadOnlyKeys();
     /** Copy-on-write, so that trackers can be added and removed during notification. */
     private Track[] tracks = NO_TRACKS;
+
     private long weight;
 
     /** Creates an empty map with the default read-only rules. */
-    public ConfigMap() {
-    }
+    public ConfigMap() {}
 
     /** Returns an independent copy of the current values, without trackers. */
     public ConfigMap copy() {
@@ -75,12 +76,12 @@ public final class ConfigMap {
 
     /** Returns a {@code u8} value; see {@link #getInteger}. */
     public int getU8(final String key, final int defaultValue) {
-        return (int)getInteger(ValueType.U8, key, defaultValue);
+        return (int) getInteger(ValueType.U8, key, defaultValue);
     }
 
     /** Returns a {@code u16} value; see {@link #getInteger}. */
     public int getU16(final String key, final int defaultValue) {
-        return (int)getInteger(ValueType.U16, key, defaultValue);
+        return (int) getInteger(ValueType.U16, key, defaultValue);
     }
 
     /** Returns a {@code u32} value in the range 0..2^32-1; see {@link #getInteger}. */
@@ -130,8 +131,8 @@ public final class ConfigMap {
     public void put(final String key, final Value value) {
         final CsError error = set(key, value);
         if (error != CsError.OK) {
-            throw new IllegalArgumentException("cannot store: key=" + key + ", value=" + value
-                + ", error=" + error.symbol());
+            throw new IllegalArgumentException(
+                    "cannot store: key=" + key + ", value=" + value + ", error=" + error.symbol());
         }
     }
 
@@ -198,7 +199,7 @@ public final class ConfigMap {
             counter.add(step);
             return CsError.OK;
         }
-        final Value value = (Value)entry;
+        final Value value = (Value) entry;
         if (!value.type().isInteger()) {
             return CsError.INVALID_PARAM;
         }
@@ -219,7 +220,7 @@ public final class ConfigMap {
         if (before instanceof final Counter counter) {
             return counter;
         }
-        if (before == null || ((Value)before).type() != ValueType.U64) {
+        if (before == null || ((Value) before).type() != ValueType.U64) {
             put(key, Value.ofU64(0));
         }
         final Counter counter = new Counter(this, key, get(key).asLong());
@@ -300,8 +301,14 @@ public final class ConfigMap {
         }
         for (int i = 0; i < length; i++) {
             final char c = key.charAt(i);
-            final boolean valid = c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9'
-                || c == '.' || c == '_' || c == '-' || c == '/' || c == ':';
+            final boolean valid = c >= 'a' && c <= 'z'
+                    || c >= 'A' && c <= 'Z'
+                    || c >= '0' && c <= '9'
+                    || c == '.'
+                    || c == '_'
+                    || c == '-'
+                    || c == '/'
+                    || c == ':';
             if (!valid) {
                 return false;
             }
@@ -339,6 +346,6 @@ public final class ConfigMap {
     }
 
     private static Value materialise(final Object entry) {
-        return entry instanceof final Counter counter ? Value.ofU64(counter.get()) : (Value)entry;
+        return entry instanceof final Counter counter ? Value.ofU64(counter.get()) : (Value) entry;
     }
 }

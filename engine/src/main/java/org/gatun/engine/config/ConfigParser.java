@@ -39,31 +39,34 @@ final class ConfigParser<S> {
 
     /** Parses a file and passes its sections and keys to {@code sink}. */
     static <S> void read(final Path path, final String displayName, final SectionHandler<S> sink, final S top)
-        throws ConfigurationException {
+            throws ConfigurationException {
         final byte[] text;
         // Bound the read itself: the size reported by the file system is unreliable.
         try (InputStream stream = Files.newInputStream(path)) {
             text = stream.readNBytes(FILE_LENGTH_MAX + 1);
         } catch (final IOException e) {
-            throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION,
-                "Can't read file " + displayName + ": " + FileErrors.reason(e));
+            throw new ConfigurationException(
+                    ConfigurationException.EXIT_CONFIGURATION,
+                    "Can't read file " + displayName + ": " + FileErrors.reason(e));
         }
         if (text.length > FILE_LENGTH_MAX) {
-            throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION,
-                "Can't read file " + displayName + ": the file is larger than " + FILE_LENGTH_MAX
-                + " bytes, the limit for a configuration file");
+            throw new ConfigurationException(
+                    ConfigurationException.EXIT_CONFIGURATION,
+                    "Can't read file " + displayName + ": the file is larger than " + FILE_LENGTH_MAX
+                            + " bytes, the limit for a configuration file");
         }
         parse(displayName, text, sink, top);
     }
 
     static <S> void parse(final String displayName, final byte[] text, final SectionHandler<S> sink, final S top)
-        throws ConfigurationException {
+            throws ConfigurationException {
         final ConfigParser<S> parser = new ConfigParser<>(displayName, text, sink);
         try {
             parser.section(top, "", true);
         } catch (final ConfigSyntaxException problem) {
-            throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION,
-                "parser error: " + displayName + ':' + parser.line + ": " + problem.getMessage());
+            throw new ConfigurationException(
+                    ConfigurationException.EXIT_CONFIGURATION,
+                    "parser error: " + displayName + ':' + parser.line + ": " + problem.getMessage());
         }
     }
 
@@ -92,7 +95,8 @@ final class ConfigParser<S> {
         }
     }
 
-    private void nested(final S state, final String path, final String content, final int brace) throws ConfigSyntaxException {
+    private void nested(final S state, final String path, final String content, final int brace)
+            throws ConfigSyntaxException {
         if (!trim(content.substring(brace + 1)).isEmpty()) {
             throw new ConfigSyntaxException("Nothing may follow the opening brace '{' on its line");
         }
@@ -104,7 +108,8 @@ final class ConfigParser<S> {
         section(sink.open(state, nestedPath), nestedPath, false);
     }
 
-    private void keyValue(final S state, final String path, final String content, final int colon) throws ConfigSyntaxException {
+    private void keyValue(final S state, final String path, final String content, final int colon)
+            throws ConfigSyntaxException {
         // A line that begins with a colon names the key ":", as in corosync.
         final String name = colon == 0 ? ":" : name(content.substring(0, colon));
         join(path, name);
@@ -124,7 +129,8 @@ final class ConfigParser<S> {
     private static String join(final String path, final String name) throws ConfigSyntaxException {
         final String joined = path.isEmpty() ? name : path + '.' + name;
         if (joined.length() > PATH_LENGTH_MAX) {
-            throw new ConfigSyntaxException("Path of section and key is longer than " + PATH_LENGTH_MAX + " characters");
+            throw new ConfigSyntaxException(
+                    "Path of section and key is longer than " + PATH_LENGTH_MAX + " characters");
         }
         return joined;
     }
@@ -171,8 +177,8 @@ final class ConfigParser<S> {
     /** Strips trailing blanks, colons and opening braces. */
     private static String name(final String text) {
         int end = text.length();
-        while (end > 0 && (isBlank(text.charAt(end - 1)) || text.charAt(end - 1) == ':'
-            || text.charAt(end - 1) == '{')) {
+        while (end > 0
+                && (isBlank(text.charAt(end - 1)) || text.charAt(end - 1) == ':' || text.charAt(end - 1) == '{')) {
             end--;
         }
         return text.substring(0, end);

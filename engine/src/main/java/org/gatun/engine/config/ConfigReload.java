@@ -12,15 +12,32 @@ import java.util.Objects;
 public final class ConfigReload {
     /** Prefixes of the keys that are deleted from the live map when they are no longer in the file. */
     private static final List<String> REPLACED =
-        List.of("logging.", "totem.", "nodelist.", "quorum.", "uidgid.config.", "nozzle.",
-        LoggingReader.JSON_LOG);
-    private static final List<String> NOT_RELOADABLE =
-        List.of("totem.version", "totem.threads", "totem.ip_version", "totem.rrp_mode", "totem.netmtu",
-        "totem.transport", "totem.cluster_name", "totem.link_mode", "totem.clear_node_high_bit", "quorum.provider",
-        "quorum.allow_downscale", "quorum.wait_for_all", "quorum.last_man_standing", "quorum.last_man_standing_window",
-        "quorum.expected_votes_tracking", "quorum.auto_tie_breaker", "quorum.auto_tie_breaker_node",
-        "system.move_to_root_cgroup", "system.allow_knet_handle_fallback", "system.sched_rr", "system.priority",
-        "system.qb_ipc_type", "system.state_dir");
+            List.of("logging.", "totem.", "nodelist.", "quorum.", "uidgid.config.", "nozzle.", LoggingReader.JSON_LOG);
+
+    private static final List<String> NOT_RELOADABLE = List.of(
+            "totem.version",
+            "totem.threads",
+            "totem.ip_version",
+            "totem.rrp_mode",
+            "totem.netmtu",
+            "totem.transport",
+            "totem.cluster_name",
+            "totem.link_mode",
+            "totem.clear_node_high_bit",
+            "quorum.provider",
+            "quorum.allow_downscale",
+            "quorum.wait_for_all",
+            "quorum.last_man_standing",
+            "quorum.last_man_standing_window",
+            "quorum.expected_votes_tracking",
+            "quorum.auto_tie_breaker",
+            "quorum.auto_tie_breaker_node",
+            "system.move_to_root_cgroup",
+            "system.allow_knet_handle_fallback",
+            "system.sched_rr",
+            "system.priority",
+            "system.qb_ipc_type",
+            "system.state_dir");
 
     private final EffectiveConfig before;
     private final ConfigFile file;
@@ -29,18 +46,22 @@ public final class ConfigReload {
     private final EffectiveConfig effective;
 
     private ConfigReload(final ConfigFile file, final EffectiveConfig before, final HostResolver host)
-        throws ConfigurationException {
+            throws ConfigurationException {
         this.before = before;
         this.file = file;
         final LoggingSettings logging = LoggingReader.read(file);
         GatunSettings.read(file);
         NOT_RELOADABLE.forEach(this::keep);
-        GatunSettings.keys().stream().filter(key -> !key.equals(LoggingReader.JSON_LOG)).forEach(this::keep);
+        GatunSettings.keys().stream()
+                .filter(key -> !key.equals(LoggingReader.JSON_LOG))
+                .forEach(this::keep);
         final TotemReader reader = new TotemReader(file, host, before.totem());
         final TotemSettings totem = reader.read();
         warnings = reader.warnings();
-        effective = new EffectiveConfig(file.keys(),
-            totem.withLinks(totem.links().stream().map(this::keepSocket).toList()), logging);
+        effective = new EffectiveConfig(
+                file.keys(),
+                totem.withLinks(totem.links().stream().map(this::keepSocket).toList()),
+                logging);
     }
 
     /**
@@ -50,7 +71,7 @@ public final class ConfigReload {
      * @throws ConfigurationException if the file is invalid
      */
     public static ConfigReload prepare(final ConfigFile file, final EffectiveConfig before, final HostResolver host)
-        throws ConfigurationException {
+            throws ConfigurationException {
         final ConfigReload reload = new ConfigReload(file, before, host);
         LinkChangeValidator.check(before.totem(), reload.effective.totem());
         return reload;

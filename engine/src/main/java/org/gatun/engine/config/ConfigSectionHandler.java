@@ -21,16 +21,16 @@ final class ConfigSectionHandler implements SectionHandler<ConfigSectionHandler.
     private static final long LINK_NUMBER_MAX = Integer.MAX_VALUE;
 
     private static final Map<String, Kind> KINDS = Map.of(
-        "totem.interface", Kind.INTERFACE,
-        "totem.interface.member", Kind.MEMBER,
-        "logging.logger_subsys", Kind.LOGGER_SUBSYS,
-        "logging.logging_daemon", Kind.LOGGING_DAEMON,
-        "nodelist", Kind.NODELIST,
-        "nodelist.node", Kind.NODE,
-        "uidgid", Kind.UIDGID,
-        "resources", Kind.RESOURCES,
-        "resources.system", Kind.POLLED_RESOURCES,
-        "resources.process", Kind.POLLED_RESOURCES);
+            "totem.interface", Kind.INTERFACE,
+            "totem.interface.member", Kind.MEMBER,
+            "logging.logger_subsys", Kind.LOGGER_SUBSYS,
+            "logging.logging_daemon", Kind.LOGGING_DAEMON,
+            "nodelist", Kind.NODELIST,
+            "nodelist.node", Kind.NODE,
+            "uidgid", Kind.UIDGID,
+            "resources", Kind.RESOURCES,
+            "resources.system", Kind.POLLED_RESOURCES,
+            "resources.process", Kind.POLLED_RESOURCES);
 
     private final ConfigFile file;
     private final AccountResolver accounts;
@@ -41,8 +41,18 @@ final class ConfigSectionHandler implements SectionHandler<ConfigSectionHandler.
         this.accounts = accounts;
     }
 
-    enum Kind { PLAIN, INTERFACE, MEMBER, LOGGER_SUBSYS, LOGGING_DAEMON, NODELIST, NODE, UIDGID,
-        RESOURCES, POLLED_RESOURCES }
+    enum Kind {
+        PLAIN,
+        INTERFACE,
+        MEMBER,
+        LOGGER_SUBSYS,
+        LOGGING_DAEMON,
+        NODELIST,
+        NODE,
+        UIDGID,
+        RESOURCES,
+        POLLED_RESOURCES
+    }
 
     /** An open section, with the keys that are buffered until it closes. */
     static final class Section {
@@ -75,8 +85,7 @@ final class ConfigSectionHandler implements SectionHandler<ConfigSectionHandler.
         }
     }
 
-    private record PendingValue(Value value, SourceLine where) {
-    }
+    private record PendingValue(Value value, SourceLine where) {}
 
     @Override
     public Section open(final Section parent, final String path) {
@@ -91,9 +100,9 @@ final class ConfigSectionHandler implements SectionHandler<ConfigSectionHandler.
     }
 
     @Override
-    public void key(final Section section, final String path, final String name,
-        final byte[] value, final SourceLine where)
-        throws ConfigSyntaxException {
+    public void key(
+            final Section section, final String path, final String name, final byte[] value, final SourceLine where)
+            throws ConfigSyntaxException {
         final String full = path.isEmpty() ? name : path + '.' + name;
         switch (section.kind) {
             case PLAIN, NODELIST -> store(full, typed(full, full, value), where);
@@ -122,7 +131,7 @@ final class ConfigSectionHandler implements SectionHandler<ConfigSectionHandler.
             case LOGGER_SUBSYS -> endSubsystem(section);
             case LOGGING_DAEMON -> endDaemon(section);
             case NODE -> node++;
-            default -> { }
+            default -> {}
         }
     }
 
@@ -140,9 +149,9 @@ final class ConfigSectionHandler implements SectionHandler<ConfigSectionHandler.
         store("uidgid.config." + name + '.' + number, Value.ofU8(1), where);
     }
 
-    private void linkKey(final Section section, final String full, final String name,
-        final byte[] value, final SourceLine where)
-        throws ConfigSyntaxException {
+    private void linkKey(
+            final Section section, final String full, final String name, final byte[] value, final SourceLine where)
+            throws ConfigSyntaxException {
         final ValueType type = KeyTypes.of(full);
         if (type != ValueType.STR) {
             final Value number = typed(type, full, value);
@@ -152,14 +161,17 @@ final class ConfigSectionHandler implements SectionHandler<ConfigSectionHandler.
             return;
         }
         switch (full) {
-            case "totem.interface.bindnetaddr", "totem.interface.mcastaddr", "totem.interface.broadcast",
-                "totem.interface.knet_transport" -> section.pending.put(name, new PendingValue(Value.text(value), where));
+            case "totem.interface.bindnetaddr",
+                    "totem.interface.mcastaddr",
+                    "totem.interface.broadcast",
+                    "totem.interface.knet_transport" ->
+                section.pending.put(name, new PendingValue(Value.text(value), where));
             default -> store(full, Value.text(value), where);
         }
     }
 
     private static void memberKey(final Section section, final String name, final byte[] value, final SourceLine where)
-        throws ConfigSyntaxException {
+            throws ConfigSyntaxException {
         if (!name.equals("memberaddr")) {
             throw new ConfigSyntaxException("Section member allows only the key memberaddr, not \"" + name + '"');
         }
@@ -168,7 +180,8 @@ final class ConfigSectionHandler implements SectionHandler<ConfigSectionHandler.
 
     private void endLink(final Section section) throws ConfigSyntaxException {
         final PendingValue number = section.pending.remove("linknumber");
-        final String prefix = "totem.interface." + (number == null ? 0 : number.value().asLong()) + '.';
+        final String prefix =
+                "totem.interface." + (number == null ? 0 : number.value().asLong()) + '.';
         for (final Map.Entry<String, PendingValue> entry : section.pending.entrySet()) {
             store(prefix + entry.getKey(), entry.getValue());
         }
@@ -194,9 +207,17 @@ final class ConfigSectionHandler implements SectionHandler<ConfigSectionHandler.
         final String daemon = name.value().asString();
         if (daemon.equals("corosync")) {
             section.pending.remove("name");
-            storeAll(section, subsystem == null ? "logging." : SUBSYSTEMS + subsystem.value().asString() + '.');
+            storeAll(
+                    section,
+                    subsystem == null
+                            ? "logging."
+                            : SUBSYSTEMS + subsystem.value().asString() + '.');
         } else {
-            storeAll(section, DAEMONS + daemon + (subsystem == null ? "." : '.' + subsystem.value().asString() + '.'));
+            storeAll(
+                    section,
+                    DAEMONS
+                            + daemon
+                            + (subsystem == null ? "." : '.' + subsystem.value().asString() + '.'));
         }
     }
 
@@ -210,22 +231,24 @@ final class ConfigSectionHandler implements SectionHandler<ConfigSectionHandler.
         final Value typed = typed(KeyTypes.of(path), key, value);
         final List<String> words = KeyTypes.allowedValues(path);
         if (words != null && !words.contains(typed.asString())) {
-            throw new ConfigSyntaxException("Value of key \"" + key + "\" is expected to be one of " + String.join(", ", words)
-                + ", but \"" + typed.asString() + "\" was given");
+            throw new ConfigSyntaxException("Value of key \"" + key + "\" is expected to be one of "
+                    + String.join(", ", words) + ", but \"" + typed.asString() + "\" was given");
         }
         return typed;
     }
 
-    private static Value typed(final ValueType type, final String key, final byte[] value) throws ConfigSyntaxException {
+    private static Value typed(final ValueType type, final String key, final byte[] value)
+            throws ConfigSyntaxException {
         if (type == ValueType.STR) {
             return Value.text(value);
         }
         final String text = new String(value, StandardCharsets.UTF_8);
         final Value number = Numbers.parse(type, text);
         if (number == null) {
-            throw new ConfigSyntaxException("Value of key \"" + key + "\" is expected to be integer in range (" + type.min()
-                + ".."
-                + Long.toUnsignedString(type.max()) + "), but \"" + text + "\" was given");
+            throw new ConfigSyntaxException(
+                    "Value of key \"" + key + "\" is expected to be integer in range (" + type.min()
+                            + ".."
+                            + Long.toUnsignedString(type.max()) + "), but \"" + text + "\" was given");
         }
         return number;
     }

@@ -18,8 +18,7 @@ public final class CryptoReader {
 
     private static final String KEY_FILE = "totem.keyfile";
 
-    private CryptoReader() {
-    }
+    private CryptoReader() {}
 
     static CryptoSettings read(final ConfigFile file) throws ConfigurationException {
         final ConfigMap keys = file.keys();
@@ -30,14 +29,15 @@ public final class CryptoReader {
             throw file.invalid("totem.crypto_cipher", "encryption requires a crypto_hash other than none");
         }
         final boolean enabled = !hash.equals("none");
-        return new CryptoSettings(orElse(keys.getString("totem.crypto_model"), "nss"), cipher, hash,
-            enabled ? key(file) : new byte[0]);
+        return new CryptoSettings(
+                orElse(keys.getString("totem.crypto_model"), "nss"), cipher, hash, enabled ? key(file) : new byte[0]);
     }
 
     /** Returns the path of the key file, or {@code null} if the key is given inline in the configuration. */
     public static Path keyFile(final ConfigFile file) throws ConfigurationException {
         return file.keys().get("totem.key") == null || file.keys().getString(KEY_FILE) != null
-            ? file.path(KEY_FILE, DEFAULT_KEY_FILE) : null;
+                ? file.path(KEY_FILE, DEFAULT_KEY_FILE)
+                : null;
     }
 
     private static byte[] key(final ConfigFile file) throws ConfigurationException {
@@ -48,8 +48,10 @@ public final class CryptoReader {
         final Value inline = file.keys().get("totem.key");
         // The terminating NUL is part of the key, as in corosync.
         if (inline.length() < KEY_LENGTH_MIN || inline.length() > KEY_LENGTH_MAX) {
-            throw file.invalid("totem.key", "must have " + (KEY_LENGTH_MIN - 1) + " to " + (KEY_LENGTH_MAX - 1)
-                + " characters, but has " + (inline.length() - 1));
+            throw file.invalid(
+                    "totem.key",
+                    "must have " + (KEY_LENGTH_MIN - 1) + " to " + (KEY_LENGTH_MAX - 1) + " characters, but has "
+                            + (inline.length() - 1));
         }
         return inline.toBytes();
     }
@@ -63,8 +65,10 @@ public final class CryptoReader {
             throw file.invalid(KEY_FILE, "cannot open " + path + ": " + FileErrors.reason(e));
         }
         if (length < KEY_LENGTH_MIN) {
-            throw file.invalid(KEY_FILE, path + " contains only " + length * 8 + " bits, but at least "
-                + KEY_LENGTH_MIN * 8 + " are required");
+            throw file.invalid(
+                    KEY_FILE,
+                    path + " contains only " + length * 8 + " bits, but at least " + KEY_LENGTH_MIN * 8
+                            + " are required");
         }
         return Arrays.copyOf(bytes, length);
     }

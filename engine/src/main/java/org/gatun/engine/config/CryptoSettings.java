@@ -65,13 +65,15 @@ public final class CryptoSettings {
 
     /** Returns whether the other settings have the same model, algorithms and key. */
     public boolean isSameAs(final CryptoSettings other) {
-        return model.equals(other.model) && cipher.equals(other.cipher) && hash.equals(other.hash)
-            && Arrays.equals(key, other.key);
+        return model.equals(other.model)
+                && cipher.equals(other.cipher)
+                && hash.equals(other.hash)
+                && Arrays.equals(key, other.key);
     }
 
     @Override
     public String toString() {
-        return "CryptoSettings[model=" + model + ", cipher=" + cipher + ", hash=" + hash
-            + ", key of " + key.length + " bytes]";
+        return "CryptoSettings[model=" + model + ", cipher=" + cipher + ", hash=" + hash + ", key of " + key.length
+                + " bytes]";
     }
 }

@@ -7,8 +7,7 @@ import java.nio.file.NoSuchFileException;
 
 /** Formats file I/O errors for messages. */
 public final class FileErrors {
-    private FileErrors() {
-    }
+    private FileErrors() {}
 
     /** Returns the reason for the error in the wording of {@code strerror(3)}. */
     public static String reason(final IOException e) {

@@ -22,15 +22,31 @@ import java.util.Locale;
  *     rotations, {@code on} (default) or {@code off}
  * @param failureDetection {@code failure_detection}: {@code fast} (default) or {@code timeout}
  */
-public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading threading,
-    Idle idle, Switch recorder, Knet knet, Crypto crypto, Switch tokenLinger, FailureDetection failureDetection) {
+public record GatunSettings(
+        String ipcNameSuffix,
+        Path pidFile,
+        Threading threading,
+        Idle idle,
+        Switch recorder,
+        Knet knet,
+        Crypto crypto,
+        Switch tokenLinger,
+        FailureDetection failureDetection) {
     /** The default lock file. */
     public static final Path DEFAULT_PID_FILE = Path.of("/run/corosync.pid");
 
     private static final String PREFIX = "gatun.";
-    private static final List<String> NAMES =
-        List.of("ipc_name_suffix", "pid_file", "threading", "idle_strategy", "flight_recorder", "knet_implementation",
-        "crypto_provider", "token_linger", "failure_detection", "json_log");
+    private static final List<String> NAMES = List.of(
+            "ipc_name_suffix",
+            "pid_file",
+            "threading",
+            "idle_strategy",
+            "flight_recorder",
+            "knet_implementation",
+            "crypto_provider",
+            "token_linger",
+            "failure_detection",
+            "json_log");
 
     /** Returns the full names of all keys in this section. */
     static List<String> keys() {
@@ -108,18 +124,19 @@ public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading thread
         }
         final String suffix = keys.getString(PREFIX + "ipc_name_suffix");
         if (suffix != null && !suffix.matches("[A-Za-z0-9._-]{0,32}")) {
-            throw file.invalid(PREFIX + "ipc_name_suffix", "must consist of at most 32 letters, digits, '.', '_' and '-'");
+            throw file.invalid(
+                    PREFIX + "ipc_name_suffix", "must consist of at most 32 letters, digits, '.', '_' and '-'");
         }
         return new GatunSettings(
-            suffix == null ? "" : suffix,
-            file.path(PREFIX + "pid_file", DEFAULT_PID_FILE),
-            choice(file, "threading", Threading.values(), Threading.SHARED),
-            choice(file, "idle_strategy", Idle.values(), Idle.BLOCK),
-            choice(file, "flight_recorder", Switch.values(), Switch.OFF),
-            choice(file, "knet_implementation", Knet.values(), Knet.AUTO),
-            choice(file, "crypto_provider", Crypto.values(), Crypto.AUTO),
-            choice(file, "token_linger", Switch.values(), Switch.ON),
-            choice(file, "failure_detection", FailureDetection.values(), FailureDetection.FAST));
+                suffix == null ? "" : suffix,
+                file.path(PREFIX + "pid_file", DEFAULT_PID_FILE),
+                choice(file, "threading", Threading.values(), Threading.SHARED),
+                choice(file, "idle_strategy", Idle.values(), Idle.BLOCK),
+                choice(file, "flight_recorder", Switch.values(), Switch.OFF),
+                choice(file, "knet_implementation", Knet.values(), Knet.AUTO),
+                choice(file, "crypto_provider", Crypto.values(), Crypto.AUTO),
+                choice(file, "token_linger", Switch.values(), Switch.ON),
+                choice(file, "failure_detection", FailureDetection.values(), FailureDetection.FAST));
     }
 
     /**
@@ -131,9 +148,9 @@ public record GatunSettings(String ipcNameSuffix, Path pidFile, Threading thread
         return neverSleeps && cpus <= (threading == Threading.DEDICATED ? 2 : 1) ? Idle.BLOCK : idle;
     }
 
-    private static <E extends Enum<E>> E choice(final ConfigFile file, final String name, final E[] choices,
-        final E defaultValue)
-        throws ConfigurationException {
+    private static <E extends Enum<E>> E choice(
+            final ConfigFile file, final String name, final E[] choices, final E defaultValue)
+            throws ConfigurationException {
         final String text = file.keys().getString(PREFIX + name);
         if (text == null) {
             return defaultValue;

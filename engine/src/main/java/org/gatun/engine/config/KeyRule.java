@@ -8,26 +8,43 @@ import java.util.regex.Pattern;
  */
 public enum KeyRule {
     /** Keys that affect wire compatibility. */
-    WIRE(Agreement.NEEDED,
-        "totem\\.(transport|secauth|crypto_cipher|crypto_hash|key)|totem\\.interface\\.\\d\\.(mcastport|mcastaddr|broadcast|knet_transport)", "nodes with different values cannot communicate and do not form a ring",
-        "until all nodes have the new value, some may be unable to communicate, and the ring may re-form"),
+    WIRE(
+            Agreement.NEEDED,
+            "totem\\.(transport|secauth|crypto_cipher|crypto_hash|key)|totem\\.interface\\.\\d\\.(mcastport|mcastaddr|broadcast|knet_transport)",
+            "nodes with different values cannot communicate and do not form a ring",
+            "until all nodes have the new value, some may be unable to communicate, and the ring may re-form"),
     /** The node list. */
-    NODES(Agreement.NEEDED, "nodelist\\..*", "nodes ignore a peer that is missing from their nodelist or is listed differently",
-        null),
+    NODES(
+            Agreement.NEEDED,
+            "nodelist\\..*",
+            "nodes ignore a peer that is missing from their nodelist or is listed differently",
+            null),
     /** The configuration version. */
-    VERSION(Agreement.NEEDED, "totem\\.config_version",
-        "an engine that starts with a lower version than the ring's exits", null),
+    VERSION(
+            Agreement.NEEDED,
+            "totem\\.config_version",
+            "an engine that starts with a lower version than the ring's exits",
+            null),
     /** The quorum settings. */
-    VOTES(Agreement.NEEDED, "quorum\\..*",
-        "nodes that count votes differently may have quorum in both partitions (split brain), or in neither", null),
+    VOTES(
+            Agreement.NEEDED,
+            "quorum\\..*",
+            "nodes that count votes differently may have quorum in both partitions (split brain), or in neither",
+            null),
     /** The cluster name, by which other software identifies the cluster. */
-    NAME(Agreement.WANTED, "totem\\.cluster_name",
-        "programs such as DLM and corosync-qnetd treat the nodes as members of different clusters", null),
+    NAME(
+            Agreement.WANTED,
+            "totem\\.cluster_name",
+            "programs such as DLM and corosync-qnetd treat the nodes as members of different clusters",
+            null),
     /** The key file path and the crypto model. The key's content falls under {@link #WIRE}. */
     PLACE(Agreement.FREE, "totem\\.(keyfile|crypto_model)", null, null),
     /** Timers and limits of the ring. */
-    TIMERS(Agreement.WANTED, "totem\\..*",
-        "the node with the shortest timeouts determines when another node is declared failed", null),
+    TIMERS(
+            Agreement.WANTED,
+            "totem\\..*",
+            "the node with the shortest timeouts determines when another node is declared failed",
+            null),
     /** Node-local settings. */
     OWN(Agreement.FREE, ".*", null, null);
 

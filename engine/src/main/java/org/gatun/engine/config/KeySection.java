@@ -21,8 +21,7 @@ public record KeySection(String name, String description, List<Key> keys) {
      * @param values the allowed values, or a description of their format
      * @param defaultValue the default value, or empty if there is none
      */
-    public record Key(String name, String values, String defaultValue, String description) {
-    }
+    public record Key(String name, String values, String defaultValue, String description) {}
 
     /** Prefixes under which any key is accepted: the options of corosync-qdevice, and user and group ids. */
     private static final List<String> UNCHECKED_PREFIXES = List.of("quorum.device.", "uidgid.");
@@ -35,31 +34,38 @@ public record KeySection(String name, String description, List<Key> keys) {
     public static boolean isListed(final List<KeySection> sections, final String key) {
         final String name = key.substring(key.lastIndexOf('.') + 1).replaceFirst("^ring[1-7]_addr$", "ring0_addr");
         return UNCHECKED_PREFIXES.stream().anyMatch(key::startsWith)
-            || sections.stream().filter(section -> key.startsWith(section.name + '.'))
-            .flatMap(section -> section.keys.stream())
-            .anyMatch(known -> known.name.equals(name) || known.description.contains('`' + name + '`'));
+                || sections.stream()
+                        .filter(section -> key.startsWith(section.name + '.'))
+                        .flatMap(section -> section.keys.stream())
+                        .anyMatch(known -> known.name.equals(name) || known.description.contains('`' + name + '`'));
     }
 
     /** Loads all sections. */
     public static List<KeySection> all() {
         final List<KeySection> sections = new ArrayList<>();
         try (BufferedReader reader = new BufferedReader(
-            new InputStreamReader(KeySection.class.getResourceAsStream("keys.txt"), StandardCharsets.UTF_8))) {
+                new InputStreamReader(KeySection.class.getResourceAsStream("keys.txt"), StandardCharsets.UTF_8))) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 if (line.startsWith("[")) {
-                    sections.add(new KeySection(line.substring(1, line.length() - 1),
-                        reader.readLine(), new ArrayList<>()));
+                    sections.add(
+                            new KeySection(line.substring(1, line.length() - 1), reader.readLine(), new ArrayList<>()));
                 } else if (!line.isEmpty() && !line.startsWith("#")) {
                     final int colon = line.indexOf(": ");
                     final int semicolon = line.indexOf(';', colon);
-                    sections.getLast().keys.add(new Key(line.substring(0, colon), line.substring(colon + 2, semicolon),
-                        line.substring(semicolon + 1).strip(), reader.readLine().strip()));
+                    sections.getLast()
+                            .keys
+                            .add(new Key(
+                                    line.substring(0, colon),
+                                    line.substring(colon + 2, semicolon),
+                                    line.substring(semicolon + 1).strip(),
+                                    reader.readLine().strip()));
                 }
             }
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
         return sections.stream()
-            .map(section -> new KeySection(section.name, section.description, List.copyOf(section.keys))).toList();
+                .map(section -> new KeySection(section.name, section.description, List.copyOf(section.keys)))
+                .toList();
     }
 }

@@ -9,39 +9,60 @@ import java.util.Set;
 final class KeyTypes {
     private static final Map<String, ValueType> BY_PATH = new HashMap<>();
     private static final Map<String, List<String>> ALLOWED_VALUES = Map.of(
-        "totem.ip_version", List.of("ipv4", "ipv6", "ipv4-6", "ipv6-4"),
-        "totem.crypto_model", List.of("nss", "openssl"),
-        "totem.crypto_cipher", List.of("none", "aes256", "aes192", "aes128"),
-        "totem.crypto_hash", List.of("none", "md5", "sha1", "sha256", "sha384", "sha512"),
-        "totem.knet_compression_model", List.of("zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd"),
-        "system.qb_ipc_type", List.of("native", "shm", "socket"),
-        "system.sched_rr", List.of("yes", "no"),
-        "system.move_to_root_cgroup", List.of("yes", "no", "auto"),
-        "system.allow_knet_handle_fallback", List.of("yes", "no"));
+            "totem.ip_version", List.of("ipv4", "ipv6", "ipv4-6", "ipv6-4"),
+            "totem.crypto_model", List.of("nss", "openssl"),
+            "totem.crypto_cipher", List.of("none", "aes256", "aes192", "aes128"),
+            "totem.crypto_hash", List.of("none", "md5", "sha1", "sha256", "sha384", "sha512"),
+            "totem.knet_compression_model", List.of("zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd"),
+            "system.qb_ipc_type", List.of("native", "shm", "socket"),
+            "system.sched_rr", List.of("yes", "no"),
+            "system.move_to_root_cgroup", List.of("yes", "no", "auto"),
+            "system.allow_knet_handle_fallback", List.of("yes", "no"));
 
     static {
         for (final TotemNumber number : TotemNumber.values()) {
             type(ValueType.U32, "totem.", number.key);
         }
-        type(ValueType.U32, "totem.", "version", "nodeid", "threads", "token_coefficient", "netmtu",
-            "rrp_token_expired_timeout", "rrp_problem_count_timeout", "rrp_problem_count_threshold",
-            "rrp_problem_count_mcast_threshold", "rrp_autorecovery_check_timeout");
+        type(
+                ValueType.U32,
+                "totem.",
+                "version",
+                "nodeid",
+                "threads",
+                "token_coefficient",
+                "netmtu",
+                "rrp_token_expired_timeout",
+                "rrp_problem_count_timeout",
+                "rrp_problem_count_threshold",
+                "rrp_problem_count_mcast_threshold",
+                "rrp_autorecovery_check_timeout");
         type(ValueType.I32, "totem.", "knet_compression_level");
         type(ValueType.U64, "totem.", "config_version");
         type(ValueType.U8, "totem.interface.", "linknumber", "ttl", "knet_link_priority");
         type(ValueType.U16, "totem.interface.", "mcastport");
-        type(ValueType.U32, "totem.interface.", "knet_ping_interval", "knet_ping_timeout",
-            "knet_ping_precision", "knet_pong_count");
+        type(
+                ValueType.U32,
+                "totem.interface.",
+                "knet_ping_interval",
+                "knet_ping_timeout",
+                "knet_ping_precision",
+                "knet_pong_count");
         type(ValueType.U32, "quorum.", "expected_votes", "votes", "last_man_standing_window", "leaving_timeout");
-        type(ValueType.U8, "quorum.", "two_node", "expected_votes_tracking", "allow_downscale", "wait_for_all",
-            "auto_tie_breaker", "last_man_standing");
+        type(
+                ValueType.U8,
+                "quorum.",
+                "two_node",
+                "expected_votes_tracking",
+                "allow_downscale",
+                "wait_for_all",
+                "auto_tie_breaker",
+                "last_man_standing");
         type(ValueType.U32, "quorum.device.", "timeout", "sync_timeout", "votes");
         type(ValueType.U8, "quorum.device.", "master_wins");
         type(ValueType.U32, "nodelist.node.", "nodeid", "quorum_votes");
     }
 
-    private KeyTypes() {
-    }
+    private KeyTypes() {}
 
     /** Returns the type of a key, given its path without node or link numbers. */
     static ValueType of(final String path) {

@@ -12,12 +12,11 @@ package org.gatun.engine.config;
  * @param nozzle the virtual network device that uses the ring's links, or {@code null} for none
  */
 public record KnetSettings(
-    String linkMode,
-    CryptoSettings crypto,
-    String compressionModel,
-    long compressionThreshold,
-    int compressionLevel,
-    long pmtudInterval,
-    long mtu,
-    NozzleSettings nozzle) {
-}
+        String linkMode,
+        CryptoSettings crypto,
+        String compressionModel,
+        long compressionThreshold,
+        int compressionLevel,
+        long pmtudInterval,
+        long mtu,
+        NozzleSettings nozzle) {}

@@ -12,16 +12,16 @@ import java.util.regex.Pattern;
 public final class LenientNumberParser {
     private static final Pattern INTEGER = Pattern.compile("\\s*([-+]?[0-9]+)");
     private static final Pattern REAL =
-        Pattern.compile("\\s*([-+]?(?:[0-9]+\\.?[0-9]*|\\.[0-9]+)(?:[eE][-+]?[0-9]+)?)");
+            Pattern.compile("\\s*([-+]?(?:[0-9]+\\.?[0-9]*|\\.[0-9]+)(?:[eE][-+]?[0-9]+)?)");
 
-    private LenientNumberParser() {
-    }
+    private LenientNumberParser() {}
 
     /** Parses a decimal integer. On overflow, returns the low 64 bits. */
     public static OptionalLong integer(final String text) {
         final Matcher matcher = INTEGER.matcher(text);
-        return matcher.lookingAt() ? OptionalLong.of(new BigInteger(matcher.group(1)).longValue())
-            : OptionalLong.empty();
+        return matcher.lookingAt()
+                ? OptionalLong.of(new BigInteger(matcher.group(1)).longValue())
+                : OptionalLong.empty();
     }
 
     /** Parses a decimal number with an optional fraction and exponent. */

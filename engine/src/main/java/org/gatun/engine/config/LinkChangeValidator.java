@@ -8,8 +8,7 @@ import java.util.List;
  * Rejects link changes that a reload cannot apply. Such a link must be removed by one reload and added back by another.
  */
 final class LinkChangeValidator {
-    private LinkChangeValidator() {
-    }
+    private LinkChangeValidator() {}
 
     /**
      * Compares the current settings with the new ones.
@@ -22,7 +21,7 @@ final class LinkChangeValidator {
             for (final LinkSettings link : after.links()) {
                 if (link.link() == old.link() && link.knetSctp() != old.knetSctp()) {
                     problems.add("New config has different knet transport for link " + old.link()
-                        + ". Internal value was NOT changed.");
+                            + ". Internal value was NOT changed.");
                 }
             }
         }
@@ -37,11 +36,12 @@ final class LinkChangeValidator {
             problems.add("New config has no address for this node.");
         }
         if (!problems.isEmpty()) {
-            final String others = problems.size() == 1
-                ? "" : " (and " + (problems.size() - 1) + " more)";
-            throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION, problems.getFirst() + others
-                + " To reconfigure an interface it must be deleted and recreated. A working interface needs to be available to corosync"
-                + " at all times");
+            final String others = problems.size() == 1 ? "" : " (and " + (problems.size() - 1) + " more)";
+            throw new ConfigurationException(
+                    ConfigurationException.EXIT_CONFIGURATION,
+                    problems.getFirst() + others
+                            + " To reconfigure an interface it must be deleted and recreated. A working interface needs to be available to corosync"
+                            + " at all times");
         }
     }
 
@@ -51,8 +51,8 @@ final class LinkChangeValidator {
             final InetAddress now = after.addresses().get(link);
             if (old != null && now != null && !old.equals(now)) {
                 problems.add("New config has different address for link " + link + " (addr changed from "
-                    + AddressText.of(old) + " to "
-                    + AddressText.of(now) + "). Internal value was NOT changed.");
+                        + AddressText.of(old) + " to "
+                        + AddressText.of(now) + "). Internal value was NOT changed.");
             }
         }
     }

@@ -17,8 +17,12 @@ final class LinkReader {
     private final HostResolver host;
     private final List<String> warnings;
 
-    LinkReader(final ConfigFile file, final TransportKind transport, final IpVersion ipVersion, final HostResolver host,
-        final List<String> warnings) {
+    LinkReader(
+            final ConfigFile file,
+            final TransportKind transport,
+            final IpVersion ipVersion,
+            final HostResolver host,
+            final List<String> warnings) {
         this.file = file;
         this.transport = transport;
         this.ipVersion = ipVersion;
@@ -33,7 +37,7 @@ final class LinkReader {
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             final int dot = key.indexOf('.', PREFIX.length());
             final int link =
-                dot < 0 ? -1 : (int)Numbers.parse(key.substring(PREFIX.length(), dot), 0, Integer.MAX_VALUE, -1);
+                    dot < 0 ? -1 : (int) Numbers.parse(key.substring(PREFIX.length(), dot), 0, Integer.MAX_VALUE, -1);
             if (link >= exists.length) {
                 throw file.invalid(key, "the highest link number is " + (exists.length - 1));
             }
@@ -76,13 +80,14 @@ final class LinkReader {
         final String prefix = PREFIX + link + '.';
         final InetAddress bindAddress = local.addresses().get(link);
         if (bindAddress != null) {
-            keys.put(prefix + "bindnetaddr", Value.ofString(local.ringAddresses().get(link)));
+            keys.put(
+                    prefix + "bindnetaddr", Value.ofString(local.ringAddresses().get(link)));
         }
         final boolean broadcast = "yes".equals(keys.getString(prefix + "broadcast"));
         final String knetTransport = keys.getString(prefix + "knet_transport");
         if (knetTransport != null && !knetTransport.equals("udp") && !knetTransport.equals("sctp")) {
-            throw file.invalid(prefix + "knet_transport", "expected udp or sctp, but \""
-                + knetTransport + "\" was given");
+            throw file.invalid(
+                    prefix + "knet_transport", "expected udp or sctp, but \"" + knetTransport + "\" was given");
         }
         if (transport == TransportKind.UDP) {
             publishDefaults(prefix, link, broadcast);
@@ -90,26 +95,29 @@ final class LinkReader {
         final int port = keys.getU16(prefix + "mcastport", 0);
         final long pongCount = nonZero(prefix + "knet_pong_count", 2);
         return new LinkSettings(
-            link,
-            bindAddress,
-            transport == TransportKind.UDP && !broadcast && bindAddress != null
-            ? multicastAddress(prefix, link, bindAddress) : null, broadcast,
-            port != 0 ? port : defaultPort(link, broadcast),
-            keys.getU8(prefix + "ttl", 1),
-            keys.getU8(prefix + "knet_link_priority", 1),
-            "sctp".equals(knetTransport),
-            clampToInt(nonZero(prefix + "knet_ping_interval", token / (2 * pongCount))),
-            clampToInt(nonZero(prefix + "knet_ping_timeout", token / pongCount)),
-            clampToInt(nonZero(prefix + "knet_ping_precision", 2048)),
-            clampToInt(pongCount));
+                link,
+                bindAddress,
+                transport == TransportKind.UDP && !broadcast && bindAddress != null
+                        ? multicastAddress(prefix, link, bindAddress)
+                        : null,
+                broadcast,
+                port != 0 ? port : defaultPort(link, broadcast),
+                keys.getU8(prefix + "ttl", 1),
+                keys.getU8(prefix + "knet_link_priority", 1),
+                "sctp".equals(knetTransport),
+                clampToInt(nonZero(prefix + "knet_ping_interval", token / (2 * pongCount))),
+                clampToInt(nonZero(prefix + "knet_ping_timeout", token / pongCount)),
+                clampToInt(nonZero(prefix + "knet_ping_precision", 2048)),
+                clampToInt(pongCount));
     }
 
     /** Rejects link settings that the transport does not support. */
     void check(final LinkSettings link) throws ConfigurationException {
         final String prefix = PREFIX + link.link() + '.';
         if (transport == TransportKind.UDP && !link.broadcast() && link.multicastAddress() == null) {
-            throw file.invalid(prefix + "mcastaddr",
-                "is missing, and there is no totem.cluster_name to derive the multicast address from");
+            throw file.invalid(
+                    prefix + "mcastaddr",
+                    "is missing, and there is no totem.cluster_name to derive the multicast address from");
         }
         if (transport != TransportKind.UDP && link.ttl() != 1) {
             throw file.invalid(prefix + "ttl", "is supported only by the udp transport");
@@ -118,12 +126,14 @@ final class LinkReader {
             throw file.invalid(prefix + "knet_link_priority", "is supported only by the knet transport");
         }
         if (transport == TransportKind.KNET && link.knetPingInterval() == 0) {
-            throw file.invalid(prefix + "knet_pong_count",
-                "is too high: this many pings must fit into half the token timeout, which makes the ping interval 0");
+            throw file.invalid(
+                    prefix + "knet_pong_count",
+                    "is too high: this many pings must fit into half the token timeout, which makes the ping interval 0");
         }
         if (transport != TransportKind.KNET && link.port() < PORT_MIN) {
-            throw file.invalid(prefix + "mcastport", "must be at least " + PORT_MIN
-                + ", because the next lower port is also used");
+            throw file.invalid(
+                    prefix + "mcastport",
+                    "must be at least " + PORT_MIN + ", because the next lower port is also used");
         }
         if (link.broadcast() && transport == TransportKind.UDP && !(link.bindAddress() instanceof Inet4Address)) {
             throw file.invalid(prefix + "broadcast", "requires this node to have an IPv4 address");
@@ -133,8 +143,10 @@ final class LinkReader {
             return;
         }
         if (group instanceof Inet4Address != link.bindAddress() instanceof Inet4Address) {
-            throw file.invalid(prefix + "mcastaddr", AddressText.of(group) + " has a different address family than "
-                + AddressText.of(link.bindAddress()));
+            throw file.invalid(
+                    prefix + "mcastaddr",
+                    AddressText.of(group) + " has a different address family than "
+                            + AddressText.of(link.bindAddress()));
         }
         if (!group.isMulticastAddress()) {
             throw file.invalid(prefix + "mcastaddr", AddressText.of(group) + " is not a multicast address");
@@ -156,7 +168,7 @@ final class LinkReader {
     }
 
     private InetAddress multicastAddress(final String prefix, final int link, final InetAddress bindAddress)
-        throws ConfigurationException {
+            throws ConfigurationException {
         String text = file.keys().getString(prefix + "mcastaddr");
         if (text == null) {
             final Value clusterName = file.keys().get("totem.cluster_name");
@@ -168,8 +180,9 @@ final class LinkReader {
         }
         final InetAddress address = ipVersion.choose(host.resolve(text));
         if (address == null) {
-            throw file.invalid(prefix + "mcastaddr",
-                '"' + text + "\" is not a valid address for ip_version " + ipVersion.configValue());
+            throw file.invalid(
+                    prefix + "mcastaddr",
+                    '"' + text + "\" is not a valid address for ip_version " + ipVersion.configValue());
         }
         return address;
     }
@@ -180,6 +193,6 @@ final class LinkReader {
     }
 
     private static int clampToInt(final long value) {
-        return (int)Math.min(value, Integer.MAX_VALUE);
+        return (int) Math.min(value, Integer.MAX_VALUE);
     }
 }

@@ -19,22 +19,33 @@ import java.net.InetAddress;
  * @param knetPongCount knet: the number of pongs after which the link is up
  */
 public record LinkSettings(
-    int link,
-    InetAddress bindAddress,
-    InetAddress multicastAddress,
-    boolean broadcast,
-    int port,
-    int ttl,
-    int knetPriority,
-    boolean knetSctp,
-    int knetPingInterval,
-    int knetPingTimeout,
-    int knetPingPrecision,
-    int knetPongCount) {
+        int link,
+        InetAddress bindAddress,
+        InetAddress multicastAddress,
+        boolean broadcast,
+        int port,
+        int ttl,
+        int knetPriority,
+        boolean knetSctp,
+        int knetPingInterval,
+        int knetPingTimeout,
+        int knetPingPrecision,
+        int knetPongCount) {
 
     /** Returns a copy with the given port and the other link's multicast address, broadcast flag and TTL. */
     LinkSettings withSocketOf(final LinkSettings other, final int newPort) {
-        return new LinkSettings(link, bindAddress, other.multicastAddress, other.broadcast, newPort,
-            other.ttl, knetPriority, knetSctp, knetPingInterval, knetPingTimeout, knetPingPrecision, knetPongCount);
+        return new LinkSettings(
+                link,
+                bindAddress,
+                other.multicastAddress,
+                other.broadcast,
+                newPort,
+                other.ttl,
+                knetPriority,
+                knetSctp,
+                knetPingInterval,
+                knetPingTimeout,
+                knetPingPrecision,
+                knetPongCount);
     }
 }

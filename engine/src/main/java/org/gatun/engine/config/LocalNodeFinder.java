@@ -10,8 +10,7 @@ import java.util.function.UnaryOperator;
  */
 final class LocalNodeFinder {
     /** A nodelist entry with the name and address to match; either may be {@code null}. */
-    record Candidate(int position, String name, String ringAddress) {
-    }
+    record Candidate(int position, String name, String ringAddress) {}
 
     private final HostResolver host;
     private final List<Candidate> candidates;
@@ -99,8 +98,11 @@ final class LocalNodeFinder {
             return null;
         }
         for (final Candidate candidate : candidates) {
-            final boolean named = candidate.name() != null && form.apply(candidate.name()).equals(wanted);
-            if (named || candidate.ringAddress() != null && form.apply(candidate.ringAddress()).equals(wanted)) {
+            final boolean named =
+                    candidate.name() != null && form.apply(candidate.name()).equals(wanted);
+            if (named
+                    || candidate.ringAddress() != null
+                            && form.apply(candidate.ringAddress()).equals(wanted)) {
                 return candidate;
             }
         }

@@ -18,6 +18,5 @@ public final class LogMarkers {
     /** Raises an error message to priority emerg. */
     public static final Marker EMERG = MarkerFactory.getMarker("emerg");
 
-    private LogMarkers() {
-    }
+    private LogMarkers() {}
 }

@@ -11,14 +11,14 @@ package org.gatun.engine.config;
  *     off
  */
 public record LogTarget(
-    boolean toStderr,
-    boolean toSyslog,
-    boolean toLogfile,
-    String logfile,
-    LogPriority logfilePriority,
-    LogPriority syslogPriority,
-    int syslogFacility,
-    LogPriority debug) {
+        boolean toStderr,
+        boolean toSyslog,
+        boolean toLogfile,
+        String logfile,
+        LogPriority logfilePriority,
+        LogPriority syslogPriority,
+        int syslogFacility,
+        LogPriority debug) {
 
     /** Returns whether the priority passes the threshold for standard error and the log file. */
     public boolean logs(final LogPriority priority) {

@@ -21,10 +21,33 @@ public final class LoggingReader {
     private static final String SUBSYSTEMS = PREFIX + "logger_subsys.";
     /** C corosync's limit on the number of subsystems, including its built-in ones. */
     private static final int SUBSYSTEMS_MAX = 32;
+
     private static final int NAME_LENGTH_MAX = 63;
-    private static final List<String> FACILITIES =
-        List.of("kern", "user", "mail", "daemon", "auth", "syslog", "lpr", "news", "uucp", "cron", "authpriv", "ftp",
-        "", "", "", "", "local0", "local1", "local2", "local3", "local4", "local5", "local6", "local7");
+    private static final List<String> FACILITIES = List.of(
+            "kern",
+            "user",
+            "mail",
+            "daemon",
+            "auth",
+            "syslog",
+            "lpr",
+            "news",
+            "uucp",
+            "cron",
+            "authpriv",
+            "ftp",
+            "",
+            "",
+            "",
+            "",
+            "local0",
+            "local1",
+            "local2",
+            "local3",
+            "local4",
+            "local5",
+            "local6",
+            "local7");
 
     private final ConfigFile file;
 
@@ -48,8 +71,14 @@ public final class LoggingReader {
         final boolean fileline = word("fileline", "off", "on", "off").equals("on");
         final boolean functionName = word("function_name", "off", "on", "off").equals("on");
         final boolean blackbox = word("blackbox", "on", "on", "off").equals("on");
-        return new LoggingSettings(timestamp, fileline, functionName, blackbox, common, subsystems(common),
-            file.keys().getString(JSON_LOG));
+        return new LoggingSettings(
+                timestamp,
+                fileline,
+                functionName,
+                blackbox,
+                common,
+                subsystems(common),
+                file.keys().getString(JSON_LOG));
     }
 
     /**
@@ -63,8 +92,10 @@ public final class LoggingReader {
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             names++;
             if (names > SUBSYSTEMS_MAX) {
-                throw file.invalid(ConfigurationException.EXIT_LOGGING, key,
-                    "at most " + SUBSYSTEMS_MAX + " subsystems are supported");
+                throw file.invalid(
+                        ConfigurationException.EXIT_LOGGING,
+                        key,
+                        "at most " + SUBSYSTEMS_MAX + " subsystems are supported");
             }
             final int dot = key.indexOf('.', SUBSYSTEMS.length());
             if (dot < 0) {
@@ -74,8 +105,10 @@ public final class LoggingReader {
             cursor.skip(prefix);
             final String name = key.substring(SUBSYSTEMS.length(), dot);
             if (name.length() > NAME_LENGTH_MAX) {
-                throw file.invalid(ConfigurationException.EXIT_LOGGING, key,
-                    "the name is longer than " + NAME_LENGTH_MAX + " characters");
+                throw file.invalid(
+                        ConfigurationException.EXIT_LOGGING,
+                        key,
+                        "the name is longer than " + NAME_LENGTH_MAX + " characters");
             }
             if (!name.isEmpty() && file.keys().get(prefix + "subsys") != null) {
                 subsystems.put(name, target(prefix, common));
@@ -88,18 +121,18 @@ public final class LoggingReader {
         final boolean toLogfile = yes(prefix + "to_logfile", yes(prefix + "to_file", outer.toLogfile()));
         final String logfile = file.keys().getString(prefix + "logfile");
         return new LogTarget(
-            yes(prefix + "to_stderr", outer.toStderr()),
-            yes(prefix + "to_syslog", outer.toSyslog()),
-            toLogfile,
-            logfile == null ? outer.logfile() : logfile,
-            priority(prefix + "logfile_priority", outer.logfilePriority()),
-            priority(prefix + "syslog_priority", priority(prefix + "syslog_level", outer.syslogPriority())),
-            facility(prefix + "syslog_facility", outer.syslogFacility()),
-            debug(prefix + "debug", outer.debug()));
+                yes(prefix + "to_stderr", outer.toStderr()),
+                yes(prefix + "to_syslog", outer.toSyslog()),
+                toLogfile,
+                logfile == null ? outer.logfile() : logfile,
+                priority(prefix + "logfile_priority", outer.logfilePriority()),
+                priority(prefix + "syslog_priority", priority(prefix + "syslog_level", outer.syslogPriority())),
+                facility(prefix + "syslog_facility", outer.syslogFacility()),
+                debug(prefix + "debug", outer.debug()));
     }
 
     private String word(final String name, final String defaultValue, final String... words)
-        throws ConfigurationException {
+            throws ConfigurationException {
         final String key = PREFIX + name;
         final String text = file.keys().getString(key);
         if (text == null) {
@@ -161,7 +194,7 @@ public final class LoggingReader {
     }
 
     private ConfigurationException unknown(final String key, final String given, final String wanted) {
-        return file.invalid(ConfigurationException.EXIT_LOGGING, key,
-            "expected " + wanted + ", but \"" + given + "\" was given");
+        return file.invalid(
+                ConfigurationException.EXIT_LOGGING, key, "expected " + wanted + ", but \"" + given + "\" was given");
     }
 }

@@ -13,13 +13,13 @@ import java.util.Map;
  * @param jsonLog {@code gatun.json_log}: a file that receives the log file messages as JSON, or {@code null} for none
  */
 public record LoggingSettings(
-    Timestamp timestamp,
-    boolean fileline,
-    boolean functionName,
-    boolean blackbox,
-    LogTarget common,
-    Map<String, LogTarget> subsystems,
-    String jsonLog) {
+        Timestamp timestamp,
+        boolean fileline,
+        boolean functionName,
+        boolean blackbox,
+        LogTarget common,
+        Map<String, LogTarget> subsystems,
+        String jsonLog) {
 
     /** The timestamp format of log messages. */
     public enum Timestamp {
@@ -41,8 +41,21 @@ public record LoggingSettings(
      * syslog.
      */
     public static LoggingSettings ofDefaults() {
-        return new LoggingSettings(Timestamp.HIRES, false, false, true,
-            new LogTarget(true, true, false, null, LogPriority.INFO, LogPriority.INFO,
-            LoggingReader.FACILITY_DAEMON, null), Map.of(), null);
+        return new LoggingSettings(
+                Timestamp.HIRES,
+                false,
+                false,
+                true,
+                new LogTarget(
+                        true,
+                        true,
+                        false,
+                        null,
+                        LogPriority.INFO,
+                        LogPriority.INFO,
+                        LoggingReader.FACILITY_DAEMON,
+                        null),
+                Map.of(),
+                null);
     }
 }

@@ -5,8 +5,7 @@ import java.net.InetAddress;
 
 /** Derives the default multicast address from the cluster name. */
 final class MulticastAddresses {
-    private MulticastAddresses() {
-    }
+    private MulticastAddresses() {}
 
     /**
      * Returns 239.192.x.y or ff15::x, depending on the family of the local address. The result is the same on every
@@ -21,7 +20,8 @@ final class MulticastAddresses {
         }
         final int id = hash + link & 0xffff;
         // The last byte is taken modulo 255, not 256: the C engine does so, and all nodes must agree.
-        return bindAddress instanceof Inet4Address ? "239.192." + id / 256 + '.' + id % 255
-            : "ff15::" + Integer.toHexString(id);
+        return bindAddress instanceof Inet4Address
+                ? "239.192." + id / 256 + '.' + id % 255
+                : "ff15::" + Integer.toHexString(id);
     }
 }

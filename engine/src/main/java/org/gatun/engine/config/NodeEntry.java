@@ -14,12 +14,12 @@ import java.util.List;
  * @param quorumVotes the node's quorum votes
  */
 public record NodeEntry(
-    int position,
-    int nodeId,
-    String name,
-    List<String> ringAddresses,
-    List<InetAddress> addresses,
-    int quorumVotes) {
+        int position,
+        int nodeId,
+        String name,
+        List<String> ringAddresses,
+        List<InetAddress> addresses,
+        int quorumVotes) {
 
     /** Returns whether the node has an address on the link. */
     public boolean isOnLink(final int link) {

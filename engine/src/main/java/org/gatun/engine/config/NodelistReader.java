@@ -25,8 +25,8 @@ final class NodelistReader {
     private final IpVersion ipVersion;
     private final HostResolver host;
 
-    NodelistReader(final ConfigFile file, final TransportKind transport, final IpVersion ipVersion,
-        final HostResolver host) {
+    NodelistReader(
+            final ConfigFile file, final TransportKind transport, final IpVersion ipVersion, final HostResolver host) {
         this.file = file;
         this.transport = transport;
         this.ipVersion = ipVersion;
@@ -44,7 +44,7 @@ final class NodelistReader {
                 continue;
             }
             final String[] addresses =
-                rings.computeIfAbsent(key.substring(PREFIX.length(), dot), number -> new String[LINKS_MAX]);
+                    rings.computeIfAbsent(key.substring(PREFIX.length(), dot), number -> new String[LINKS_MAX]);
             final int link = ringNumber(key.substring(dot + 1));
             if (link >= LINKS_MAX) {
                 throw file.invalid(key, "the highest link number is " + (LINKS_MAX - 1));
@@ -64,7 +64,8 @@ final class NodelistReader {
     NodeEntry findLocal(final List<NodeEntry> nodes) {
         final List<LocalNodeFinder.Candidate> candidates = new ArrayList<>(nodes.size());
         for (final NodeEntry node : nodes) {
-            candidates.add(new LocalNodeFinder.Candidate(node.position(), node.name(), node.ringAddresses().getFirst()));
+            candidates.add(new LocalNodeFinder.Candidate(
+                    node.position(), node.name(), node.ringAddresses().getFirst()));
         }
         final int position = LocalNodeFinder.find(host, candidates);
         return local(nodes, node -> node.position() == position);
@@ -90,15 +91,20 @@ final class NodelistReader {
             if (ringAddresses[link] != null) {
                 addresses[link] = ipVersion.choose(host.resolve(ringAddresses[link]));
                 if (addresses[link] == null) {
-                    throw file.invalid(prefix + "ring" + link + "_addr", '"' + ringAddresses[link]
-                        + "\" cannot be resolved to an address for ip_version " + ipVersion.configValue());
+                    throw file.invalid(
+                            prefix + "ring" + link + "_addr",
+                            '"' + ringAddresses[link] + "\" cannot be resolved to an address for ip_version "
+                                    + ipVersion.configValue());
                 }
             }
         }
-        return new NodeEntry(Integer.parseInt(number), nodeId(prefix, addresses[0]),
-            file.keys().getString(prefix + "name"), Collections.unmodifiableList(Arrays.asList(ringAddresses)),
-            Collections.unmodifiableList(Arrays.asList(addresses)),
-            (int)file.keys().getU32(prefix + "quorum_votes", 1));
+        return new NodeEntry(
+                Integer.parseInt(number),
+                nodeId(prefix, addresses[0]),
+                file.keys().getString(prefix + "name"),
+                Collections.unmodifiableList(Arrays.asList(ringAddresses)),
+                Collections.unmodifiableList(Arrays.asList(addresses)),
+                (int) file.keys().getU32(prefix + "quorum_votes", 1));
     }
 
     private int nodeId(final String prefix, final InetAddress address) throws ConfigurationException {
@@ -109,11 +115,12 @@ final class NodelistReader {
                 throw file.invalid(key, "knet requires an explicit node id");
             }
             if (configured > KNET_NODE_ID_MAX) {
-                throw file.invalid(key, "knet supports node ids up to " + KNET_NODE_ID_MAX + ", but this is " + configured);
+                throw file.invalid(
+                        key, "knet supports node ids up to " + KNET_NODE_ID_MAX + ", but this is " + configured);
             }
         }
         if (configured != 0 || address == null) {
-            return (int)configured;
+            return (int) configured;
         }
         if (!(address instanceof Inet4Address)) {
             throw file.invalid(key, "a node with an IPv6 address requires an explicit node id");
@@ -131,7 +138,7 @@ final class NodelistReader {
         if (!name.startsWith("ring") || !name.endsWith("_addr") || name.length() < "ring0_addr".length()) {
             return -1;
         }
-        return (int)Numbers.parse(name.substring("ring".length(), name.length() - "_addr".length()), 0,
-            Integer.MAX_VALUE, -1);
+        return (int) Numbers.parse(
+                name.substring("ring".length(), name.length() - "_addr".length()), 0, Integer.MAX_VALUE, -1);
     }
 }

@@ -16,7 +16,13 @@ public record NozzleSettings(String name, String ipAddress, String ipPrefix, Str
     /** Reads the section, or returns {@code null} if no device is configured. */
     static NozzleSettings of(final ConfigMap keys, final Path scripts) {
         final String name = keys.getString("nozzle.name");
-        return name == null ? null : new NozzleSettings(name, keys.getString("nozzle.ipaddr"),
-            keys.getString("nozzle.ipprefix"), keys.getString("nozzle.macaddr"), scripts);
+        return name == null
+                ? null
+                : new NozzleSettings(
+                        name,
+                        keys.getString("nozzle.ipaddr"),
+                        keys.getString("nozzle.ipprefix"),
+                        keys.getString("nozzle.macaddr"),
+                        scripts);
     }
 }

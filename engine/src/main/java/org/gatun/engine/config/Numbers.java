@@ -6,8 +6,7 @@ import java.math.BigInteger;
 final class Numbers {
     private static final BigInteger TWO_64 = BigInteger.ONE.shiftLeft(64);
 
-    private Numbers() {
-    }
+    private Numbers() {}
 
     /** Returns the parsed value, or {@code null} if the text is not a number in the range of {@code type}. */
     static Value parse(final ValueType type, final String text) {
@@ -28,8 +27,8 @@ final class Numbers {
     /** Returns the parsed number if it is in {@code min..max}, otherwise the default. */
     static long parse(final String text, final long min, final long max, final long defaultValue) {
         final BigInteger number = number(text);
-        final boolean fits = number != null && number.bitLength() <= 63 && number.longValue() >= min
-            && number.longValue() <= max;
+        final boolean fits =
+                number != null && number.bitLength() <= 63 && number.longValue() >= min && number.longValue() <= max;
         return fits ? number.longValue() : defaultValue;
     }
 

@@ -1,8 +1,8 @@
 package org.gatun.engine.config;
 
 /**
- * Receives the sections and keys found by {@link ConfigParser}. It reports errors by throwing {@link ConfigSyntaxException},
- * and the parser adds the file and line.
+ * Receives the sections and keys found by {@link ConfigParser}. It reports errors by throwing
+ * {@link ConfigSyntaxException}, and the parser adds the file and line.
  *
  * @param <S> the handler's state for an open section
  */

@@ -27,7 +27,9 @@ final class SystemHostResolver implements HostResolver {
     @Override
     public List<InetAddress> interfaceAddresses() {
         try {
-            return Interfaces.getifaddrs().stream().map(Interfaces.InterfaceAddress::address).toList();
+            return Interfaces.getifaddrs().stream()
+                    .map(Interfaces.InterfaceAddress::address)
+                    .toList();
         } catch (final LinuxException e) {
             LOG.error("Cannot list the addresses of this host: {}", e.getMessage());
             return List.of();

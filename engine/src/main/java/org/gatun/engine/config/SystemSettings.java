@@ -15,12 +15,12 @@ import java.util.Locale;
  * @param stateDirectory the existing directory that stores the ring id and the tracked expected votes
  */
 public record SystemSettings(
-    IpcType ipcType,
-    boolean roundRobin,
-    String priority,
-    String moveToRootCgroup,
-    boolean allowKnetHandleFallback,
-    Path stateDirectory) {
+        IpcType ipcType,
+        boolean roundRobin,
+        String priority,
+        String moveToRootCgroup,
+        boolean allowKnetHandleFallback,
+        Path stateDirectory) {
 
     /** The default state directory. */
     public static final Path DEFAULT_STATE_DIRECTORY = Path.of("/var/lib/corosync");
@@ -45,18 +45,20 @@ public record SystemSettings(
         final ConfigMap keys = file.keys();
         final Path stateDirectory = file.path("system.state_dir", DEFAULT_STATE_DIRECTORY);
         if (!Files.isDirectory(stateDirectory)) {
-            throw file.invalid(ConfigurationException.EXIT_STATE_DIRECTORY, "system.state_dir",
-                stateDirectory + " is not a directory");
+            throw file.invalid(
+                    ConfigurationException.EXIT_STATE_DIRECTORY,
+                    "system.state_dir",
+                    stateDirectory + " is not a directory");
         }
         final String ipcType = keys.getString("system.qb_ipc_type");
         final String cgroup = keys.getString("system.move_to_root_cgroup");
         return new SystemSettings(
-            ipcType == null ? IpcType.NATIVE : IpcType.valueOf(ipcType.toUpperCase(Locale.ROOT)),
-            !"no".equals(keys.getString("system.sched_rr")),
-            priority(file),
-            cgroup == null ? "auto" : cgroup,
-            "yes".equals(keys.getString("system.allow_knet_handle_fallback")),
-            stateDirectory);
+                ipcType == null ? IpcType.NATIVE : IpcType.valueOf(ipcType.toUpperCase(Locale.ROOT)),
+                !"no".equals(keys.getString("system.sched_rr")),
+                priority(file),
+                cgroup == null ? "auto" : cgroup,
+                "yes".equals(keys.getString("system.allow_knet_handle_fallback")),
+                stateDirectory);
     }
 
     private static String priority(final ConfigFile file) throws ConfigurationException {

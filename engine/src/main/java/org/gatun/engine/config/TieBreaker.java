@@ -31,8 +31,11 @@ public record TieBreaker(int type, List<Integer> list) {
             return new TieBreaker(HIGHEST, List.of());
         }
         try {
-            return new TieBreaker(LIST,
-                Arrays.stream(text.trim().split("[ \t]+")).map(Integer::parseUnsignedInt).toList());
+            return new TieBreaker(
+                    LIST,
+                    Arrays.stream(text.trim().split("[ \t]+"))
+                            .map(Integer::parseUnsignedInt)
+                            .toList());
         } catch (final NumberFormatException e) {
             return null;
         }

@@ -16,28 +16,28 @@ import java.util.Map;
  * @param tieBreaker which partition votequorum prefers when votes are equal
  */
 public record TotemParameters(
-    int nodeId,
-    int netMtu,
-    int token,
-    int tokenWarning,
-    int tokenRetransmit,
-    int hold,
-    int tokenRetransmitsBeforeLossConst,
-    int join,
-    int sendJoin,
-    int consensus,
-    int merge,
-    int downcheck,
-    int failRecvConst,
-    int seqnoUnchangedConst,
-    int heartbeatFailuresAllowed,
-    int maxNetworkDelay,
-    int windowSize,
-    int maxMessages,
-    int missCountConst,
-    boolean cancelTokenHoldOnRetransmit,
-    Map<Integer, Integer> votes,
-    TieBreaker tieBreaker) {
+        int nodeId,
+        int netMtu,
+        int token,
+        int tokenWarning,
+        int tokenRetransmit,
+        int hold,
+        int tokenRetransmitsBeforeLossConst,
+        int join,
+        int sendJoin,
+        int consensus,
+        int merge,
+        int downcheck,
+        int failRecvConst,
+        int seqnoUnchangedConst,
+        int heartbeatFailuresAllowed,
+        int maxNetworkDelay,
+        int windowSize,
+        int maxMessages,
+        int missCountConst,
+        boolean cancelTokenHoldOnRetransmit,
+        Map<Integer, Integer> votes,
+        TieBreaker tieBreaker) {
     /**
      * The upper bound of messages per rotation. The ring tracks 16,384 sequence numbers at a time and would stall if a
      * rotation exceeded that.
@@ -45,37 +45,42 @@ public record TotemParameters(
     private static final int MESSAGES_MAX = 4096;
 
     /** Creates a node's parameters from validated values. */
-    TotemParameters(final int nodeId, final int netMtu, final TotemTunables values, final Map<Integer, Integer> votes,
-        final TieBreaker tieBreaker) {
+    TotemParameters(
+            final int nodeId,
+            final int netMtu,
+            final TotemTunables values,
+            final Map<Integer, Integer> votes,
+            final TieBreaker tieBreaker) {
         this(
-            nodeId,
-            netMtu,
-            values.clampedValue(TotemNumber.TOKEN),
-            values.clampedValue(TotemNumber.TOKEN_WARNING),
-            values.clampedValue(TotemNumber.TOKEN_RETRANSMIT),
-            values.clampedValue(TotemNumber.HOLD),
-            values.clampedValue(TotemNumber.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST),
-            values.clampedValue(TotemNumber.JOIN),
-            values.clampedValue(TotemNumber.SEND_JOIN),
-            values.clampedValue(TotemNumber.CONSENSUS),
-            values.clampedValue(TotemNumber.MERGE),
-            values.clampedValue(TotemNumber.DOWNCHECK),
-            values.clampedValue(TotemNumber.FAIL_RECV_CONST),
-            values.clampedValue(TotemNumber.SEQNO_UNCHANGED_CONST),
-            values.clampedValue(TotemNumber.HEARTBEAT_FAILURES_ALLOWED),
-            values.clampedValue(TotemNumber.MAX_NETWORK_DELAY),
-            Math.min(values.clampedValue(TotemNumber.WINDOW_SIZE), MESSAGES_MAX),
-            Math.min(values.clampedValue(TotemNumber.MAX_MESSAGES), MESSAGES_MAX),
-            values.clampedValue(TotemNumber.MISS_COUNT_CONST),
-            values.cancelsTokenHoldOnRetransmit(),
-            Map.copyOf(votes),
-            tieBreaker);
+                nodeId,
+                netMtu,
+                values.clampedValue(TotemNumber.TOKEN),
+                values.clampedValue(TotemNumber.TOKEN_WARNING),
+                values.clampedValue(TotemNumber.TOKEN_RETRANSMIT),
+                values.clampedValue(TotemNumber.HOLD),
+                values.clampedValue(TotemNumber.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST),
+                values.clampedValue(TotemNumber.JOIN),
+                values.clampedValue(TotemNumber.SEND_JOIN),
+                values.clampedValue(TotemNumber.CONSENSUS),
+                values.clampedValue(TotemNumber.MERGE),
+                values.clampedValue(TotemNumber.DOWNCHECK),
+                values.clampedValue(TotemNumber.FAIL_RECV_CONST),
+                values.clampedValue(TotemNumber.SEQNO_UNCHANGED_CONST),
+                values.clampedValue(TotemNumber.HEARTBEAT_FAILURES_ALLOWED),
+                values.clampedValue(TotemNumber.MAX_NETWORK_DELAY),
+                Math.min(values.clampedValue(TotemNumber.WINDOW_SIZE), MESSAGES_MAX),
+                Math.min(values.clampedValue(TotemNumber.MAX_MESSAGES), MESSAGES_MAX),
+                values.clampedValue(TotemNumber.MISS_COUNT_CONST),
+                values.cancelsTokenHoldOnRetransmit(),
+                Map.copyOf(votes),
+                tieBreaker);
     }
 
     /** Returns the time after which a circulating token counts as lost: {@code token}, or a shorter heartbeat. */
     public int tokenLossMs() {
-        return heartbeatFailuresAllowed == 0 ? token
-            : (int)Math.min(token, (long)heartbeatFailuresAllowed * tokenRetransmit + maxNetworkDelay);
+        return heartbeatFailuresAllowed == 0
+                ? token
+                : (int) Math.min(token, (long) heartbeatFailuresAllowed * tokenRetransmit + maxNetworkDelay);
     }
 
     /** Returns the configured votes of a node; a node outside the nodelist has none. */
@@ -85,7 +90,8 @@ public record TotemParameters(
 
     /** Returns true if the count is more than half of all nodes' votes. A quorum device does not count. */
     public boolean isMajority(final long count) {
-        return 2 * count > votes.values().stream().mapToLong(Integer::toUnsignedLong).sum();
+        return 2 * count
+                > votes.values().stream().mapToLong(Integer::toUnsignedLong).sum();
     }
 
     /** Builds parameters without a configuration file, using defaults for keys that are not set. Not thread-safe. */

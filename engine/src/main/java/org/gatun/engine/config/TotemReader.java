@@ -33,6 +33,7 @@ public final class TotemReader {
     private final TotemSettings before;
     /** The local node id, or 0 to detect it. */
     private final int self;
+
     private final List<String> warnings = new ArrayList<>();
 
     /** Creates a reader for startup that finds the local node by the host's names and addresses. */
@@ -89,8 +90,9 @@ public final class TotemReader {
             linkReader.warnAboutLegacyKeys();
         }
         if (numbers.isEmpty()) {
-            throw file.invalid("nodelist.node.0.ring0_addr",
-                "no link is configured: add a nodelist with addresses or an interface section");
+            throw file.invalid(
+                    "nodelist.node.0.ring0_addr",
+                    "no link is configured: add a nodelist with addresses or an interface section");
         }
         final NodeEntry local = local(nodelist, nodes);
 
@@ -110,19 +112,30 @@ public final class TotemReader {
         if (transport == TransportKind.KNET && GatunSettings.read(file).knet() == GatunSettings.Knet.JAVA) {
             checkJavaKnet(links);
         }
-        return new TotemSettings(transport, ipVersion, keys.getString("totem.cluster_name"),
-            keys.getU64("totem.config_version", 0), tunables,
-            new TotemParameters(local.nodeId(), netMtu(transport) - TWO_MCAST_HEADERS, tunables,
-                nodes.stream().collect(Collectors.toMap(NodeEntry::nodeId, NodeEntry::quorumVotes, Math::max)),
-                tieBreaker(keys)),
-            nodes, local,
-            List.copyOf(links), transport == TransportKind.KNET ? tunables.knet(linkMode, crypto, nozzle()) : null);
+        return new TotemSettings(
+                transport,
+                ipVersion,
+                keys.getString("totem.cluster_name"),
+                keys.getU64("totem.config_version", 0),
+                tunables,
+                new TotemParameters(
+                        local.nodeId(),
+                        netMtu(transport) - TWO_MCAST_HEADERS,
+                        tunables,
+                        nodes.stream().collect(Collectors.toMap(NodeEntry::nodeId, NodeEntry::quorumVotes, Math::max)),
+                        tieBreaker(keys)),
+                nodes,
+                local,
+                List.copyOf(links),
+                transport == TransportKind.KNET ? tunables.knet(linkMode, crypto, nozzle()) : null);
     }
 
     /** Treats an invalid value as no tie breaker, like votequorum, which reports the error. */
     private static TieBreaker tieBreaker(final ConfigMap keys) {
-        return keys.getU8("quorum.auto_tie_breaker", 0) == 0 ? TieBreaker.NONE : Objects.requireNonNullElse(
-            TieBreaker.parse(keys.getString("quorum.auto_tie_breaker_node")), TieBreaker.NONE);
+        return keys.getU8("quorum.auto_tie_breaker", 0) == 0
+                ? TieBreaker.NONE
+                : Objects.requireNonNullElse(
+                        TieBreaker.parse(keys.getString("quorum.auto_tie_breaker_node")), TieBreaker.NONE);
     }
 
     /** Rejects features that only libknet supports. */
@@ -139,16 +152,19 @@ public final class TotemReader {
         if (self == 0) {
             final NodeEntry found = nodelist.findLocal(nodes);
             if (found == null) {
-                throw file.invalid("nodelist",
-                    "no node in the nodelist matches this host's name (" + host.nodeName()
-                    + ") or any of its interface addresses");
+                throw file.invalid(
+                        "nodelist",
+                        "no node in the nodelist matches this host's name (" + host.nodeName()
+                                + ") or any of its interface addresses");
             }
             return found;
         }
         final NodeEntry same = nodelist.selectLocal(nodes, self);
         if (same == null) {
-            throw file.invalid("nodelist", "this node, " + Integer.toUnsignedString(self) + ", is missing"
-                + (before == null ? "" : ": to remove a node from the cluster, stop its engine"));
+            throw file.invalid(
+                    "nodelist",
+                    "this node, " + Integer.toUnsignedString(self) + ", is missing"
+                            + (before == null ? "" : ": to remove a node from the cluster, stop its engine"));
         }
         return same;
     }
@@ -163,7 +179,8 @@ public final class TotemReader {
     }
 
     private NozzleSettings nozzle() {
-        return NozzleSettings.of(file.keys(), Path.of(file.name()).toAbsolutePath().resolveSibling("updown.d"));
+        return NozzleSettings.of(
+                file.keys(), Path.of(file.name()).toAbsolutePath().resolveSibling("updown.d"));
     }
 
     private IpVersion ipVersion(final TransportKind transport) {
@@ -185,10 +202,11 @@ public final class TotemReader {
     private int netMtu(final TransportKind transport) throws ConfigurationException {
         final long configured = file.keys().getU32("totem.netmtu", 0);
         if (configured != 0 && (configured < NET_MTU_MIN || configured > NET_MTU_MAX)) {
-            throw file.invalid("totem.netmtu", "must be in the range " + NET_MTU_MIN + ".." + NET_MTU_MAX
-                + " bytes, but is " + configured);
+            throw file.invalid(
+                    "totem.netmtu",
+                    "must be in the range " + NET_MTU_MIN + ".." + NET_MTU_MAX + " bytes, but is " + configured);
         }
-        return configured == 0 ? transport.defaultMtu() : (int)configured;
+        return configured == 0 ? transport.defaultMtu() : (int) configured;
     }
 
     private void checkVersion() throws ConfigurationException {
@@ -218,17 +236,19 @@ public final class TotemReader {
         final Map<Integer, NodeEntry> byId = new HashMap<>();
         for (final NodeEntry node : nodes) {
             if (node.nodeId() != 0 && byId.put(node.nodeId(), node) != null) {
-                throw file.invalid(nodeKey(node, "nodeid"),
-                    "node id " + Integer.toUnsignedString(node.nodeId()) + " appears twice");
+                throw file.invalid(
+                        nodeKey(node, "nodeid"),
+                        "node id " + Integer.toUnsignedString(node.nodeId()) + " appears twice");
             }
         }
     }
 
     private void checkLinksOfNodes(final List<NodeEntry> nodes, final List<Integer> links)
-        throws ConfigurationException {
+            throws ConfigurationException {
         for (final NodeEntry node : nodes) {
             if (node.name() == null) {
-                throw file.invalid(nodeKey(node, "name"), "is missing: with more than one link every node needs a name");
+                throw file.invalid(
+                        nodeKey(node, "name"), "is missing: with more than one link every node needs a name");
             }
         }
         int most = 0;
@@ -237,9 +257,13 @@ public final class TotemReader {
         }
         for (final int link : links) {
             if (members(nodes, link) < most) {
-                final NodeEntry missing = nodes.stream().filter(node -> !node.isOnLink(link)).findFirst().orElseThrow();
-                throw file.invalid(nodeKey(missing, "ring" + link + "_addr"),
-                    "is missing: all nodes need the same number of links");
+                final NodeEntry missing = nodes.stream()
+                        .filter(node -> !node.isOnLink(link))
+                        .findFirst()
+                        .orElseThrow();
+                throw file.invalid(
+                        nodeKey(missing, "ring" + link + "_addr"),
+                        "is missing: all nodes need the same number of links");
             }
         }
     }
@@ -262,8 +286,10 @@ public final class TotemReader {
             if (first == null) {
                 first = address;
             } else if (first instanceof Inet4Address != address instanceof Inet4Address) {
-                throw file.invalid(nodeKey(node, "ring" + link + "_addr"), AddressText.of(address)
-                    + " has a different address family than " + AddressText.of(first) + " on link " + link);
+                throw file.invalid(
+                        nodeKey(node, "ring" + link + "_addr"),
+                        AddressText.of(address) + " has a different address family than " + AddressText.of(first)
+                                + " on link " + link);
             }
         }
     }
@@ -274,23 +300,31 @@ public final class TotemReader {
         }
     }
 
-    private void checkTransport(final TransportKind transport, final List<LinkSettings> links, final NodeEntry local,
-        final CryptoSettings crypto) throws ConfigurationException {
+    private void checkTransport(
+            final TransportKind transport,
+            final List<LinkSettings> links,
+            final NodeEntry local,
+            final CryptoSettings crypto)
+            throws ConfigurationException {
         if (transport == TransportKind.KNET) {
             return;
         }
         if (links.size() > 1) {
-            throw file.invalid("totem.transport", transport.configValue() + " supports only one link, but "
-                + links.size() + " are configured");
+            throw file.invalid(
+                    "totem.transport",
+                    transport.configValue() + " supports only one link, but " + links.size() + " are configured");
         }
         if (crypto.isEnabled()) {
-            throw file.invalid("totem.transport", transport.configValue() + " does not support encryption or authentication; use knet");
+            throw file.invalid(
+                    "totem.transport",
+                    transport.configValue() + " does not support encryption or authentication; use knet");
         }
         final int link = links.getFirst().link();
         if (link != 0) {
             // C corosync accepts this, but then finds no other node.
-            throw file.invalid(nodeKey(local, "ring" + link + "_addr"),
-                transport.configValue() + " uses only link 0, which is configured with ring0_addr");
+            throw file.invalid(
+                    nodeKey(local, "ring" + link + "_addr"),
+                    transport.configValue() + " uses only link 0, which is configured with ring0_addr");
         }
         // C corosync detects these two errors only by exiting when the ring starts.
         if (links.getFirst().bindAddress() == null) {

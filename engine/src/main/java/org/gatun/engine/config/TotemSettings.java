@@ -17,16 +17,16 @@ import java.util.List;
  * @param knet the knet settings, or {@code null} for other transports
  */
 public record TotemSettings(
-    TransportKind transport,
-    IpVersion ipVersion,
-    String clusterName,
-    long configVersion,
-    TotemTunables tunables,
-    TotemParameters parameters,
-    List<NodeEntry> nodes,
-    NodeEntry localNode,
-    List<LinkSettings> links,
-    KnetSettings knet) {
+        TransportKind transport,
+        IpVersion ipVersion,
+        String clusterName,
+        long configVersion,
+        TotemTunables tunables,
+        TotemParameters parameters,
+        List<NodeEntry> nodes,
+        NodeEntry localNode,
+        List<LinkSettings> links,
+        KnetSettings knet) {
     /** Returns whether packets from unconfigured senders are dropped. */
     public boolean blockUnlistedIps() {
         return tunables.blocksUnlistedIps();
@@ -34,28 +34,54 @@ public record TotemSettings(
 
     /** Returns the number of nodes with an address on link 0, which determines the token timeout. */
     public int nodesOnFirstLink() {
-        return (int)nodes.stream().filter(node -> node.addresses().getFirst() != null).count();
+        return (int) nodes.stream()
+                .filter(node -> node.addresses().getFirst() != null)
+                .count();
     }
 
     /** Returns a copy with different links. */
     TotemSettings withLinks(final List<LinkSettings> newLinks) {
-        return new TotemSettings(transport, ipVersion, clusterName, configVersion, tunables,
-            parameters, nodes, localNode, newLinks, knet);
+        return new TotemSettings(
+                transport,
+                ipVersion,
+                clusterName,
+                configVersion,
+                tunables,
+                parameters,
+                nodes,
+                localNode,
+                newLinks,
+                knet);
     }
 
     /** Returns the longest time, in milliseconds, that knet takes to bring a working link up again. */
     public int knetLinkRecoveryMs() {
-        return Math.clamp(links.stream().mapToLong(link -> (link.knetPongCount() + 1L) * link.knetPingInterval())
-            .max().orElse(0), 0, Integer.MAX_VALUE);
+        return Math.clamp(
+                links.stream()
+                        .mapToLong(link -> (link.knetPongCount() + 1L) * link.knetPingInterval())
+                        .max()
+                        .orElse(0),
+                0,
+                Integer.MAX_VALUE);
     }
 
-    /** Returns a copy with different timers and limits, whose {@link TotemTunables#validationError()} must be {@code null}. */
+    /**
+     * Returns a copy with different timers and limits, whose {@link TotemTunables#validationError()} must be
+     * {@code null}.
+     */
     public TotemSettings with(final TotemTunables others) {
-        return new TotemSettings(transport, ipVersion, clusterName, configVersion, others,
-            new TotemParameters(localNode.nodeId(), parameters.netMtu(), others, parameters.votes(),
-                parameters.tieBreaker()),
-            nodes, localNode, links,
-            knet == null ? null : others.tune(knet));
+        return new TotemSettings(
+                transport,
+                ipVersion,
+                clusterName,
+                configVersion,
+                others,
+                new TotemParameters(
+                        localNode.nodeId(), parameters.netMtu(), others, parameters.votes(), parameters.tieBreaker()),
+                nodes,
+                localNode,
+                links,
+                knet == null ? null : others.tune(knet));
     }
 
     /** Publishes the effective values as {@code runtime.config.totem} keys. */

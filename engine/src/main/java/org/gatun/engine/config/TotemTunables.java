@@ -16,13 +16,13 @@ public final class TotemTunables {
     private static final String COMPRESSION_MODEL = "totem.knet_compression_model";
 
     /** A validation error and the key that caused it. */
-    record Problem(String key, String text) {
-    }
+    record Problem(String key, String text) {}
 
     private final Map<TotemNumber, Long> values = new EnumMap<>(TotemNumber.class);
     private final boolean retransmitDerived;
     /** The actual types of the keys that are set. */
     private final Map<TotemNumber, ValueType> types = new EnumMap<>(TotemNumber.class);
+
     private final boolean blocksUnlistedIps;
     private final boolean cancelsTokenHoldOnRetransmit;
     private final String compressionModel;
@@ -31,6 +31,7 @@ public final class TotemTunables {
      * limit.
      */
     private final Value givenCompressionModel;
+
     private final int compressionLevel;
 
     private TotemTunables(final ConfigMap keys, final int nodes) {
@@ -48,20 +49,20 @@ public final class TotemTunables {
         derive(TotemNumber.TOKEN_RETRANSMIT, token() / (value(TotemNumber.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST) + 0.2));
         derive(TotemNumber.HOLD, value(TotemNumber.TOKEN_RETRANSMIT) * 0.8 - 10);
         // C corosync computes this product in single precision.
-        derive(TotemNumber.CONSENSUS, (float)(1.2 * token()));
+        derive(TotemNumber.CONSENSUS, (float) (1.2 * token()));
         blocksUnlistedIps = !"no".equals(keys.getString("totem.block_unlisted_ips"));
         cancelsTokenHoldOnRetransmit = "yes".equals(keys.getString("totem.cancel_token_hold_on_retransmit"));
         final String model = keys.getString(COMPRESSION_MODEL);
         compressionModel = model == null ? "none" : model;
         final Value given = keys.get(COMPRESSION_MODEL);
-        givenCompressionModel = given != null && given.type() == ValueType.STR
-            ? given : Value.ofString(compressionModel);
-        compressionLevel = (int)keys.getInteger(ValueType.I32, "totem.knet_compression_level", 0);
+        givenCompressionModel =
+                given != null && given.type() == ValueType.STR ? given : Value.ofString(compressionModel);
+        compressionLevel = (int) keys.getInteger(ValueType.I32, "totem.knet_compression_level", 0);
     }
 
     /** Sets a derived default, unless the value is configured. */
     private void derive(final TotemNumber number, final double value) {
-        values.replace(number, 0L, (long)value);
+        values.replace(number, 0L, (long) value);
     }
 
     private long value(final TotemNumber number) {
@@ -69,7 +70,8 @@ public final class TotemTunables {
     }
 
     /**
-     * Reads the current values from the map. After a client's change, validate the result with {@link #validationError()}.
+     * Reads the current values from the map. After a client's change, validate the result with
+     * {@link #validationError()}.
      *
      * @param keys the map with the {@code totem} section
      * @param nodes the number of nodes with an address on link 0. (C corosync 3.1.7 counts a node twice if its only key
@@ -87,7 +89,11 @@ public final class TotemTunables {
 
     /** Returns the first invalid value, or {@code null} if all are valid. */
     Problem problem() {
-        return values.keySet().stream().map(this::problem).filter(Objects::nonNull).findFirst().orElse(null);
+        return values.keySet().stream()
+                .map(this::problem)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     private Problem problem(final TotemNumber number) {
@@ -98,25 +104,30 @@ public final class TotemTunables {
         final long value = value(number);
         if (value < number.minimum) {
             return number == TotemNumber.TOKEN_RETRANSMIT && retransmitDerived
-                ? new Problem("totem.token", "token (" + token() + " ms) and token_retransmits_before_loss_const ("
-                    + value(TotemNumber.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST) + ") give a token_retransmit of " + value
-                    + " ms, which is below " + number.minimum + " ms")
-                : new Problem("totem." + number.key, "must be at least " + number.minimum
-                + " ms, but is " + value + " ms");
+                    ? new Problem(
+                            "totem.token",
+                            "token (" + token() + " ms) and token_retransmits_before_loss_const ("
+                                    + value(TotemNumber.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST)
+                                    + ") give a token_retransmit of " + value
+                                    + " ms, which is below " + number.minimum + " ms")
+                    : new Problem(
+                            "totem." + number.key,
+                            "must be at least " + number.minimum + " ms, but is " + value + " ms");
         }
         if (number == TotemNumber.TOKEN_WARNING && value > 100) {
             return new Problem("totem.token_warning", "must be 0 (off) to 100 percent, but is " + value);
         }
         if (number == TotemNumber.CONSENSUS && value < value(TotemNumber.JOIN)) {
-            return new Problem("totem.consensus", "must not be below join (" + value(TotemNumber.JOIN)
-                + " ms), but is " + value + " ms");
+            return new Problem(
+                    "totem.consensus",
+                    "must not be below join (" + value(TotemNumber.JOIN) + " ms), but is " + value + " ms");
         }
         return null;
     }
 
     /** Returns the value clamped to {@code Integer.MAX_VALUE}. */
     int clampedValue(final TotemNumber number) {
-        return (int)Math.min(value(number), Integer.MAX_VALUE);
+        return (int) Math.min(value(number), Integer.MAX_VALUE);
     }
 
     /** Returns the token timeout in milliseconds, including the token coefficient. */
@@ -133,8 +144,15 @@ public final class TotemTunables {
     }
 
     KnetSettings knet(final String linkMode, final CryptoSettings crypto, final NozzleSettings nozzle) {
-        return new KnetSettings(linkMode, crypto, compressionModel, value(TotemNumber.KNET_COMPRESSION_THRESHOLD),
-            compressionLevel, value(TotemNumber.KNET_PMTUD_INTERVAL), value(TotemNumber.KNET_MTU), nozzle);
+        return new KnetSettings(
+                linkMode,
+                crypto,
+                compressionModel,
+                value(TotemNumber.KNET_COMPRESSION_THRESHOLD),
+                compressionLevel,
+                value(TotemNumber.KNET_PMTUD_INTERVAL),
+                value(TotemNumber.KNET_MTU),
+                nozzle);
     }
 
     /**
@@ -142,9 +160,15 @@ public final class TotemTunables {
      * validated reload.
      */
     KnetSettings tune(final KnetSettings knet) {
-        return new KnetSettings(knet.linkMode(), knet.crypto(), knet.compressionModel(), knet.compressionThreshold(),
-            knet.compressionLevel(), value(TotemNumber.KNET_PMTUD_INTERVAL), value(TotemNumber.KNET_MTU),
-            knet.nozzle());
+        return new KnetSettings(
+                knet.linkMode(),
+                knet.crypto(),
+                knet.compressionModel(),
+                knet.compressionThreshold(),
+                knet.compressionLevel(),
+                value(TotemNumber.KNET_PMTUD_INTERVAL),
+                value(TotemNumber.KNET_MTU),
+                knet.nozzle());
     }
 
     /** Publishes the effective values as {@code runtime.config.totem} keys, except those of links. */

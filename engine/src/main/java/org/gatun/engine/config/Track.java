@@ -35,7 +35,7 @@ public final class Track implements AutoCloseable {
     /** Returns whether the key and event match this subscription, even if it is closed. */
     boolean covers(final String changed, final int event) {
         return (flags & event) != 0
-            && ((flags & ConfigMap.TRACK_PREFIX) != 0 ? changed.startsWith(key) : changed.equals(key));
+                && ((flags & ConfigMap.TRACK_PREFIX) != 0 ? changed.startsWith(key) : changed.equals(key));
     }
 
     void report(final String changed, final int event, final Value newValue, final Value oldValue) {

@@ -20,16 +20,16 @@ final class UidGidSectionHandler implements SectionHandler<Boolean> {
     }
 
     @Override
-    public void key(final Boolean section, final String path, final String name,
-        final byte[] value, final SourceLine where)
-        throws ConfigSyntaxException {
+    public void key(
+            final Boolean section, final String path, final String name, final byte[] value, final SourceLine where)
+            throws ConfigSyntaxException {
         if (!section) {
-            throw new ConfigSyntaxException("Files in uidgid.d may contain only uidgid sections, not the key \"" + name + '"');
+            throw new ConfigSyntaxException(
+                    "Files in uidgid.d may contain only uidgid sections, not the key \"" + name + '"');
         }
         sections.accessKey(name, value, where);
     }
 
     @Override
-    public void close(final Boolean section, final SourceLine where) {
-    }
+    public void close(final Boolean section, final SourceLine where) {}
 }

@@ -33,9 +33,9 @@ public final class Value {
         }
         final byte[] bytes = new byte[type.length()];
         switch (bytes.length) {
-            case 1 -> bytes[0] = (byte)number;
-            case 2 -> SHORT.set(bytes, 0, (short)number);
-            case 4 -> INT.set(bytes, 0, (int)number);
+            case 1 -> bytes[0] = (byte) number;
+            case 2 -> SHORT.set(bytes, 0, (short) number);
+            case 4 -> INT.set(bytes, 0, (int) number);
             default -> LONG.set(bytes, 0, number);
         }
         return new Value(type, bytes);
@@ -161,32 +161,32 @@ public final class Value {
         return switch (type) {
             case I8 -> bytes[0];
             case U8 -> bytes[0] & 0xffL;
-            case I16 -> (short)SHORT.get(bytes, 0);
-            case U16 -> (short)SHORT.get(bytes, 0) & 0xffffL;
-            case I32 -> (int)INT.get(bytes, 0);
-            case U32 -> (int)INT.get(bytes, 0) & 0xffff_ffffL;
-            case I64, U64 -> (long)LONG.get(bytes, 0);
+            case I16 -> (short) SHORT.get(bytes, 0);
+            case U16 -> (short) SHORT.get(bytes, 0) & 0xffffL;
+            case I32 -> (int) INT.get(bytes, 0);
+            case U32 -> (int) INT.get(bytes, 0) & 0xffff_ffffL;
+            case I64, U64 -> (long) LONG.get(bytes, 0);
             default -> throw mismatch("an integer");
         };
     }
 
     /** Returns the low 32 bits of {@link #asLong()}. */
     public int asInt() {
-        return (int)asLong();
+        return (int) asLong();
     }
 
     public float asFloat() {
         if (type != ValueType.FLT) {
             throw mismatch("flt");
         }
-        return Float.intBitsToFloat((int)INT.get(bytes, 0));
+        return Float.intBitsToFloat((int) INT.get(bytes, 0));
     }
 
     public double asDouble() {
         if (type != ValueType.DBL) {
             throw mismatch("dbl");
         }
-        return Double.longBitsToDouble((long)LONG.get(bytes, 0));
+        return Double.longBitsToDouble((long) LONG.get(bytes, 0));
     }
 
     /** Returns the string without its terminating NUL. */

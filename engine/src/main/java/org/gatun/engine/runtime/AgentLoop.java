@@ -27,8 +27,12 @@ final class AgentLoop {
      * @param doorbell wakes the loop when another thread submits work for its agents
      * @param cycles records the duration of each duty cycle, excluding sleep
      */
-    AgentLoop(final Waiter waiter, final Idle idle, final Doorbell doorbell, final DutyCycleTracker cycles,
-        final Agent... agents) {
+    AgentLoop(
+            final Waiter waiter,
+            final Idle idle,
+            final Doorbell doorbell,
+            final DutyCycleTracker cycles,
+            final Agent... agents) {
         this.waiter = waiter;
         this.idle = idle;
         this.doorbell = doorbell;

@@ -31,11 +31,16 @@ final class BackgroundThread implements BlockingTaskExecutor, Agent {
      */
     BackgroundThread(final String name, final Runnable wake) {
         // A daemon thread, so that a hung disk cannot block process exit.
-        thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-            work -> Thread.ofPlatform().name(name).daemon().unstarted(() -> {
-                Scheduling.lowerToBackgroundPriority();
-                work.run();
-            }));
+        thread = new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                work -> Thread.ofPlatform().name(name).daemon().unstarted(() -> {
+                    Scheduling.lowerToBackgroundPriority();
+                    work.run();
+                }));
         this.wake = wake;
     }
 

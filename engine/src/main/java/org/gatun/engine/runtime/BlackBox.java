@@ -45,8 +45,11 @@ final class BlackBox {
      * @param recording the JFR recording, or {@code null} if there is none
      * @param background runs the dumps that the service thread requests
      */
-    BlackBox(final LoggingSystem logging, final Path directory, final JfrRecording recording,
-        final BlockingTaskExecutor background) {
+    BlackBox(
+            final LoggingSystem logging,
+            final Path directory,
+            final JfrRecording recording,
+            final BlockingTaskExecutor background) {
         this.logging = logging;
         this.directory = directory.toAbsolutePath();
         this.recording = recording;
@@ -96,7 +99,8 @@ final class BlackBox {
     }
 
     private Path file() {
-        return directory.resolve("fdata-" + TIME.format(LocalDateTime.now()) + '-' + ProcessHandle.current().pid());
+        return directory.resolve("fdata-" + TIME.format(LocalDateTime.now()) + '-'
+                + ProcessHandle.current().pid());
     }
 
     private void dumpRecording(final Path file) {
@@ -133,8 +137,10 @@ final class BlackBox {
         if (state.isDone) {
             state = new Dump();
             last = state;
-            logKeys(config.iterate("")::next, config::get,
-                () -> logKeys(statistics.iterate(""), statistics::get, state::complete));
+            logKeys(
+                    config.iterate("")::next,
+                    config::get,
+                    () -> logKeys(statistics.iterate(""), statistics::get, state::complete));
         }
     }
 

@@ -71,8 +71,8 @@ final class CompanionProcess implements AutoCloseable {
         }
         boolean started = false;
         try {
-            final ProcessBuilder builder =
-                new ProcessBuilder(bash, "--norc", "-s", Integer.toString(Processes.getpid()), NAME)
+            final ProcessBuilder builder = new ProcessBuilder(
+                            bash, "--norc", "-s", Integer.toString(Processes.getpid()), NAME)
                     .directory(new File("/"))
                     .redirectInput(new File("/proc/self/fd/" + readEnd))
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -114,7 +114,7 @@ final class CompanionProcess implements AutoCloseable {
     private void write(final String text) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment bytes =
-                arena.allocateFrom(ValueLayout.JAVA_BYTE, text.getBytes(StandardCharsets.US_ASCII));
+                    arena.allocateFrom(ValueLayout.JAVA_BYTE, text.getBytes(StandardCharsets.US_ASCII));
             long offset = 0;
             while (offset < bytes.byteSize()) {
                 final long result = Files.write(pipe, bytes, offset, bytes.byteSize() - offset);

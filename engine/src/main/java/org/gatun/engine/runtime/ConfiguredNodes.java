@@ -28,8 +28,11 @@ abstract class ConfiguredNodes implements NodeDirectory {
         if (node != null) {
             for (int link = 0; link < node.addresses().size(); link++) {
                 if (node.addresses().get(link) != null) {
-                    text.append("r(").append(link).append(") ip(").append(AddressText.of(node.addresses().get(link)))
-                        .append(") ");
+                    text.append("r(")
+                            .append(link)
+                            .append(") ip(")
+                            .append(AddressText.of(node.addresses().get(link)))
+                            .append(") ");
                 }
             }
         }

@@ -27,15 +27,16 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
      * @throws ConfigurationException with the exit status, after the error has been logged or reported to
      *     {@code errors}
      */
-    static DaemonConfiguration load(final DaemonOptions options, final HostResolver host, final StartupErrorReporter errors)
-        throws ConfigurationException {
+    static DaemonConfiguration load(
+            final DaemonOptions options, final HostResolver host, final StartupErrorReporter errors)
+            throws ConfigurationException {
         final ConfigSource source = ConfigSource.of(options.configurationFile());
         final ConfigFile file;
         final LoggingSystem logging;
         try {
             file = source.read();
-            logging = LoggingSystem.start(LoggingReader.read(file), host.nodeName(),
-                options.foreground() || options.test());
+            logging = LoggingSystem.start(
+                    LoggingReader.read(file), host.nodeName(), options.foreground() || options.test());
         } catch (final ConfigurationException e) {
             errors.report(e.getMessage());
             throw e;
@@ -45,8 +46,8 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
             LOGGER.info(LogMarkers.NOTICE, "Corosync Cluster Engine (Gatun {}) starting up", DaemonOptions.version());
         }
         try {
-            return new DaemonConfiguration(EngineConfiguration.check(source, file, new TotemReader(file, host)),
-                logging);
+            return new DaemonConfiguration(
+                    EngineConfiguration.check(source, file, new TotemReader(file, host)), logging);
         } catch (final ConfigurationException e) {
             LOGGER.error(e.getMessage());
             Gatund.logExit(e.exitStatus());

@@ -34,7 +34,8 @@ final class DaemonHost implements EngineHost {
     private final LoggingSystem logging;
     private final SystemdNotify systemd = SystemdNotify.fromEnvironment();
     private final SystemdReadyNotifier ready = new SystemdReadyNotifier(systemd::ready);
-    private final SystemdWatchdogNotifier alive = new SystemdWatchdogNotifier(systemd::keepAlive, systemd.watchdogNs(), System.nanoTime());
+    private final SystemdWatchdogNotifier alive =
+            new SystemdWatchdogNotifier(systemd::keepAlive, systemd.watchdogNs(), System.nanoTime());
     private final ThreadWatchdog hangs = new ThreadWatchdog(systemd::triggerWatchdog);
     private BlackBox blackBox;
     private CoalescingTask<CsError> reopening;
@@ -54,11 +55,14 @@ final class DaemonHost implements EngineHost {
     public void initialize(final BackgroundThread logWork, final Function<String, BlockingTaskExecutor> threads) {
         final JfrRecording recording = gatun.recorder() == GatunSettings.Switch.ON ? JfrRecording.start() : null;
         blackBox = new BlackBox(logging, system.stateDirectory(), recording, logWork);
-        reopening = new CoalescingTask<>(logWork, () -> logging.reopen() ? CsError.OK : CsError.LIBRARY, CsError.LIBRARY);
+        reopening =
+                new CoalescingTask<>(logWork, () -> logging.reopen() ? CsError.OK : CsError.LIBRARY, CsError.LIBRARY);
         finalFlush = threads.apply("last-lines");
         hangs.start();
         if (systemd.invalidSocketName() != null) {
-            LOG.warn("systemd notifications are disabled because NOTIFY_SOCKET is not a valid socket name: {}", systemd.invalidSocketName());
+            LOG.warn(
+                    "systemd notifications are disabled because NOTIFY_SOCKET is not a valid socket name: {}",
+                    systemd.invalidSocketName());
         }
     }
 
@@ -130,10 +134,12 @@ final class DaemonHost implements EngineHost {
 
     @Override
     public void flushLogs(final Runnable next) {
-        finalFlush.execute(() -> {
-            logging.flush();
-            return next;
-        }, next);
+        finalFlush.execute(
+                () -> {
+                    logging.flush();
+                    return next;
+                },
+                next);
     }
 
     @Override

@@ -15,6 +15,7 @@ public final class DaemonOptions {
 
     /** The default configuration file. */
     public static final Path DEFAULT_FILE = Path.of("/etc/corosync/corosync.conf");
+
     private static final String USAGE = """
         usage:
                 -c     : Configuration file to use, instead of %s.
@@ -30,8 +31,7 @@ public final class DaemonOptions {
     private boolean foreground;
     private boolean test;
 
-    private DaemonOptions() {
-    }
+    private DaemonOptions() {}
 
     /**
      * Parses the command line like getopt(3), printing the version or a usage error if applicable. Like corosync,

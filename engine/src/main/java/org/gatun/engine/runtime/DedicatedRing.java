@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.GatunSettings.Idle;
+import org.gatun.engine.runtime.seam.CommandQueue;
 import org.gatun.engine.runtime.seam.DeliveryQueue;
 import org.gatun.engine.runtime.seam.Doorbell;
-import org.gatun.engine.runtime.seam.CommandQueue;
 import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.pg.PacketListener;
@@ -27,6 +27,7 @@ final class DedicatedRing implements Executor {
     private static final int MULTICASTS_PER_CYCLE = 256;
     /** The maximum number of ring events delivered to the services per duty cycle. */
     private static final int EVENTS_PER_CYCLE = 256;
+
     private static final long ALIVE_CHECK_MS = 100;
     private static final long SERVICES_BEHIND_PAUSE_NS = 50_000;
 
@@ -75,9 +76,14 @@ final class DedicatedRing implements Executor {
      * ring.
      */
     Groups serviceProxy(final GroupLayer groups) {
-        multicasts =
-            new CommandQueue(arena, doorbell, groups.localNodeId(), groups.bytesPerUnit(), groups.maximumBytes(),
-            groups.capacity(), () -> services.onSynchronisation(false));
+        multicasts = new CommandQueue(
+                arena,
+                doorbell,
+                groups.localNodeId(),
+                groups.bytesPerUnit(),
+                groups.maximumBytes(),
+                groups.capacity(),
+                () -> services.onSynchronisation(false));
         return multicasts;
     }
 
@@ -93,8 +99,13 @@ final class DedicatedRing implements Executor {
      * @param onStart runs first on the new thread; this method rethrows its exceptions
      * @param onFailure runs last on that thread if the ring fails, after which {@link #awaitTermination} throws
      */
-    void start(final RingAgent ring, final GroupLayer groups, final int owner, final Idle idle, final Runnable onStart,
-        final Runnable onFailure) {
+    void start(
+            final RingAgent ring,
+            final GroupLayer groups,
+            final int owner,
+            final Idle idle,
+            final Runnable onStart,
+            final Runnable onFailure) {
         final QueuedRingAgent agent = new QueuedRingAgent(ring, groups);
         poller.owner(owner, agent);
         loop = new AgentLoop(poller, idle, doorbell, cycles, agent);
@@ -125,8 +136,10 @@ final class DedicatedRing implements Executor {
     }
 
     private static RuntimeException unwrap(final ExecutionException e) {
-        return e.getCause() instanceof final RuntimeException cause ? cause
-            : new IllegalStateException("ring thread failed: " + e.getCause().getMessage(), e.getCause());
+        return e.getCause() instanceof final RuntimeException cause
+                ? cause
+                : new IllegalStateException(
+                        "ring thread failed: " + e.getCause().getMessage(), e.getCause());
     }
 
     /**
@@ -240,7 +253,7 @@ final class DedicatedRing implements Executor {
         private int takeMulticasts() {
             final long published = multicasts.published();
             final int count =
-                multicasts.poll(groups, deliveries.configurations(), MULTICASTS_PER_CYCLE, groups::isSynchronising);
+                    multicasts.poll(groups, deliveries.configurations(), MULTICASTS_PER_CYCLE, groups::isSynchronising);
             // Messages blocked by a full send queue wait for the token, so do not poll for them again.
             lastPolled = count < MULTICASTS_PER_CYCLE ? published : -1;
             return count;

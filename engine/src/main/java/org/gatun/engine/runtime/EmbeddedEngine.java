@@ -25,8 +25,12 @@ public final class EmbeddedEngine implements AutoCloseable {
     private final Engine engine;
     private final InProcessEndpoint endpoint;
 
-    private EmbeddedEngine(final int nodeId, final EngineRunner runner, final Thread thread, final Engine engine,
-        final InProcessEndpoint endpoint) {
+    private EmbeddedEngine(
+            final int nodeId,
+            final EngineRunner runner,
+            final Thread thread,
+            final Engine engine,
+            final InProcessEndpoint endpoint) {
         this.nodeId = nodeId;
         this.runner = runner;
         this.thread = thread;
@@ -45,26 +49,28 @@ public final class EmbeddedEngine implements AutoCloseable {
      * @throws TransportFailedException if the network cannot be set up
      * @throws IpcException if no file descriptor is available
      */
-    public static EmbeddedEngine start(final ConfigSource source, final int nodeId, final boolean keepsState,
-        final boolean servesLocalClients)
-        throws ConfigurationException, IpcException {
+    public static EmbeddedEngine start(
+            final ConfigSource source, final int nodeId, final boolean keepsState, final boolean servesLocalClients)
+            throws ConfigurationException, IpcException {
         final ConfigFile file = source.read();
         final HostResolver host = HostResolver.ofSystem();
-        final EngineConfiguration configuration =
-            EngineConfiguration.check(source, file, nodeId == 0 ? new TotemReader(file, host)
-            : new TotemReader(file, host, nodeId));
-        final EngineRunner runner =
-            new EngineRunner(configuration, new EmbeddedHost(keepsState ? configuration.system().stateDirectory() : null,
-            servesLocalClients ? EngineHost.transport(configuration.system()) : Transport.IN_PROCESS));
+        final EngineConfiguration configuration = EngineConfiguration.check(
+                source, file, nodeId == 0 ? new TotemReader(file, host) : new TotemReader(file, host, nodeId));
+        final EngineRunner runner = new EngineRunner(
+                configuration,
+                new EmbeddedHost(
+                        keepsState ? configuration.system().stateDirectory() : null,
+                        servesLocalClients ? EngineHost.transport(configuration.system()) : Transport.IN_PROCESS));
         final int self = configuration.totem().localNode().nodeId();
-        final Thread thread =
-            Thread.ofPlatform().name("gatun-engine-" + Integer.toUnsignedString(self)).daemon().start(runner);
+        final Thread thread = Thread.ofPlatform()
+                .name("gatun-engine-" + Integer.toUnsignedString(self))
+                .daemon()
+                .start(runner);
         final Started started = runner.awaitStart();
         return new EmbeddedEngine(self, runner, thread, started.engine(), started.endpoint());
     }
 
-    private record Started(Engine engine, InProcessEndpoint endpoint) {
-    }
+    private record Started(Engine engine, InProcessEndpoint endpoint) {}
 
     /** The body of the engine thread: creates, runs and closes the engine. */
     private static final class EngineRunner implements Runnable {
@@ -96,8 +102,11 @@ public final class EmbeddedEngine implements AutoCloseable {
             if (failure == null) {
                 terminated.complete(null);
             } else if (!started.completeExceptionally(failure)) {
-                LOG.error("The embedded engine of node {} has terminated",
-                    Integer.toUnsignedString(configuration.totem().localNode().nodeId()), failure);
+                LOG.error(
+                        "The embedded engine of node {} has terminated",
+                        Integer.toUnsignedString(
+                                configuration.totem().localNode().nodeId()),
+                        failure);
                 terminated.completeExceptionally(failure);
             }
         }

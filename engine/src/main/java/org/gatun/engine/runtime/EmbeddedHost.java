@@ -38,8 +38,9 @@ record EmbeddedHost(Path stateDirectory, Transport clientTransport) implements E
 
     @Override
     public RingIdStore ringIds(final int nodeId, final Closer closer) {
-        return stateDirectory == null ? new ClockRingIdStore()
-            : closer.add(new FileRingIdStore(stateDirectory, nodeId), FileRingIdStore::close);
+        return stateDirectory == null
+                ? new ClockRingIdStore()
+                : closer.add(new FileRingIdStore(stateDirectory, nodeId), FileRingIdStore::close);
     }
 
     @Override

@@ -29,8 +29,8 @@ import org.gatun.engine.totem.srp.HistoryExchange;
 import org.gatun.engine.totem.srp.RingCounters;
 import org.gatun.engine.totem.srp.RingOptions;
 import org.gatun.engine.totem.srp.SingleRing;
-import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.KeyRotation;
+import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.ipc.InProcessEndpoint;
 import org.gatun.ipc.IpcEndpoint;
@@ -60,6 +60,7 @@ final class Engine implements EngineControl {
     private final SingleRing ring;
     /** {@code null} if this engine sends no exit notice. */
     private final ExitNotifier exitNotifier;
+
     private final GroupLayer groups;
     private final RingAgent ringAgent;
     private final DedicatedRing dedicated;
@@ -75,6 +76,7 @@ final class Engine implements EngineControl {
     private volatile String stopReason;
     /** Written by the ring thread before the services of a new ring can synchronise. */
     private volatile boolean safeDelivery;
+
     private boolean stopping;
     private int exitStatus;
     private String exitReason = "it was shut down";
@@ -96,54 +98,97 @@ final class Engine implements EngineControl {
         closer.add(backgrounds, all -> all.forEach(BackgroundThread::shutdown));
         final BackgroundThread logWork = backgroundThread("log-work");
         process.initialize(logWork, this::background);
-        transport = closer.add(Transports.create(configuration.totem(), configuration.system(), gatun),
-            RingTransport::close);
+        transport = closer.add(
+                Transports.create(configuration.totem(), configuration.system(), gatun), RingTransport::close);
         final RingCounters ringCounters = new RingCounters(System::nanoTime);
         final GroupCounters groupCounters = new GroupCounters();
         final ForwardingGroupListener deliveries = new ForwardingGroupListener();
         final BlockingTaskExecutor configurationReader = background("configuration");
         configurationReader.execute(() -> {
             process.initializeInBackground();
-            return () -> { };
+            return () -> {};
         });
         final Doorbell doorbell = new Doorbell(waiter::wake);
         final Unpacker unpacker = new Unpacker(deliveries, groupCounters);
         dedicated = gatun.threading() == GatunSettings.Threading.DEDICATED
-            ? closer.add(new DedicatedRing(arena, doorbell, unpacker), DedicatedRing::close) : null;
+                ? closer.add(new DedicatedRing(arena, doorbell, unpacker), DedicatedRing::close)
+                : null;
         final RingHistory history = new RingHistory();
         final RingLog ringLog = new RingLog(this::ringParameters, history, this::onRingInstalled);
         final Set<Capability> capabilities = Capabilities.offered(gatun, transport);
         exitNotifier = process.exitsWithEngine() && capabilities.contains(Capability.EXIT_NOTICE)
-            ? new ExitNotifier(configuration.totem()) : null;
-        groups = new GroupLayer(arena, parameters.nodeId(), parameters.netMtu(), dedicated == null
-            ? unpacker : dedicated.deliveries(), groupCounters);
-        ring = new SingleRing(parameters, transport, process.ringIds(parameters.nodeId(), closer),
-            groups, ringCounters, ringLog, new RingOptions(arena, Randoms::upTo, 0, transport,
-                capabilities, exitNotifier == null ? null : exitNotifier.notice(),
-                dedicated == null ? () -> wakeClients() : () -> { }));
+                ? new ExitNotifier(configuration.totem())
+                : null;
+        groups = new GroupLayer(
+                arena,
+                parameters.nodeId(),
+                parameters.netMtu(),
+                dedicated == null ? unpacker : dedicated.deliveries(),
+                groupCounters);
+        ring = new SingleRing(
+                parameters,
+                transport,
+                process.ringIds(parameters.nodeId(), closer),
+                groups,
+                ringCounters,
+                ringLog,
+                new RingOptions(
+                        arena,
+                        Randoms::upTo,
+                        0,
+                        transport,
+                        capabilities,
+                        exitNotifier == null ? null : exitNotifier.notice(),
+                        dedicated == null ? () -> wakeClients() : () -> {}));
         groups.bind(ring);
-        final BackgroundThread clientFiles = closer.add(backgroundThread("ended-clients"), BackgroundThread::shutdownAndAwait);
-        server = closer.add(new IpcServer(waiter.clients().descriptor(), CLIENTS,
-            IpcEndpoint.standard().withNames("", gatun.ipcNameSuffix()), process.clientTransport(),
-            IpcServer.DEFAULT_QUEUE_LIMIT, new IpcSessions.Reports(), clientFiles::executeDetached), IpcServer::close);
+        final BackgroundThread clientFiles =
+                closer.add(backgroundThread("ended-clients"), BackgroundThread::shutdownAndAwait);
+        server = closer.add(
+                new IpcServer(
+                        waiter.clients().descriptor(),
+                        CLIENTS,
+                        IpcEndpoint.standard().withNames("", gatun.ipcNameSuffix()),
+                        process.clientTransport(),
+                        IpcServer.DEFAULT_QUEUE_LIMIT,
+                        new IpcSessions.Reports(),
+                        clientFiles::executeDetached),
+                IpcServer::close);
         final IpcSessions sessions = new IpcSessions(server);
         ringThread = dedicated == null ? Runnable::run : dedicated;
         live = new LiveConfiguration(configuration, process, ring, transport, ringThread, configurationReader);
         // Token linger needs shared threading: a dedicated ring thread has no access to the clients.
-        tokenLinger = new TokenLingerPolicy(dedicated == null && gatun.tokenLinger() == GatunSettings.Switch.ON, ring,
-            this::serveClients, () -> groupCounters.messagesQueued, server::events,
-            live::tokenTimeoutMs, System::nanoTime);
+        tokenLinger = new TokenLingerPolicy(
+                dedicated == null && gatun.tokenLinger() == GatunSettings.Switch.ON,
+                ring,
+                this::serveClients,
+                () -> groupCounters.messagesQueued,
+                server::events,
+                live::tokenTimeoutMs,
+                System::nanoTime);
         waiter.pace(tokenLinger::requestDeferralNs);
-        services = new ServiceManager(dedicated == null ? groups : dedicated.serviceProxy(groups),
-            sessions, configuration.keys(), Transports.nodes(live::totem, transport), this, statistics);
+        services = new ServiceManager(
+                dedicated == null ? groups : dedicated.serviceProxy(groups),
+                sessions,
+                configuration.keys(),
+                Transports.nodes(live::totem, transport),
+                this,
+                statistics);
         deliveries.setTarget(services);
         sessions.gateway(services.gateway());
         final DutyCycleTracker cycles = new DutyCycleTracker();
         final FormationMonitor formation =
-            new FormationMonitor(() -> ringCounters.continuousGather, transport::continuousSendFailures);
+                new FormationMonitor(() -> ringCounters.continuousGather, transport::continuousSendFailures);
         final CpgService cpg = new CpgService();
-        EngineStatistics.register(statistics, ringCounters, groupCounters, cpg.deliveryTimes(), transport, formation,
-            dedicated == null ? cycles : dedicated.cycles(), tokenLinger, ringThread);
+        EngineStatistics.register(
+                statistics,
+                ringCounters,
+                groupCounters,
+                cpg.deliveryTimes(),
+                transport,
+                formation,
+                dedicated == null ? cycles : dedicated.cycles(),
+                tokenLinger,
+                ringThread);
         statistics.add("stats.engine.key_fingerprint", live::keyFingerprint);
         final Agent transportStatistics = Transports.statistics(statistics, transport, ringThread);
         // Initialize the services' clock before any of them starts a timer.
@@ -155,19 +200,19 @@ final class Engine implements EngineControl {
         process.services().forEach(services::load);
         services.load(new QuorumService());
         final HistoryQuery historyQuery =
-            new HistoryQuery(parameters.nodeId(), statistics, history::text, doorbell::ring);
+                new HistoryQuery(parameters.nodeId(), statistics, history::text, doorbell::ring);
         final HistoryExchange historyExchange = ring.exchangeHistory(historyQuery);
         historyQuery.track(configuration.keys(), () -> ringThread.execute(historyExchange::request));
         ringAgent = new RingAgent(transport, ring);
         final Agent scheduling =
-            new SchedulingMonitor(live::tokenTimeoutMs, new SchedulingMisses(statistics), logWork::executeDetached);
+                new SchedulingMonitor(live::tokenTimeoutMs, new SchedulingMisses(statistics), logWork::executeDetached);
         final ServiceAgent serviceAgent = new ServiceAgent(server, services);
         waiter.ring().owner(RING, ringAgent);
         waiter.clients().owner(CLIENTS, serviceAgent);
         final Poller network = dedicated == null ? waiter.ring() : dedicated.poller();
-        transport.register(network.descriptor(), (long)RING << Poller.OWNER_SHIFT, network::wake);
+        transport.register(network.descriptor(), (long) RING << Poller.OWNER_SHIFT, network::wake);
         final List<Agent> agents =
-            new ArrayList<>(List.of(new StopAgent(), scheduling, formation, transportStatistics, historyQuery));
+                new ArrayList<>(List.of(new StopAgent(), scheduling, formation, transportStatistics, historyQuery));
         agents.addAll(process.agents());
         agents.addAll(backgrounds);
         if (dedicated == null) {
@@ -178,8 +223,7 @@ final class Engine implements EngineControl {
         final int cpus = Runtime.getRuntime().availableProcessors();
         idle = gatun.idleOn(cpus);
         if (idle != gatun.idle()) {
-            LOG.warn("Ignoring gatun.idle_strategy: it needs more CPUs than the {} available to the engine",
-                cpus);
+            LOG.warn("Ignoring gatun.idle_strategy: it needs more CPUs than the {} available to the engine", cpus);
         }
         loop = new AgentLoop(waiter, idle, doorbell, cycles, agents.toArray(Agent[]::new));
     }
@@ -211,10 +255,16 @@ final class Engine implements EngineControl {
         if (dedicated == null) {
             startRing();
         } else {
-            dedicated.start(ringAgent, groups, RING, idle, () -> {
-                process.configureThread();
-                startRing();
-            }, loop::stop);
+            dedicated.start(
+                    ringAgent,
+                    groups,
+                    RING,
+                    idle,
+                    () -> {
+                        process.configureThread();
+                        startRing();
+                    },
+                    loop::stop);
         }
     }
 

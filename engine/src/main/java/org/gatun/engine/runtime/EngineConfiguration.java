@@ -18,11 +18,7 @@ import org.slf4j.LoggerFactory;
  * @param file the keys with their source locations; its map is {@link #keys()}
  */
 record EngineConfiguration(
-    ConfigSource source,
-    ConfigFile file,
-    SystemSettings system,
-    GatunSettings gatun,
-    TotemSettings totem) {
+        ConfigSource source, ConfigFile file, SystemSettings system, GatunSettings gatun, TotemSettings totem) {
 
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
@@ -34,7 +30,7 @@ record EngineConfiguration(
      * @param reader a reader for that file
      */
     static EngineConfiguration check(final ConfigSource source, final ConfigFile file, final TotemReader reader)
-        throws ConfigurationException {
+            throws ConfigurationException {
         final SystemSettings system = SystemSettings.read(file);
         final GatunSettings gatun = GatunSettings.read(file);
         final TotemSettings totem;

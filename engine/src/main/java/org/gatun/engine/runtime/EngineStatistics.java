@@ -27,9 +27,16 @@ final class EngineStatistics {
      * @param deliveries the delivery times, recorded by the service thread
      * @param ringThread the thread that updates the other counters and must therefore clear them
      */
-    static void register(final StatisticsMap map, final RingCounters ring, final GroupCounters groups,
-        final LatencyHistogram deliveries, final RingTransport transport, final FormationMonitor formation,
-        final DutyCycleTracker cycles, final TokenLingerPolicy tokenLinger, final Executor ringThread) {
+    static void register(
+            final StatisticsMap map,
+            final RingCounters ring,
+            final GroupCounters groups,
+            final LatencyHistogram deliveries,
+            final RingTransport transport,
+            final FormationMonitor formation,
+            final DutyCycleTracker cycles,
+            final TokenLingerPolicy tokenLinger,
+            final Executor ringThread) {
         final EngineStatistics statistics = new EngineStatistics(map);
         statistics.addRing(ring);
         statistics.u32("stats.srp.continuous_sendmsg_failures", transport::continuousSendFailures);
@@ -38,7 +45,9 @@ final class EngineStatistics {
         statistics.u32("stats.pg.msg_queue_avail", () -> groups.msgQueueAvail);
         statistics.u64("stats.engine.rx_dropped", transport::rxDropped);
         statistics.u64("stats.engine.tx_dropped", transport::txDropped);
-        map.add("stats.engine.cycle_time", () -> Value.ofString(cycles.histogram().toString()));
+        map.add(
+                "stats.engine.cycle_time",
+                () -> Value.ofString(cycles.histogram().toString()));
         map.add("stats.engine.token_rotations", () -> Value.ofString(ring.tokenRotations.toString()));
         map.add("stats.engine.deliveries", () -> Value.ofString(deliveries.toString()));
         statistics.u64("stats.engine.max_cycle_time_us", cycles::maxCycleTimeUs);
@@ -80,8 +89,9 @@ final class EngineStatistics {
         u64("stats.srp.recovery_token_lost", () -> c.recoveryTokenLost);
         u64("stats.srp.consensus_timeouts", () -> c.consensusTimeouts);
         u64("stats.srp.rx_msg_dropped", () -> c.rxMsgDropped);
-        u64("stats.srp.time_since_token_last_received",
-            () -> c.lastTokenRxNs == 0 ? 0 : (System.nanoTime() - c.lastTokenRxNs) / 1_000_000);
+        u64(
+                "stats.srp.time_since_token_last_received",
+                () -> c.lastTokenRxNs == 0 ? 0 : (System.nanoTime() - c.lastTokenRxNs) / 1_000_000);
         u32("stats.srp.continuous_gather", () -> c.continuousGather);
         u32("stats.srp.mtt_rx_token", c::meanTokenIntervalMs);
         u32("stats.srp.avg_token_workload", c::meanTokenWorkloadMs);

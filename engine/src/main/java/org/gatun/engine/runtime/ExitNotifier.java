@@ -31,7 +31,8 @@ final class ExitNotifier {
     private static final long MAX_BACKOFF_NS = TimeUnit.HOURS.toNanos(1);
 
     private final ExitNotice notice;
-    private final Thread thread = Thread.ofPlatform().name("exit-notifier").daemon().unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().name("exit-notifier").daemon().unstarted(this::run);
     private volatile TotemSettings settings;
     private volatile int[] recipients = {};
 
@@ -75,8 +76,9 @@ final class ExitNotifier {
             }
             final long endNs = System.nanoTime();
             // A companion that ran for a while is replaced at once. One that keeps failing must not flood the log.
-            backoffNs = endNs - startNs > 2 * CHECK_INTERVAL_NS ? 0
-                : Math.clamp(4 * backoffNs, CHECK_INTERVAL_NS, MAX_BACKOFF_NS);
+            backoffNs = endNs - startNs > 2 * CHECK_INTERVAL_NS
+                    ? 0
+                    : Math.clamp(4 * backoffNs, CHECK_INTERVAL_NS, MAX_BACKOFF_NS);
             while (System.nanoTime() - endNs < backoffNs) {
                 LockSupport.parkNanos(endNs + backoffNs - System.nanoTime());
             }
@@ -106,8 +108,9 @@ final class ExitNotifier {
             final int scopeId = UdpSockets.scopeId(link.bindAddress());
             for (final NodeEntry node : settings.nodes()) {
                 final InetAddress address = node.addresses().get(link.link());
-                if (address != null && node.nodeId() != settings.localNode().nodeId()
-                    && Arrays.stream(recipients).anyMatch(id -> id == node.nodeId())) {
+                if (address != null
+                        && node.nodeId() != settings.localNode().nodeId()
+                        && Arrays.stream(recipients).anyMatch(id -> id == node.nodeId())) {
                     destinations.add(AddressText.of(address) + (scopeId == 0 ? "" : "%" + scopeId) + "/" + link.port());
                 }
             }

@@ -38,6 +38,7 @@ final class FileRingIdStore implements RingIdStore {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
     /** How many numbers are reserved ahead of the ring: enough for 64 membership changes. */
     private static final int RESERVE_AHEAD = 256;
+
     private static final int RETRY_S = 10;
     private static final long RETRY_NS = RETRY_S * 1_000_000_000L;
 
@@ -52,6 +53,7 @@ final class FileRingIdStore implements RingIdStore {
     private volatile long target;
     /** The number in the file. Written by the writer thread, except for the initial write. */
     private volatile long written;
+
     private volatile boolean isClosed;
     private boolean failing;
 
@@ -101,11 +103,15 @@ final class FileRingIdStore implements RingIdStore {
         try {
             final byte[] bytes = Files.readAllBytes(file);
             final long sequence = bytes.length < Long.BYTES
-                ? 0 : ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong();
+                    ? 0
+                    : ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong();
             if (sequence >= 0) {
                 return sequence;
             }
-            LOG.warn("{} contains an invalid ring sequence number, resetting it to 0: {}", file, Long.toHexString(sequence));
+            LOG.warn(
+                    "{} contains an invalid ring sequence number, resetting it to 0: {}",
+                    file,
+                    Long.toHexString(sequence));
         } catch (final NoSuchFileException e) {
             LOG.debug("{} does not exist yet", file);
         } catch (final IOException e) {
@@ -137,10 +143,14 @@ final class FileRingIdStore implements RingIdStore {
      * @return whether the write succeeded
      */
     private boolean write(final long sequence, final boolean force) {
-        final ByteBuffer bytes =
-            ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder()).putLong(sequence).flip();
-        try (FileChannel channel = FileChannel.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(OWNER_ONLY))) {
+        final ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES)
+                .order(ByteOrder.nativeOrder())
+                .putLong(sequence)
+                .flip();
+        try (FileChannel channel = FileChannel.open(
+                file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(OWNER_ONLY))) {
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
@@ -151,7 +161,11 @@ final class FileRingIdStore implements RingIdStore {
         } catch (final IOException e) {
             if (!failing) {
                 failing = true;
-                LOG.error("Can't write {}: {}. Continuing without saving the ring sequence number. Free up space in the state directory or repair its disk; retrying every {} s", file, FileErrors.reason(e), RETRY_S);
+                LOG.error(
+                        "Can't write {}: {}. Continuing without saving the ring sequence number. Free up space in the state directory or repair its disk; retrying every {} s",
+                        file,
+                        FileErrors.reason(e),
+                        RETRY_S);
             }
             return false;
         }

@@ -35,8 +35,11 @@ final class FormationMonitor implements Agent {
 
     /** Returns what prevents the ring from forming, or {@code null} if there is no fault. */
     String fault() {
-        return gathers.getAsInt() > GATHERS_LIMIT ? "totem is continuously in gather state"
-            : failedSends.getAsInt() > SENDS_LIMIT ? "number of multicast sendmsg failures is above threshold" : null;
+        return gathers.getAsInt() > GATHERS_LIMIT
+                ? "totem is continuously in gather state"
+                : failedSends.getAsInt() > SENDS_LIMIT
+                        ? "number of multicast sendmsg failures is above threshold"
+                        : null;
     }
 
     @Override
@@ -48,8 +51,10 @@ final class FormationMonitor implements Agent {
         deadlineNs = nowNs + CHECK_INTERVAL_NS;
         final String fault = fault();
         if (fault != null) {
-            LOG.warn("Totem is unable to form a cluster because of an operating system or network fault (reason: {}). The most common cause of this"
-                + " message is that the local firewall is configured improperly.", fault);
+            LOG.warn(
+                    "Totem is unable to form a cluster because of an operating system or network fault (reason: {}). The most common cause of this"
+                            + " message is that the local firewall is configured improperly.",
+                    fault);
         }
         return 0;
     }

@@ -15,14 +15,23 @@ final class ForwardingGroupListener implements GroupListener {
     }
 
     @Override
-    public void onDeliver(final GroupName group, final int nodeId, final MemorySegment message,
-        final long offset, final int length, final boolean foreignOrder) {
+    public void onDeliver(
+            final GroupName group,
+            final int nodeId,
+            final MemorySegment message,
+            final long offset,
+            final int length,
+            final boolean foreignOrder) {
         target.onDeliver(group, nodeId, message, offset, length, foreignOrder);
     }
 
     @Override
-    public void onConfigurationChange(final boolean transitional, final RingId ringId,
-        final int[] members, final int[] left, final int[] joined) {
+    public void onConfigurationChange(
+            final boolean transitional,
+            final RingId ringId,
+            final int[] members,
+            final int[] left,
+            final int[] joined) {
         target.onConfigurationChange(transitional, ringId, members, left, joined);
     }
 

@@ -24,10 +24,10 @@ public final class Gatund {
     private static final int EXIT_SERVICE = 20;
     /** The umask bits that keep the engine's files from being writable by group and others. */
     private static final int WRITE_BY_OTHERS = 022;
+
     private static final int OWNER = 0700;
 
-    private Gatund() {
-    }
+    private Gatund() {}
 
     /** Runs the daemon and exits with its status. */
     public static void main(final String[] arguments) {
@@ -55,8 +55,9 @@ public final class Gatund {
         }
         // Clear the owner bits, so that the engine can access its own files whatever umask it inherited.
         Processes.umask((Processes.umask(WRITE_BY_OTHERS) | WRITE_BY_OTHERS) & ~OWNER);
-        return parsed.options().test() ? DaemonConfiguration.check(parsed.options(), HostResolver.ofSystem(), errors)
-            : run(parsed.options(), errors);
+        return parsed.options().test()
+                ? DaemonConfiguration.check(parsed.options(), HostResolver.ofSystem(), errors)
+                : run(parsed.options(), errors);
     }
 
     private static int run(final DaemonOptions options, final StartupErrorReporter errors) {
@@ -87,13 +88,17 @@ public final class Gatund {
     private static int runLocked(final DaemonConfiguration configuration) {
         try (PidFile pidFile = PidFile.acquire(configuration.engine().gatun().pidFile())) {
             if (pidFile == null) {
-                LOG.error("Another Corosync instance is already running: {} is locked",
-                    configuration.engine().gatun().pidFile());
+                LOG.error(
+                        "Another Corosync instance is already running: {} is locked",
+                        configuration.engine().gatun().pidFile());
                 return EXIT_ALREADY_RUNNING;
             }
             return runEngine(configuration);
         } catch (final IOException e) {
-            LOG.error("Cannot acquire the lock file {}: {}", configuration.engine().gatun().pidFile(), e.getMessage());
+            LOG.error(
+                    "Cannot acquire the lock file {}: {}",
+                    configuration.engine().gatun().pidFile(),
+                    e.getMessage());
             return EXIT_LOCK_FILE;
         }
     }

@@ -14,8 +14,8 @@ import org.gatun.engine.totem.srp.HistoryExchange;
 
 /**
  * Publishes this node's membership history as a statistics key and, for ten seconds after a client has set
- * {@link HistoryKeys#REQUEST_KEY}, those of the other members. The listener methods run on the ring thread, all others on
- * the services thread.
+ * {@link HistoryKeys#REQUEST_KEY}, those of the other members. The listener methods run on the ring thread, all others
+ * on the services thread.
  */
 final class HistoryQuery implements Agent, HistoryExchange.Listener {
     private static final long RETENTION_NS = 10_000_000_000L;

@@ -45,8 +45,13 @@ final class IpcSession implements ClientSession, ConnectionCounters {
     }
 
     @Override
-    public void event(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    public void event(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         connection.event(head, headOffset, headLength, body, bodyOffset, bodyLength);
     }
 
@@ -77,7 +82,7 @@ final class IpcSession implements ClientSession, ConnectionCounters {
 
     @Override
     public int sent() {
-        return (int)connection.statistics().sent();
+        return (int) connection.statistics().sent();
     }
 
     @Override

@@ -8,8 +8,8 @@ import org.gatun.ipc.IpcConnection;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.IpcHandler;
 import org.gatun.ipc.IpcRate;
-import org.gatun.ipc.IpcServerListener;
 import org.gatun.ipc.IpcServer;
+import org.gatun.ipc.IpcServerListener;
 import org.gatun.ipc.IpcService;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Processes;
@@ -44,13 +44,14 @@ final class IpcSessions implements ClientSessions {
     @Override
     public void setRate(final int serviceId, final Rate rate) {
         if (services[serviceId] != null) {
-            services[serviceId].setRate(switch (rate) {
-                case FAST -> IpcRate.FAST;
-                case NORMAL -> IpcRate.NORMAL;
-                case SLOW -> IpcRate.SLOW;
-                case OFF -> IpcRate.OFF;
-                case OFF_2 -> IpcRate.OFF_2;
-            });
+            services[serviceId].setRate(
+                    switch (rate) {
+                        case FAST -> IpcRate.FAST;
+                        case NORMAL -> IpcRate.NORMAL;
+                        case SLOW -> IpcRate.SLOW;
+                        case OFF -> IpcRate.OFF;
+                        case OFF_2 -> IpcRate.OFF_2;
+                    });
         }
     }
 
@@ -60,8 +61,8 @@ final class IpcSessions implements ClientSessions {
             services[serviceId] = server.open(socketName, new Handler(serviceId));
         } catch (final IpcException e) {
             throw new ServiceStartException("cannot open the IPC socket of a service: name="
-                + socketName + ", " + e.getMessage()
-                + (e.errno() == Errno.EADDRINUSE ? ": another engine is running on this host" : ""));
+                    + socketName + ", " + e.getMessage()
+                    + (e.errno() == Errno.EADDRINUSE ? ": another engine is running on this host" : ""));
         }
     }
 
@@ -81,14 +82,20 @@ final class IpcSessions implements ClientSessions {
 
         @Override
         public void dropped(final IpcConnection connection, final String reason) {
-            dropped.write(connection.uid(),
-                more -> LOG.error("Disconnected client with pid {} from service {}: {}{}", connection.pid(),
-                connection.service().name(), reason, more));
+            dropped.write(
+                    connection.uid(),
+                    more -> LOG.error(
+                            "Disconnected client with pid {} from service {}: {}{}",
+                            connection.pid(),
+                            connection.service().name(),
+                            reason,
+                            more));
         }
 
         @Override
         public void failed(final String service, final int uid, final String reason) {
-            failed.write(uid, more -> LOG.error("A client could not connect to service {}: {}{}", service, reason, more));
+            failed.write(
+                    uid, more -> LOG.error("A client could not connect to service {}: {}{}", service, reason, more));
         }
 
         @Override
@@ -109,8 +116,13 @@ final class IpcSessions implements ClientSessions {
             // An in-process client already has all of the engine's privileges, so treat it as root.
             final int accepted = gateway.accept(serviceId, pid == PID ? ROOT : uid, gid);
             if (accepted == LibraryGateway.DENIED) {
-                denied.write(uid, more -> MAIN_LOG.error("Denied connection attempt from {}:{}{}",
-                    Integer.toUnsignedString(uid), Integer.toUnsignedString(gid), more));
+                denied.write(
+                        uid,
+                        more -> MAIN_LOG.error(
+                                "Denied connection attempt from {}:{}{}",
+                                Integer.toUnsignedString(uid),
+                                Integer.toUnsignedString(gid),
+                                more));
             }
             return accepted;
         }
@@ -123,14 +135,14 @@ final class IpcSessions implements ClientSessions {
         }
 
         @Override
-        public void request(final IpcConnection connection, final MemorySegment message, final long offset,
-            final int length) {
-            gateway.request(serviceId, (IpcSession)connection.attachment(), message, offset, length);
+        public void request(
+                final IpcConnection connection, final MemorySegment message, final long offset, final int length) {
+            gateway.request(serviceId, (IpcSession) connection.attachment(), message, offset, length);
         }
 
         @Override
         public void disconnected(final IpcConnection connection) {
-            gateway.disconnected(serviceId, (IpcSession)connection.attachment());
+            gateway.disconnected(serviceId, (IpcSession) connection.attachment());
         }
     }
 }

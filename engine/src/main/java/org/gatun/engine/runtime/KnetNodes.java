@@ -28,8 +28,8 @@ final class KnetNodes extends ConfiguredNodes {
         final List<Interface> interfaces = new ArrayList<>();
         for (final LinkSettings link : settings().links()) {
             if (link.bindAddress() != null) {
-                interfaces.add(new Interface(link.link() + " " + AddressText.of(link.bindAddress()),
-                    states(link.link())));
+                interfaces.add(
+                        new Interface(link.link() + " " + AddressText.of(link.bindAddress()), states(link.link())));
             }
         }
         return interfaces;
@@ -43,8 +43,14 @@ final class KnetNodes extends ConfiguredNodes {
             known |= link.nodeId() == nodeId;
             final LinkState state = link.nodeId() == nodeId ? links.state(link) : null;
             if (state != null) {
-                found.add(new Link(state.link(), state.enabled(), state.up(), state.dynamic(), state.mtu(),
-                    state.source(), state.destination()));
+                found.add(new Link(
+                        state.link(),
+                        state.enabled(),
+                        state.up(),
+                        state.dynamic(),
+                        state.mtu(),
+                        state.source(),
+                        state.destination()));
             }
         }
         return known ? new Status(links.isReachable(nodeId), false, false, 0, 0, 0, found) : null;
@@ -65,8 +71,9 @@ final class KnetNodes extends ConfiguredNodes {
                 if (state == null) {
                     text.append('?');
                 } else {
-                    text.append((state.enabled() ? ENABLED : 0) + (state.up() ? CONNECTED : 0)
-                        + (state.dynamic() ? DYNAMICALLY_CONNECTED : 0));
+                    text.append((state.enabled() ? ENABLED : 0)
+                            + (state.up() ? CONNECTED : 0)
+                            + (state.dynamic() ? DYNAMICALLY_CONNECTED : 0));
                 }
             }
         }

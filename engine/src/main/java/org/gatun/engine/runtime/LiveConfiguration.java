@@ -8,20 +8,20 @@ import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.ConfigReload;
 import org.gatun.engine.config.ConfigurationException;
 import org.gatun.engine.config.CryptoSettings;
+import org.gatun.engine.config.EffectiveConfig;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.KnetSettings;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.LoggingReader;
 import org.gatun.engine.config.RateLimiter;
-import org.gatun.engine.config.EffectiveConfig;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.config.TotemTunables;
 import org.gatun.engine.config.Value;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.totem.srp.SingleRing;
-import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.KeyRotation;
+import org.gatun.engine.transport.RingTransport;
 import org.gatun.ipc.message.CsError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +52,7 @@ final class LiveConfiguration {
     private final BlockingTaskExecutor reader;
     /** The callbacks of pending reloads, starting with the one in progress. */
     private final ArrayDeque<Consumer<EngineControl.Reload>> waiting = new ArrayDeque<>();
+
     private final RateLimiter errorLogLimiter = new RateLimiter(ERROR_LOG_BURST, ERROR_LOG_INTERVAL_NS);
     private EffectiveConfig effective;
     private Value keyFingerprint = Value.ofString("");
@@ -65,8 +66,13 @@ final class LiveConfiguration {
      * @param ringThread runs ring and transport updates synchronously
      * @param reader reads files and resolves names
      */
-    LiveConfiguration(final EngineConfiguration configuration, final EngineHost process,
-        final SingleRing ring, final RingTransport transport, final Executor ringThread, final BlockingTaskExecutor reader) {
+    LiveConfiguration(
+            final EngineConfiguration configuration,
+            final EngineHost process,
+            final SingleRing ring,
+            final RingTransport transport,
+            final Executor ringThread,
+            final BlockingTaskExecutor reader) {
         this.configuration = configuration;
         this.process = process;
         this.keys = configuration.keys();
@@ -75,8 +81,8 @@ final class LiveConfiguration {
         this.ringThread = ringThread;
         this.reader = reader;
         this.effective = new EffectiveConfig(keys.copy(), configuration.totem());
-        final int changes = ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY
-            | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX;
+        final int changes =
+                ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX;
         updateKeyFingerprint();
         keys.track("totem.", changes, (key, event, now, before) -> totemKeyChanged());
         keys.track("logging.", changes, (key, event, now, before) -> loggingKeyChanged());
@@ -120,7 +126,7 @@ final class LiveConfiguration {
         reader.execute(() -> {
             try {
                 final ConfigReload fresh =
-                    ConfigReload.prepare(configuration.source().read(), before, HostResolver.ofSystem());
+                        ConfigReload.prepare(configuration.source().read(), before, HostResolver.ofSystem());
                 final KeyRotation sealing = transport.keyRotation();
                 if (sealing != null) {
                     sealing.prepare(fresh.effective().totem().knet().crypto());
@@ -176,8 +182,8 @@ final class LiveConfiguration {
             }
         });
         if (crypto[0] == KeyRotation.LoadResult.REFUSED) {
-            throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION,
-                "the crypto settings cannot be used on this node");
+            throw new ConfigurationException(
+                    ConfigurationException.EXIT_CONFIGURATION, "the crypto settings cannot be used on this node");
         }
         // Nothing can fail beyond this point.
         for (final String key : fresh.ignoredKeys()) {
@@ -236,8 +242,10 @@ final class LiveConfiguration {
 
     private void logInvalidChange(final String error) {
         if (errorLogLimiter.permits(System.nanoTime())) {
-            LOG.error("Ignoring invalid configuration change: {} ({} similar messages suppressed)", error,
-                errorLogLimiter.takeSuppressed());
+            LOG.error(
+                    "Ignoring invalid configuration change: {} ({} similar messages suppressed)",
+                    error,
+                    errorLogLimiter.takeSuppressed());
         }
     }
 

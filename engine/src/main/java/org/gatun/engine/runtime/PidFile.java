@@ -19,7 +19,7 @@ import java.util.Set;
 final class PidFile implements AutoCloseable {
     /** The same mode as corosync. Anyone with write access could lock the file and block the next start. */
     private static final FileAttribute<?> READ_BY_GROUP =
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
 
     private final Path path;
     private final FileChannel channel;
@@ -37,7 +37,7 @@ final class PidFile implements AutoCloseable {
      */
     static PidFile acquire(final Path path) throws IOException {
         final FileChannel channel =
-            FileChannel.open(path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), READ_BY_GROUP);
+                FileChannel.open(path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), READ_BY_GROUP);
         boolean held = false;
         try {
             final FileLock lock = channel.tryLock();

@@ -34,6 +34,7 @@ final class Poller implements Waiter {
 
     /** The bit position of the owner number in a registered value. */
     static final int OWNER_SHIFT = 48;
+
     private static final int OWNERS = 4;
     private static final int MAX_EVENTS = 64;
     private static final long ERROR_LOG_INTERVAL_NS = 60_000_000_000L;
@@ -123,7 +124,7 @@ final class Poller implements Waiter {
         toldNs = nowNs;
         for (int i = 0; i < ready; i++) {
             final long data = Epoll.data(events, i);
-            owners[(int)(data >>> OWNER_SHIFT)].onReady(data, Epoll.events(events, i), nowNs);
+            owners[(int) (data >>> OWNER_SHIFT)].onReady(data, Epoll.events(events, i), nowNs);
         }
     }
 

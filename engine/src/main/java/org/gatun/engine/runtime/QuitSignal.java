@@ -19,8 +19,7 @@ import org.slf4j.LoggerFactory;
 final class QuitSignal {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
-    private QuitSignal() {
-    }
+    private QuitSignal() {}
 
     /**
      * Registers the signal's descriptor with a thread's poller.
@@ -37,10 +36,18 @@ final class QuitSignal {
                 stop.run();
             }
         });
-        final int result = quits < 0 ? quits : Epoll.epollCtl(poller.descriptor(), Epoll.EPOLL_CTL_ADD, quits,
-            Epoll.EPOLLIN | Epoll.EPOLLET, (long)owner << Poller.OWNER_SHIFT);
+        final int result = quits < 0
+                ? quits
+                : Epoll.epollCtl(
+                        poller.descriptor(),
+                        Epoll.EPOLL_CTL_ADD,
+                        quits,
+                        Epoll.EPOLLIN | Epoll.EPOLLET,
+                        (long) owner << Poller.OWNER_SHIFT);
         if (result < 0) {
-            LOG.info("Cannot watch for SIGQUIT, so that signal will not stop the engine: {}", Errno.describe("descriptor " + Signals.SIGQUIT, result));
+            LOG.info(
+                    "Cannot watch for SIGQUIT, so that signal will not stop the engine: {}",
+                    Errno.describe("descriptor " + Signals.SIGQUIT, result));
         }
     }
 
@@ -56,7 +63,7 @@ final class QuitSignal {
      */
     static boolean isTrustedAttachFile(final Path file) {
         try {
-            final int owner = (Integer)Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS);
+            final int owner = (Integer) Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS);
             return owner == 0 || owner == Processes.geteuid();
         } catch (final IOException e) {
             return false;

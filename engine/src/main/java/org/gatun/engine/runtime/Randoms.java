@@ -4,8 +4,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** The ring's source of random numbers. */
 final class Randoms {
-    private Randoms() {
-    }
+    private Randoms() {}
 
     /** Returns a random number from 0 to {@code limit}, inclusive. */
     static int upTo(final int limit) {

@@ -84,17 +84,32 @@ final class RingHistory {
      *
      * @param failedToAnnounce the nodes that left without a leave message
      */
-    void onRingFormed(final RingId ring, final int[] members, final int[] joined, final int[] left,
-        final int[] failedToAnnounce) {
+    void onRingFormed(
+            final RingId ring,
+            final int[] members,
+            final int[] joined,
+            final int[] left,
+            final int[] failedToAnnounce) {
         final List<Integer> unannounced = list(failedToAnnounce);
         final Map<Departure, List<Integer>> departures = new EnumMap<>(Departure.class);
         for (final int nodeId : left) {
-            final Departure departure = unannounced.contains(nodeId)
-                ? failed.getOrDefault(nodeId, Departure.MISSING) : Departure.ANNOUNCED;
+            final Departure departure =
+                    unannounced.contains(nodeId) ? failed.getOrDefault(nodeId, Departure.MISSING) : Departure.ANNOUNCED;
             departures.computeIfAbsent(departure, kind -> new ArrayList<>()).add(nodeId);
         }
-        append(new RingChange(ring, previousRing, System.currentTimeMillis(), (System.nanoTime() - sinceNs) / NANOS_PER_MS,
-            list(members), list(joined), departures, tokenMs, pauseMs, failedToReceive, missingLinks).toString());
+        append(new RingChange(
+                        ring,
+                        previousRing,
+                        System.currentTimeMillis(),
+                        (System.nanoTime() - sinceNs) / NANOS_PER_MS,
+                        list(members),
+                        list(joined),
+                        departures,
+                        tokenMs,
+                        pauseMs,
+                        failedToReceive,
+                        missingLinks)
+                .toString());
         previousRing = ring;
         isGathering = false;
         pauseMs = 0;
@@ -122,6 +137,6 @@ final class RingHistory {
 
     private String join() {
         return Stream.concat(changes.stream(), conflicts.stream().map(ConflictRecord::toString))
-            .collect(Collectors.joining(RingChange.SEPARATOR));
+                .collect(Collectors.joining(RingChange.SEPARATOR));
     }
 }

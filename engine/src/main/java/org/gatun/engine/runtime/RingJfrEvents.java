@@ -17,11 +17,10 @@ import org.gatun.ipc.message.RingId;
 final class RingJfrEvents {
     private static final String CATEGORY = "Gatun";
 
-    private RingJfrEvents() {
-    }
+    private RingJfrEvents() {}
 
-    static void membershipChanged(final int nodeId, final RingId ring, final int[] members, final int[] joined,
-        final int[] left) {
+    static void membershipChanged(
+            final int nodeId, final RingId ring, final int[] members, final int[] joined, final int[] left) {
         if (FlightRecorder.isInitialized()) {
             new MembershipChanged(nodeId, ring, members, joined, left).commit();
         }
@@ -52,17 +51,21 @@ final class RingJfrEvents {
     private static final class MembershipChanged extends Event {
         @Label("Node")
         private final long node;
+
         @Label("Ring")
         private final String ring;
+
         @Label("Members")
         private final String members;
+
         @Label("Joined")
         private final String joined;
+
         @Label("Left")
         private final String left;
 
-        MembershipChanged(final int nodeId, final RingId ring, final int[] members, final int[] joined,
-            final int[] left) {
+        MembershipChanged(
+                final int nodeId, final RingId ring, final int[] members, final int[] joined, final int[] left) {
             node = Integer.toUnsignedLong(nodeId);
             this.ring = ring.toString();
             this.members = RingLog.text(members);
@@ -79,6 +82,7 @@ final class RingJfrEvents {
     private static final class TokenLost extends Event {
         @Label("Node")
         private final long node;
+
         @Label("Timeout")
         @Timespan(Timespan.MILLISECONDS)
         private final long timeout;
@@ -97,6 +101,7 @@ final class RingJfrEvents {
     private static final class MessagesMissing extends Event {
         @Label("Node")
         private final long node;
+
         @Label("Count")
         private final int count;
 
@@ -115,6 +120,7 @@ final class RingJfrEvents {
         @Label("Length")
         @Timespan(Timespan.MILLISECONDS)
         private final long length;
+
         @Label("Cause")
         private final String cause;
 

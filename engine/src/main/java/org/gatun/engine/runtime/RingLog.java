@@ -58,13 +58,21 @@ final class RingLog implements RingTrace {
     }
 
     @Override
-    public void membershipFormed(final RingId ringId, final int[] members, final int[] joined, final int[] left,
-        final int[] failedToAnnounce) {
+    public void membershipFormed(
+            final RingId ringId,
+            final int[] members,
+            final int[] joined,
+            final int[] left,
+            final int[] failedToAnnounce) {
         onRingInstalled.run();
         history.onRingFormed(ringId, members, joined, left, failedToAnnounce);
         RingJfrEvents.membershipChanged(parameters.get().nodeId(), ringId, members, joined, left);
-        LOG.info(LogMarkers.NOTICE, "A new membership ({}) was formed. Members{}{}", ringId, joined.length == 0
-            ? "" : " joined: " + text(joined), left.length == 0 ? "" : " left: " + text(left));
+        LOG.info(
+                LogMarkers.NOTICE,
+                "A new membership ({}) was formed. Members{}{}",
+                ringId,
+                joined.length == 0 ? "" : " joined: " + text(joined),
+                left.length == 0 ? "" : " left: " + text(left));
         if (failedToAnnounce.length > 0) {
             LOG.info(LogMarkers.NOTICE, "Failed to receive the leave message. failed: {}", text(failedToAnnounce));
         }
@@ -84,9 +92,11 @@ final class RingLog implements RingTrace {
     public void tokenLost(final RingState state) {
         if (state == RingState.OPERATIONAL) {
             RingJfrEvents.tokenLost(parameters.get().nodeId(), parameters.get().token());
-            LOG.info(LogMarkers.NOTICE,
-                "A processor failed, forming new configuration: token timed out ({}ms), waiting {}ms for consensus.",
-                parameters.get().token(), parameters.get().consensus());
+            LOG.info(
+                    LogMarkers.NOTICE,
+                    "A processor failed, forming new configuration: token timed out ({}ms), waiting {}ms for consensus.",
+                    parameters.get().token(),
+                    parameters.get().consensus());
         } else {
             LOG.debug("The token was lost in the {} state.", state);
         }
@@ -123,9 +133,10 @@ final class RingLog implements RingTrace {
     @Override
     public void memberExited(final int nodeId) {
         history.onMemberExited(nodeId);
-        LOG.info(LogMarkers.NOTICE,
-            "A processor failed, forming new configuration: received the exit notice of node {}.",
-            Integer.toUnsignedString(nodeId));
+        LOG.info(
+                LogMarkers.NOTICE,
+                "A processor failed, forming new configuration: received the exit notice of node {}.",
+                Integer.toUnsignedString(nodeId));
     }
 
     @Override
@@ -134,8 +145,10 @@ final class RingLog implements RingTrace {
         if (pairs.isEmpty()) {
             LOG.info(LogMarkers.NOTICE, "Full connectivity restored: no link between running nodes is down or lossy.");
         } else {
-            LOG.warn("Partial connectivity: links between running nodes are down or lossy: {}. The best fully connected ring for this node is {}.", pairs,
-                clique);
+            LOG.warn(
+                    "Partial connectivity: links between running nodes are down or lossy: {}. The best fully connected ring for this node is {}.",
+                    pairs,
+                    clique);
         }
     }
 
@@ -147,8 +160,9 @@ final class RingLog implements RingTrace {
     @Override
     public void duplicateNode(final int nodeId) {
         idConflict(IdConflict.TWO_SENDERS, nodeId);
-        LOG.warn("Possible duplicate of node {}: its probes alternate between two senders",
-            Integer.toUnsignedString(nodeId));
+        LOG.warn(
+                "Possible duplicate of node {}: its probes alternate between two senders",
+                Integer.toUnsignedString(nodeId));
     }
 
     @Override
@@ -156,8 +170,10 @@ final class RingLog implements RingTrace {
         badFrames++;
         // Log only when the count doubles, so that a flood of invalid frames does not flood the log.
         if (Long.bitCount(badFrames) == 1) {
-            LOG.warn("Message received has bad magic number, version or type... ignoring. length={}, total={}", length,
-                badFrames);
+            LOG.warn(
+                    "Message received has bad magic number, version or type... ignoring. length={}, total={}",
+                    length,
+                    badFrames);
         }
     }
 }

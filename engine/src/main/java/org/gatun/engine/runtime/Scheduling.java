@@ -24,13 +24,13 @@ final class Scheduling {
     private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
     /** Matches a private, readable file mapping in {@code /proc/self/maps}, capturing its address range and path. */
     private static final Pattern MAPPED_FILE =
-        Pattern.compile("(\\p{XDigit}+)-(\\p{XDigit}+) r..p \\S+ \\S+ \\S+ +(/.*)");
+            Pattern.compile("(\\p{XDigit}+)-(\\p{XDigit}+) r..p \\S+ \\S+ \\S+ +(/.*)");
+
     private static final int LOWEST_REAL_TIME = 1;
     private static final int NICE_MIN = 19;
     private static final int NICE_MAX = -20;
 
-    private Scheduling() {
-    }
+    private Scheduling() {}
 
     /**
      * Locks all current and future memory, but only if RLIMIT_MEMLOCK can be made unlimited. Otherwise mappings would
@@ -55,14 +55,16 @@ final class Scheduling {
      */
     static void lockCode() {
         try (Stream<String> mappings = Files.lines(Path.of("/proc/self/maps"))) {
-            mappings.map(MAPPED_FILE::matcher).filter(Matcher::matches)
-                .filter(file -> !file.group(3).endsWith("/lib/modules")).forEach(file -> {
-                final long address = Long.parseUnsignedLong(file.group(1), 16);
-                final int result = Memory.mlock(address, Long.parseUnsignedLong(file.group(2), 16) - address);
-                if (result < 0) {
-                    LOG.debug("Could not lock {}: {}", file.group(3), Errno.describe("mlock", result));
-                }
-            });
+            mappings.map(MAPPED_FILE::matcher)
+                    .filter(Matcher::matches)
+                    .filter(file -> !file.group(3).endsWith("/lib/modules"))
+                    .forEach(file -> {
+                        final long address = Long.parseUnsignedLong(file.group(1), 16);
+                        final int result = Memory.mlock(address, Long.parseUnsignedLong(file.group(2), 16) - address);
+                        if (result < 0) {
+                            LOG.debug("Could not lock {}: {}", file.group(3), Errno.describe("mlock", result));
+                        }
+                    });
         } catch (final IOException | UncheckedIOException e) {
             LOG.warn("Could not lock the process's code in memory: {}", e.getMessage());
         }
@@ -84,18 +86,21 @@ final class Scheduling {
                 result = Processes.schedSetscheduler(0, Processes.SCHED_RR, priority);
             }
             if (result < 0) {
-                LOG.warn("Could not set SCHED_RR at priority {}: {}", priority,
-                    Errno.describe("sched_setscheduler", result));
+                LOG.warn(
+                        "Could not set SCHED_RR at priority {}: {}",
+                        priority,
+                        Errno.describe("sched_setscheduler", result));
                 setNice(NICE_MAX);
             } else {
                 raiseJvmThreads(priority);
             }
         } else if (settings.priority() != null) {
-            setNice(switch (settings.priority()) {
-                case "max" -> NICE_MAX;
-                case "min" -> NICE_MIN;
-                default -> Integer.parseInt(settings.priority());
-            });
+            setNice(
+                    switch (settings.priority()) {
+                        case "max" -> NICE_MAX;
+                        case "min" -> NICE_MIN;
+                        default -> Integer.parseInt(settings.priority());
+                    });
         }
     }
 

@@ -56,11 +56,16 @@ final class SchedulingMonitor implements Agent {
             final String threshold = milliseconds(thresholdNs);
             background.execute(() -> {
                 final String cause = causes.explain(pauseNs / NANOS_PER_MS);
-                LOG.warn("Corosync main process was not scheduled (@{}) for {} ms (threshold is {} ms)."
-                    + " Consider token timeout increase. {}", atMs, pause, threshold, cause);
+                LOG.warn(
+                        "Corosync main process was not scheduled (@{}) for {} ms (threshold is {} ms)."
+                                + " Consider token timeout increase. {}",
+                        atMs,
+                        pause,
+                        threshold,
+                        cause);
                 RingJfrEvents.enginePaused(pauseNs / NANOS_PER_MS, cause);
             });
-            misses.add(atMs, pauseNs / (float)NANOS_PER_MS);
+            misses.add(atMs, pauseNs / (float) NANOS_PER_MS);
         }
         scheduleNextCheck(nowNs);
         return 0;
@@ -72,7 +77,7 @@ final class SchedulingMonitor implements Agent {
     }
 
     private static String milliseconds(final long ns) {
-        return String.format(Locale.ROOT, "%.4f", ns / (double)NANOS_PER_MS);
+        return String.format(Locale.ROOT, "%.4f", ns / (double) NANOS_PER_MS);
     }
 
     private void scheduleNextCheck(final long nowNs) {
@@ -81,7 +86,7 @@ final class SchedulingMonitor implements Agent {
         }
         final long tokenNs = tokenMs.getAsInt() * NANOS_PER_MS;
         lastCheckNs = nowNs;
-        thresholdNs = (long)(tokenNs * THRESHOLD);
+        thresholdNs = (long) (tokenNs * THRESHOLD);
         deadlineNs = nowNs + tokenNs / CHECKS_PER_TIMEOUT;
     }
 }

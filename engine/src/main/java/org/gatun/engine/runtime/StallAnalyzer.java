@@ -15,6 +15,7 @@ final class StallAnalyzer {
     private static final long NANOS_PER_MS = 1_000_000;
     /** The length of a {@code /proc/stat} tick (USER_HZ), which is the same on every architecture. */
     private static final long MS_PER_TICK = 10;
+
     private static final int STEAL = 8;
     private static final int MAJOR_FAULTS = 9;
 
@@ -26,8 +27,7 @@ final class StallAnalyzer {
      * Cumulative counters: the thread's run queue wait, steal time of all CPUs since boot, the JVM's GC time, and the
      * thread's major page faults.
      */
-    private record Counts(long waitedMs, long stolenMs, long collectedMs, long faults) {
-    }
+    private record Counts(long waitedMs, long stolenMs, long collectedMs, long faults) {}
 
     /**
      * Creates an analyzer.
@@ -82,9 +82,11 @@ final class StallAnalyzer {
         }
         // The command name, in parentheses, may contain spaces.
         final String stat = line(thread.resolve("stat"));
-        return new Counts(number(line(thread.resolve("schedstat")), 1) / NANOS_PER_MS,
-            number(line(proc.resolve("stat")), STEAL) * MS_PER_TICK, collectedMs,
-            number(stat.substring(stat.lastIndexOf(')') + 1).strip(), MAJOR_FAULTS));
+        return new Counts(
+                number(line(thread.resolve("schedstat")), 1) / NANOS_PER_MS,
+                number(line(proc.resolve("stat")), STEAL) * MS_PER_TICK,
+                collectedMs,
+                number(stat.substring(stat.lastIndexOf(')') + 1).strip(), MAJOR_FAULTS));
     }
 
     /** Returns the first line of a file, or an empty string if the kernel does not provide it. */

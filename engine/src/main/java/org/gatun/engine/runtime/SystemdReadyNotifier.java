@@ -41,7 +41,8 @@ final class SystemdReadyNotifier implements Agent {
         final int result = systemd.getAsInt();
         due = result < 0;
         if (due && !retrying) {
-            LOG.warn("Cannot notify systemd that the engine is ready, will retry: {}", Errno.describe("sendto", result));
+            LOG.warn(
+                    "Cannot notify systemd that the engine is ready, will retry: {}", Errno.describe("sendto", result));
         }
         retrying = due;
         retryNs = nowNs + RETRY_INTERVAL_NS;

@@ -7,6 +7,7 @@ package org.gatun.engine.runtime;
 final class ThreadWatchdog implements Agent {
     /** The number of consecutive checks without progress that count as a hang: one minute. */
     static final int MAX_MISSED_CHECKS = 6;
+
     private static final int PERIOD_MS = 10_000;
 
     private final Runnable onHang;

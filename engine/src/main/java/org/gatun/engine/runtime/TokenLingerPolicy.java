@@ -44,9 +44,11 @@ final class TokenLingerPolicy implements TotemInput {
      * keeps being preempted cannot send much. Rare enough not to affect the 99th percentile.
      */
     private static final int PACING_PROBE_INTERVAL = 2048;
+
     private static final int PACING_PROBE_VISITS = 8;
     /** The number of messages between visits that counts as a stream, followed by the number that is a full batch. */
     private static final int STREAM_THRESHOLD = 8;
+
     private static final int FULL_BATCH = 48;
     private static final int NANOS_PER_US = 1000;
 
@@ -67,6 +69,7 @@ final class TokenLingerPolicy implements TotemInput {
      * message is delivered.
      */
     private final ReplyPredictor replies = new ReplyPredictor();
+
     private final ReplyPredictor followUps = new ReplyPredictor();
     private int paced;
     private int unpaced;
@@ -84,11 +87,13 @@ final class TokenLingerPolicy implements TotemInput {
          * The cap of the confidence, which rises on a hit and falls on a miss. The token lingers while it is positive.
          */
         private static final int CONFIDENCE_MAX = 8;
+
         private static final int CONFIDENCE_PER_HIT = 2;
         /**
          * The initial number of opportunities skipped between probes at zero confidence. It doubles after each miss.
          */
         private static final int PROBE_INTERVAL_MIN = 4;
+
         private static final int PROBE_INTERVAL_MAX = 256;
 
         private int confidence;
@@ -127,9 +132,14 @@ final class TokenLingerPolicy implements TotemInput {
      * @param tokenTimeoutMs the token loss timeout
      * @param clock the nanosecond clock that is also used for frames
      */
-    TokenLingerPolicy(final boolean allowed, final TokenHolder ring, final LongToIntFunction serveClients,
-        final LongSupplier queued, final LongSupplier events, final IntSupplier tokenTimeoutMs,
-        final LongSupplier clock) {
+    TokenLingerPolicy(
+            final boolean allowed,
+            final TokenHolder ring,
+            final LongToIntFunction serveClients,
+            final LongSupplier queued,
+            final LongSupplier events,
+            final IntSupplier tokenTimeoutMs,
+            final LongSupplier clock) {
         this.allowed = allowed;
         this.ring = ring;
         this.serveClients = serveClients;
@@ -269,8 +279,9 @@ final class TokenLingerPolicy implements TotemInput {
     }
 
     private void serveClients(final long deadlineNs) {
-        for (long left = deadlineNs - clock.getAsLong(); left > 0 && !hasNewMessage();
-            left = deadlineNs - clock.getAsLong()) {
+        for (long left = deadlineNs - clock.getAsLong();
+                left > 0 && !hasNewMessage();
+                left = deadlineNs - clock.getAsLong()) {
             serveClients.applyAsInt(left);
         }
     }

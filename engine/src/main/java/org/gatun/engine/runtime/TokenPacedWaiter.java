@@ -29,7 +29,7 @@ final class TokenPacedWaiter implements Waiter {
             }
         }
         clients = second;
-        ring.owner(NESTED, (data, bits, nowNs) -> { });
+        ring.owner(NESTED, (data, bits, nowNs) -> {});
         final int watched = watchClients(Epoll.EPOLL_CTL_ADD, true);
         if (watched < 0) {
             close();
@@ -78,8 +78,12 @@ final class TokenPacedWaiter implements Waiter {
     }
 
     private int watchClients(final int operation, final boolean wake) {
-        return Epoll.epollCtl(ring.descriptor(), operation, clients.descriptor(), wake ? Epoll.EPOLLIN : 0,
-            (long)NESTED << Poller.OWNER_SHIFT);
+        return Epoll.epollCtl(
+                ring.descriptor(),
+                operation,
+                clients.descriptor(),
+                wake ? Epoll.EPOLLIN : 0,
+                (long) NESTED << Poller.OWNER_SHIFT);
     }
 
     @Override

@@ -19,29 +19,41 @@ import org.gatun.engine.transport.udp.UdpTransportParameters;
 
 /** Creates the configured transport and its status and statistics views. */
 final class Transports {
-    private Transports() {
-    }
+    private Transports() {}
 
     static RingTransport create(final TotemSettings settings, final SystemSettings system, final GatunSettings gatun) {
         if (settings.transport() == TransportKind.KNET) {
-            return gatun.knet() == GatunSettings.Knet.JAVA || gatun.knet() == GatunSettings.Knet.AUTO
-                && !KnetTransport.requiresLibknet(settings)
-                ? new KnetTransport(settings, gatun.crypto())
-                : new LibknetTransport(settings, system.allowKnetHandleFallback());
+            return gatun.knet() == GatunSettings.Knet.JAVA
+                            || gatun.knet() == GatunSettings.Knet.AUTO && !KnetTransport.requiresLibknet(settings)
+                    ? new KnetTransport(settings, gatun.crypto())
+                    : new LibknetTransport(settings, system.allowKnetHandleFallback());
         }
         final LinkSettings link = settings.links().getFirst();
         final int nodeId = settings.localNode().nodeId();
         final int downcheck = settings.parameters().downcheck();
         final List<UdpMember> members = UdpMember.of(settings);
         if (settings.transport() == TransportKind.UDPU) {
-            return SocketTransport.create(UdpTransportParameters.unicast(nodeId,
-                link.bindAddress(), link.port(), members, settings.blockUnlistedIps(), downcheck));
+            return SocketTransport.create(UdpTransportParameters.unicast(
+                    nodeId, link.bindAddress(), link.port(), members, settings.blockUnlistedIps(), downcheck));
         }
-        return SocketTransport.create(link.broadcast()
-            ? UdpTransportParameters.broadcast(nodeId, link.bindAddress(), link.port(), members,
-                settings.blockUnlistedIps(), downcheck)
-            : UdpTransportParameters.multicast(nodeId, link.bindAddress(), link.port(), members,
-                settings.blockUnlistedIps(), downcheck, link.multicastAddress(), link.ttl()));
+        return SocketTransport.create(
+                link.broadcast()
+                        ? UdpTransportParameters.broadcast(
+                                nodeId,
+                                link.bindAddress(),
+                                link.port(),
+                                members,
+                                settings.blockUnlistedIps(),
+                                downcheck)
+                        : UdpTransportParameters.multicast(
+                                nodeId,
+                                link.bindAddress(),
+                                link.port(),
+                                members,
+                                settings.blockUnlistedIps(),
+                                downcheck,
+                                link.multicastAddress(),
+                                link.ttl()));
     }
 
     /** Returns the node directory for a transport created by {@link #create}. */

@@ -16,14 +16,17 @@ final class UdpNodes extends ConfiguredNodes {
 
     @Override
     public List<Interface> interfaces() {
-        return List.of(new Interface("0 " + AddressText.of(settings().links().getFirst().bindAddress()), "OK"));
+        return List.of(new Interface(
+                "0 " + AddressText.of(settings().links().getFirst().bindAddress()), "OK"));
     }
 
     @Override
     public Status status(final int nodeId, final boolean isMember) {
-        final List<Link> links = addresses(nodeId).stream().limit(1)
-            .map(address -> new Link(0, true, isMember, false, settings().parameters().netMtu(),
-            AddressText.of(address), "")).toList();
+        final List<Link> links = addresses(nodeId).stream()
+                .limit(1)
+                .map(address -> new Link(
+                        0, true, isMember, false, settings().parameters().netMtu(), AddressText.of(address), ""))
+                .toList();
         return new Status(isMember, false, false, 0, 0, 0, links);
     }
 }

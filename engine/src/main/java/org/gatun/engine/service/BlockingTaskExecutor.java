@@ -18,6 +18,6 @@ public interface BlockingTaskExecutor {
 
     /** Submits a task without a failure callback. */
     default void execute(final Supplier<Runnable> work) {
-        execute(work, () -> { });
+        execute(work, () -> {});
     }
 }

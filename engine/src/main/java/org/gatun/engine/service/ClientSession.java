@@ -28,8 +28,8 @@ public interface ClientSession {
      * Sends an event made of a head and a possibly empty body. Events stay in order and are queued per client for a
      * slow reader. The bytes are copied.
      */
-    void event(MemorySegment head, long headOffset, int headLength, MemorySegment body,
-        long bodyOffset, int bodyLength);
+    void event(
+            MemorySegment head, long headOffset, int headLength, MemorySegment body, long bodyOffset, int bodyLength);
 
     /** Returns the IPC counters of this connection. */
     default ConnectionCounters counters() {

@@ -3,7 +3,13 @@ package org.gatun.engine.service;
 /** The IPC server, as seen by the services. */
 public interface ClientSessions {
     /** The request rates of libqb's flow control; see the IPC protocol documentation. */
-    enum Rate { FAST, NORMAL, SLOW, OFF, OFF_2 }
+    enum Rate {
+        FAST,
+        NORMAL,
+        SLOW,
+        OFF,
+        OFF_2
+    }
 
     /** Sets the request rate of all connections to a service. */
     void setRate(int serviceId, Rate rate);

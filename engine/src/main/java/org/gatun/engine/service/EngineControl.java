@@ -11,13 +11,16 @@ public interface EngineControl {
      *
      * @param cryptoChanged whether the ring's crypto settings changed, which all nodes must activate in two phases
      */
-    record Reload(CsError error, boolean cryptoChanged) {
-    }
+    record Reload(CsError error, boolean cryptoChanged) {}
 
     /**
      * The phases of a crypto change: keep using the old settings, switch to the new ones, then discard the old ones.
      */
-    enum CryptoPhase { HOLD, ACTIVATE, CLEAN_UP }
+    enum CryptoPhase {
+        HOLD,
+        ACTIVATE,
+        CLEAN_UP
+    }
 
     /**
      * Creates an executor with its own thread, so that unrelated blocking tasks do not delay each other. Call while the

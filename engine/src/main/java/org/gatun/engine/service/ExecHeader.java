@@ -11,8 +11,7 @@ public final class ExecHeader {
     /** The header length in bytes. */
     public static final int LENGTH = RequestHeader.LENGTH;
 
-    private ExecHeader() {
-    }
+    private ExecHeader() {}
 
     public static int id(final int service, final int function) {
         return service << 16 | function;
@@ -27,8 +26,8 @@ public final class ExecHeader {
     }
 
     /** Writes the complete 16-byte header. */
-    public static void put(final MemorySegment segment, final long offset, final int service, final int function,
-        final int size) {
+    public static void put(
+            final MemorySegment segment, final long offset, final int service, final int function, final int size) {
         RequestHeader.put(segment, offset, id(service, function), size);
     }
 }

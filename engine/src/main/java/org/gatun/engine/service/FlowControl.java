@@ -23,8 +23,12 @@ final class FlowControl {
     private boolean synchronising;
     private boolean anyOff;
 
-    FlowControl(final Groups groups, final ClientSessions sessions, final Service[] services,
-        final Synchroniser synchroniser, final Timers timers) {
+    FlowControl(
+            final Groups groups,
+            final ClientSessions sessions,
+            final Service[] services,
+            final Synchroniser synchroniser,
+            final Timers timers) {
         this.groups = groups;
         this.sessions = sessions;
         this.services = services;

@@ -39,12 +39,18 @@ public final class LibraryGateway {
     private boolean ready;
     /** The statistics of each session, looked up only on rejections and disconnects. */
     private final Map<ClientSession, ConnectionStatistics> connections = new IdentityHashMap<>();
+
     private final StatisticsMap statistics;
     private long connectionsMade;
     private long connectionsClosed;
 
-    LibraryGateway(final Service[] services, final Groups groups, final ConfigMap config,
-        final Synchroniser synchroniser, final FlowControl flowControl, final StatisticsMap statistics) {
+    LibraryGateway(
+            final Service[] services,
+            final Groups groups,
+            final ConfigMap config,
+            final Synchroniser synchroniser,
+            final FlowControl flowControl,
+            final StatisticsMap statistics) {
         this.services = services;
         this.groups = groups;
         this.config = config;
@@ -78,8 +84,10 @@ public final class LibraryGateway {
     public void connected(final int serviceId, final ClientSession session) {
         final Service service = service(serviceId);
         if (service != null) {
-            connections.put(session,
-                new ConnectionStatistics(statistics, serviceId, session.pid(), ++connectionsMade, session.counters()));
+            connections.put(
+                    session,
+                    new ConnectionStatistics(
+                            statistics, serviceId, session.pid(), ++connectionsMade, session.counters()));
             service.connected(session);
         }
     }
@@ -96,8 +104,12 @@ public final class LibraryGateway {
     }
 
     /** Rejects a request or dispatches it to its handler. The bytes must be a copy that the client cannot modify. */
-    public void request(final int serviceId, final ClientSession session,
-        final MemorySegment request, final long offset, final int length) {
+    public void request(
+            final int serviceId,
+            final ClientSession session,
+            final MemorySegment request,
+            final long offset,
+            final int length) {
         final Service service = service(serviceId);
         if (service == null) {
             return;
@@ -145,8 +157,8 @@ public final class LibraryGateway {
         return serviceId >= 0 && serviceId < services.length ? services[serviceId] : null;
     }
 
-    private void reject(final Service service, final LibraryRequest entry, final ClientSession session,
-        final CsError error) {
+    private void reject(
+            final Service service, final LibraryRequest entry, final ClientSession session, final CsError error) {
         if (entry != null && !entry.hasResponse()) {
             count(session, error);
         } else {

@@ -14,8 +14,7 @@ public interface NodeDirectory {
      * @param name the link number and address, such as {@code 0 10.77.0.1}; at most 127 bytes
      * @param status {@code OK}, or one character per known host; at most 511 bytes
      */
-    record Interface(String name, String status) {
-    }
+    record Interface(String name, String status) {}
 
     /**
      * A link to a node.
@@ -24,18 +23,28 @@ public interface NodeDirectory {
      * @param source the source address, at most 255 bytes
      * @param destination the destination address, at most 255 bytes
      */
-    record Link(int number, boolean enabled, boolean connected, boolean dynamicallyConnected, int mtu, String source,
-        String destination) {
-    }
+    record Link(
+            int number,
+            boolean enabled,
+            boolean connected,
+            boolean dynamicallyConnected,
+            int mtu,
+            String source,
+            String destination) {}
 
     /**
      * The status of a node. The on-wire versions are 0 if the transport has none.
      *
      * @param links at most 8 links
      */
-    record Status(boolean reachable, boolean remote, boolean external, int onwireMin, int onwireMax, int onwireVersion,
-        List<Link> links) {
-    }
+    record Status(
+            boolean reachable,
+            boolean remote,
+            boolean external,
+            int onwireMin,
+            int onwireMax,
+            int onwireVersion,
+            List<Link> links) {}
 
     /**
      * Formats a node's addresses by link, such as {@code r(0) ip(10.77.0.1) } with a trailing space. Returns an empty

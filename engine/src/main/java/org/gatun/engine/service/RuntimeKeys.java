@@ -21,6 +21,7 @@ final class RuntimeKeys implements AutoCloseable {
      * order.
      */
     private static final String SAFE_DELIVERY = "runtime.safe_delivery";
+
     private static final Value NO = Value.ofString("no");
 
     private final ConfigMap config;
@@ -33,8 +34,10 @@ final class RuntimeKeys implements AutoCloseable {
         config.readOnlyKey(SAFE_DELIVERY);
         final int changes = ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY;
         // Any change to these two keys triggers a dump. They are not reset afterwards.
-        add(DUMP_FLIGHT_DATA, changes | ConfigMap.TRACK_DELETE,
-            (key, event, newValue, oldValue) -> control.dumpFlightData());
+        add(
+                DUMP_FLIGHT_DATA,
+                changes | ConfigMap.TRACK_DELETE,
+                (key, event, newValue, oldValue) -> control.dumpFlightData());
         add(DUMP_STATE, changes | ConfigMap.TRACK_DELETE, (key, event, newValue, oldValue) -> control.dumpState());
         add(FORCE_GATHER, changes, (key, event, newValue, oldValue) -> onForceGather(newValue));
     }

@@ -40,8 +40,16 @@ public interface ServiceContext {
      * @param body the second part, which may be empty
      * @return {@code false} if the send queue is full and nothing was sent
      */
-    boolean multicast(Service service, int function, boolean safe, MemorySegment head, long headOffset, int headLength,
-        MemorySegment body, long bodyOffset, int bodyLength);
+    boolean multicast(
+            Service service,
+            int function,
+            boolean safe,
+            MemorySegment head,
+            long headOffset,
+            int headLength,
+            MemorySegment body,
+            long bodyOffset,
+            int bodyLength);
 
     /**
      * Multicasts a single-part executive message, starting at offset 0, that changes replicated service state. Joining

@@ -72,9 +72,13 @@ public final class ServiceManager implements GroupListener {
      * @param control controls engine shutdown, reload and logging
      * @param statistics the map in which per-connection statistics are registered
      */
-    public ServiceManager(final Groups groups, final ClientSessions sessions,
-        final ConfigMap config, final NodeDirectory nodes, final EngineControl control,
-        final StatisticsMap statistics) {
+    public ServiceManager(
+            final Groups groups,
+            final ClientSessions sessions,
+            final ConfigMap config,
+            final NodeDirectory nodes,
+            final EngineControl control,
+            final StatisticsMap statistics) {
         this.groups = groups;
         this.sessions = sessions;
         this.config = config;
@@ -163,8 +167,13 @@ public final class ServiceManager implements GroupListener {
     }
 
     @Override
-    public void onDeliver(final GroupName group, final int nodeId, final MemorySegment message,
-        final long offset, final int length, final boolean foreignOrder) {
+    public void onDeliver(
+            final GroupName group,
+            final int nodeId,
+            final MemorySegment message,
+            final long offset,
+            final int length,
+            final boolean foreignOrder) {
         if (stopping || length < RequestHeader.LENGTH) {
             return;
         }
@@ -178,8 +187,12 @@ public final class ServiceManager implements GroupListener {
     }
 
     @Override
-    public void onConfigurationChange(final boolean transitional, final RingId ringId,
-        final int[] newMembers, final int[] left, final int[] joined) {
+    public void onConfigurationChange(
+            final boolean transitional,
+            final RingId ringId,
+            final int[] newMembers,
+            final int[] left,
+            final int[] joined) {
         if (!stopping) {
             members = newMembers;
             memberKeys.update(left, joined);
@@ -214,8 +227,10 @@ public final class ServiceManager implements GroupListener {
         }
         final int function = ExecHeader.function(id);
         if (function >= service.execFunctions()) {
-            logDiscarded(nodeId, "unknown message " + function + " for service " + service.fullName() + " (max id "
-                + (service.execFunctions() - 1) + ")");
+            logDiscarded(
+                    nodeId,
+                    "unknown message " + function + " for service " + service.fullName() + " (max id "
+                            + (service.execFunctions() - 1) + ")");
             return;
         }
         received[serviceId][function].increment();
@@ -229,8 +244,11 @@ public final class ServiceManager implements GroupListener {
 
     private void logDiscarded(final int nodeId, final String reason) {
         if (discards.permits(timers.nowNs())) {
-            LOGGER.warn("Discarded message from node {}: {} ({} similar messages suppressed)", Integer.toUnsignedString(nodeId),
-                reason, discards.takeSuppressed());
+            LOGGER.warn(
+                    "Discarded message from node {}: {} ({} similar messages suppressed)",
+                    Integer.toUnsignedString(nodeId),
+                    reason,
+                    discards.takeSuppressed());
         }
     }
 
@@ -266,8 +284,8 @@ public final class ServiceManager implements GroupListener {
 
         @Override
         public void onSyncCompleted() {
-            LoggerFactory.getLogger("MAIN").info(LogMarkers.NOTICE,
-                "Completed service synchronization, ready to provide service.");
+            LoggerFactory.getLogger("MAIN")
+                    .info(LogMarkers.NOTICE, "Completed service synchronization, ready to provide service.");
             groups.synchronisationComplete();
             runtimeKeys.publishSafeDelivery(context.control().supportsSafeDelivery());
             gateway.allowConnections();
@@ -321,17 +339,31 @@ public final class ServiceManager implements GroupListener {
         }
 
         @Override
-        public boolean multicast(final Service service, final int function,
-            final boolean safe, final MemorySegment head, final long headOffset, final int headLength,
-            final MemorySegment body, final long bodyOffset, final int bodyLength) {
+        public boolean multicast(
+                final Service service,
+                final int function,
+                final boolean safe,
+                final MemorySegment head,
+                final long headOffset,
+                final int headLength,
+                final MemorySegment body,
+                final long bodyOffset,
+                final int bodyLength) {
             sent[service.id()][function].increment();
-            return groups.multicast(safe ? MessageKind.SAFE : MessageKind.AGREED, GroupName.SERVICES, head, headOffset,
-                headLength, body, bodyOffset, bodyLength);
+            return groups.multicast(
+                    safe ? MessageKind.SAFE : MessageKind.AGREED,
+                    GroupName.SERVICES,
+                    head,
+                    headOffset,
+                    headLength,
+                    body,
+                    bodyOffset,
+                    bodyLength);
         }
 
         @Override
-        public boolean multicast(final Service service, final int function, final MemorySegment message,
-            final int length) {
+        public boolean multicast(
+                final Service service, final int function, final MemorySegment message, final int length) {
             sent[service.id()][function].increment();
             return groups.multicastInNewPacket(GroupName.SERVICES, message, 0, length);
         }

@@ -12,8 +12,7 @@ public final class Timers {
     private long nowNs;
 
     /** Creates an empty timer set at time 0. */
-    public Timers() {
-    }
+    public Timers() {}
 
     /** A reusable one-shot timer. */
     public final class Timer {

@@ -61,7 +61,8 @@ public final class ExitNotice {
     /** Returns true if a datagram has the form of a notice. This does not authenticate it. */
     public static boolean matches(final MemorySegment segment, final long offset, final int length) {
         return length == LENGTH
-            && MemorySegment.mismatch(segment, offset, offset + PREFIX.length(), PREFIX_BYTES, 0, PREFIX.length()) < 0;
+                && MemorySegment.mismatch(segment, offset, offset + PREFIX.length(), PREFIX_BYTES, 0, PREFIX.length())
+                        < 0;
     }
 
     /** Hashes received notices. Any host can send them, so it does not allocate. Not thread-safe. */

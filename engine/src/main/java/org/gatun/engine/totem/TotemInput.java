@@ -24,15 +24,13 @@ public interface TotemInput {
     }
 
     /** Reports an observation for {@code gatun why}. It has no effect on the membership. The caller limits the rate. */
-    default void onIdConflict(final IdConflict kind, final int nodeId) {
-    }
+    default void onIdConflict(final IdConflict kind, final int nodeId) {}
 
     /**
      * Reports that two processes keep sending under one node id. The caller repeats this for as long as it lasts, and
      * the next ring is formed without that node.
      */
-    default void onDuplicate(final int nodeId, final long nowNs) {
-    }
+    default void onDuplicate(final int nodeId, final long nowNs) {}
 
     /** Returns true if the ring is operational, includes the node, and is not stalled on a missing message. */
     default boolean isHealthyMember(final int nodeId) {

@@ -6,7 +6,7 @@ package org.gatun.engine.totem;
  */
 public interface TotemNetwork {
     /** An instance that uses only the defaults. */
-    TotemNetwork NONE = new TotemNetwork() { };
+    TotemNetwork NONE = new TotemNetwork() {};
 
     /**
      * Returns whether a node, including this one, is configured. The default suits transports that already drop frames

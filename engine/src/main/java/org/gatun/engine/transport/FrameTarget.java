@@ -17,8 +17,7 @@ public final class FrameTarget {
 
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
 
-    private FrameTarget() {
-    }
+    private FrameTarget() {}
 
     /** Returns the target node id of the frame that starts at {@code offset}. */
     public static int get(final MemorySegment segment, final long offset) {

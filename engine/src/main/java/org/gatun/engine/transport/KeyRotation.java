@@ -22,8 +22,7 @@ public interface KeyRotation {
      * Does the blocking work for {@link #load} in advance, such as reading a crypto library from disk. May be called
      * from any thread, but not concurrently with {@link #load}.
      */
-    default void prepare(final CryptoSettings requested) {
-    }
+    default void prepare(final CryptoSettings requested) {}
 
     /** Starts accepting frames under the given settings as well. Outgoing frames still use the current settings. */
     LoadResult load(CryptoSettings requested);
@@ -32,8 +31,7 @@ public interface KeyRotation {
      * Keeps sending under the previous settings while {@link #activate} is pending, because not all nodes have loaded
      * the new ones. Only needed by a transport that guesses which settings the next node has.
      */
-    default void hold() {
-    }
+    default void hold() {}
 
     /** Starts sending under the most recently loaded settings. All nodes must have loaded them. */
     void activate();

@@ -7,6 +7,13 @@ package org.gatun.engine.transport;
  * @param latencyUs the latency in microseconds, or 0 if not measured
  * @param mtu the MTU in bytes of message payload
  */
-public record LinkState(int nodeId, int link, boolean enabled, boolean up, boolean dynamic,
-    long latencyUs, int mtu, String source, String destination) {
-}
+public record LinkState(
+        int nodeId,
+        int link,
+        boolean enabled,
+        boolean up,
+        boolean dynamic,
+        long latencyUs,
+        int mtu,
+        String source,
+        String destination) {}

@@ -25,9 +25,9 @@ class ConfigFileTest {
     @TempDir
     Path directory;
 
-    private final AccountResolver accounts =
-        new AccountResolver(name -> Map.of("root", 0L, "hacluster", 189L).getOrDefault(name, -2L),
-        name -> Map.of("root", 0L, "haclient", 189L).getOrDefault(name, -2L));
+    private final AccountResolver accounts = new AccountResolver(
+            name -> Map.of("root", 0L, "hacluster", 189L).getOrDefault(name, -2L),
+            name -> Map.of("root", 0L, "haclient", 189L).getOrDefault(name, -2L));
 
     private ConfigFile parse(final String text) throws ConfigurationException {
         return ConfigFile.parse("x.conf", text.getBytes(StandardCharsets.ISO_8859_1), accounts);
@@ -110,7 +110,7 @@ class ConfigFileTest {
         """)
     void shouldReportFileLineAndReasonWhenTextIsInvalid(final String text, final int line, final String reason) {
         final ConfigurationException e =
-            assertThrows(ConfigurationException.class, () -> parse(text.replace('/', '\n')));
+                assertThrows(ConfigurationException.class, () -> parse(text.replace('/', '\n')));
         assertTrue(e.getMessage().startsWith("parser error: x.conf:" + line + ": "), e.getMessage());
         assertTrue(e.getMessage().contains(reason), e.getMessage());
         assertEquals(ConfigurationException.EXIT_CONFIGURATION, e.exitStatus());
@@ -139,7 +139,7 @@ class ConfigFileTest {
     @Test
     void shouldPreserveValueBytesThatAreNotUtf8() throws ConfigurationException {
         final byte[] bytes = parse("top: \u00e4\u00ff").keys().get("top").toBytes();
-        assertEquals(List.of((byte)0xe4, (byte)0xff, (byte)0), List.of(bytes[0], bytes[1], bytes[2]));
+        assertEquals(List.of((byte) 0xe4, (byte) 0xff, (byte) 0), List.of(bytes[0], bytes[1], bytes[2]));
     }
 
     @Test
@@ -156,8 +156,13 @@ class ConfigFileTest {
         final Path access = Files.createDirectory(directory.resolve("uidgid.d"));
         Files.writeString(access.resolve("one"), "uidgid {\nuid: 99\n}\nuidgid {\ngid: 98\n}\n");
         Files.writeString(access.resolve(".two"), "uidgid {\nuid: 97\n}\n");
-        assertEquals(List.of("totem.version=2 (u32)", "uidgid.config.gid.98=1 (u8)", "uidgid.config.uid.97=1 (u8)",
-            "uidgid.config.uid.99=1 (u8)"), dump(ConfigFile.read(conf)));
+        assertEquals(
+                List.of(
+                        "totem.version=2 (u32)",
+                        "uidgid.config.gid.98=1 (u8)",
+                        "uidgid.config.uid.97=1 (u8)",
+                        "uidgid.config.uid.99=1 (u8)"),
+                dump(ConfigFile.read(conf)));
     }
 
     @ParameterizedTest
@@ -169,8 +174,8 @@ class ConfigFileTest {
         """)
     void shouldRejectUidGidFileWithOtherContent(final String text, final int line) throws IOException {
         final Path conf = Files.writeString(directory.resolve("corosync.conf"), "");
-        final Path access = Files.writeString(Files.createDirectory(directory.resolve("uidgid.d")).resolve("one"),
-            text.replace('/', '\n'));
+        final Path access = Files.writeString(
+                Files.createDirectory(directory.resolve("uidgid.d")).resolve("one"), text.replace('/', '\n'));
         final ConfigurationException e = assertThrows(ConfigurationException.class, () -> ConfigFile.read(conf));
         assertTrue(e.getMessage().startsWith("parser error: " + access + ':' + line + ": "), e.getMessage());
     }
@@ -184,8 +189,7 @@ class ConfigFileTest {
 
     @Property(tries = 2000)
     void shouldParseOrRejectArbitraryText(
-        @ForAll @Chars({'{', '}', ':', '\n', ' ', '\t', 'a', 'b', '#', '\0', '1'})
-        final String text) {
+            @ForAll @Chars({'{', '}', ':', '\n', ' ', '\t', 'a', 'b', '#', '\0', '1'}) final String text) {
         try {
             parse("nodelist {\nnode {\n" + text + "\n}\n}\n");
         } catch (final ConfigurationException e) {

@@ -88,11 +88,13 @@ class ConfigMapTest {
     @Test
     void shouldNotifyTrackersInSameOrderAsCorosync() {
         final StringBuilder order = new StringBuilder();
-        for (final String track : List.of("A:", "b:s", "C:some.", "d:some.key", "E:some.", "F:", "g:some.key",
-            "H:some.key", "I:some.key")) {
+        for (final String track : List.of(
+                "A:", "b:s", "C:some.", "d:some.key", "E:some.", "F:", "g:some.key", "H:some.key", "I:some.key")) {
             final int prefix = Character.isUpperCase(track.charAt(0)) ? ConfigMap.TRACK_PREFIX : 0;
-            map.track(track.substring(2), CHANGES | prefix, (key, event, newValue, oldValue) ->
-                order.append(track.charAt(0)));
+            map.track(
+                    track.substring(2),
+                    CHANGES | prefix,
+                    (key, event, newValue, oldValue) -> order.append(track.charAt(0)));
         }
         map.set("some.key", Value.ofU8(1));
         assertEquals("gdHICEFA", order.toString());
@@ -127,9 +129,19 @@ class ConfigMapTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"U8,255,1,0", "U8,0,-1,255", "I8,127,1,-128", "U16,65535,2,1", "I32,-1,-1,-2",
-        "U32,4294967295,1,0", "I64,-1,1,0", "U64,-1,1,0", "I16,5,0,5"})
-    void shouldWrapAroundWhenAdjustOverflows(final ValueType type, final long start, final int step, final long expected) {
+    @CsvSource({
+        "U8,255,1,0",
+        "U8,0,-1,255",
+        "I8,127,1,-128",
+        "U16,65535,2,1",
+        "I32,-1,-1,-2",
+        "U32,4294967295,1,0",
+        "I64,-1,1,0",
+        "U64,-1,1,0",
+        "I16,5,0,5"
+    })
+    void shouldWrapAroundWhenAdjustOverflows(
+            final ValueType type, final long start, final int step, final long expected) {
         map.set("n.n", Value.ofInteger(type, start));
         assertEquals(CsError.OK, map.adjust("n.n", step));
         assertEquals(Value.ofInteger(type, expected), map.get("n.n"));
@@ -146,8 +158,14 @@ class ConfigMapTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"runtime.services.cpg.0.rx", "system.x", "nodelist.node.0.nodeid",
-        "totem.transport", "quorum.wait_for_all"})
+    @ValueSource(
+            strings = {
+                "runtime.services.cpg.0.rx",
+                "system.x",
+                "nodelist.node.0.nodeid",
+                "totem.transport",
+                "quorum.wait_for_all"
+            })
     void shouldRejectClientWritesWhenKeyIsReadOnly(final String key) {
         map.readOnlyKey("quorum.wait_for_all");
         map.put(key, Value.ofU32(1));
@@ -192,7 +210,7 @@ class ConfigMapTest {
     void shouldNotAllocateWhenIncrementingUntrackedCounter() {
         map.track("other.", ConfigMap.TRACK_PREFIX | CHANGES, this::record);
         final Counter counter = map.counter("runtime.services.cpg.0.rx");
-        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+        final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         for (int i = 0; i < 20_000; i++) {
             counter.increment();
         }
@@ -233,8 +251,8 @@ class ConfigMapTest {
     @Test
     void shouldAcceptOptionalNulButNoTrailingBytesInClientStrings() {
         assertEquals(Value.ofString("abc"), Value.fromBytes(ValueType.STR, "abc".getBytes(StandardCharsets.US_ASCII)));
-        assertEquals(Value.ofString("abc"),
-            Value.fromBytes(ValueType.STR, "abc\0".getBytes(StandardCharsets.US_ASCII)));
+        assertEquals(
+                Value.ofString("abc"), Value.fromBytes(ValueType.STR, "abc\0".getBytes(StandardCharsets.US_ASCII)));
         assertNull(Value.fromBytes(ValueType.STR, "abc\0d".getBytes(StandardCharsets.US_ASCII)));
         assertEquals(4, Value.ofString("abc").length());
         assertNull(Value.fromBytes(ValueType.U32, new byte[3]));

@@ -62,8 +62,10 @@ class ConfigReloadTest {
         start("transport: udpu/token: 2000/join: 60", nodes(3));
         live.put("totem.client_made", Value.ofU8(1));
         live.put("resources.kept", Value.ofU8(1));
-        live.track("", ConfigMap.TRACK_PREFIX | ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_MODIFY,
-            (key, event, newValue, oldValue) -> events.add(event + " " + key));
+        live.track(
+                "",
+                ConfigMap.TRACK_PREFIX | ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_MODIFY,
+                (key, event, newValue, oldValue) -> events.add(event + " " + key));
     }
 
     @Test
@@ -94,9 +96,15 @@ class ConfigReloadTest {
         final ConfigReload reload = prepare();
         assertEquals(List.of(), events);
         reload.commit(live);
-        assertEquals(List.of("1 totem.client_made", "1 totem.join",
-            "1 nodelist.node.2.name", "1 nodelist.node.2.nodeid", "1 nodelist.node.2.ring0_addr", "4 totem.merge"),
-            events.subList(0, 6));
+        assertEquals(
+                List.of(
+                        "1 totem.client_made",
+                        "1 totem.join",
+                        "1 nodelist.node.2.name",
+                        "1 nodelist.node.2.nodeid",
+                        "1 nodelist.node.2.ring0_addr",
+                        "4 totem.merge"),
+                events.subList(0, 6));
         assertEquals(2000, live.getU32("runtime.config.totem.token", 0));
         assertEquals(300, live.getU32("runtime.config.totem.merge", 0));
         assertEquals(2, reload.effective().totem().nodes().size());
@@ -106,11 +114,13 @@ class ConfigReloadTest {
 
     @Test
     void shouldIgnoreChangesToNonReloadableKeys() throws IOException, ConfigurationException {
-        write("transport: knet/netmtu: 1400/token: 2000/join: 60",
-            nodes(3) + "gatun {\nthreading: dedicated\n}\nquorum {\nwait_for_all: 1\n}\n");
+        write(
+                "transport: knet/netmtu: 1400/token: 2000/join: 60",
+                nodes(3) + "gatun {\nthreading: dedicated\n}\nquorum {\nwait_for_all: 1\n}\n");
         final ConfigReload reload = prepare();
-        assertEquals(List.of("totem.netmtu", "totem.transport", "quorum.wait_for_all", "gatun.threading"),
-            reload.ignoredKeys());
+        assertEquals(
+                List.of("totem.netmtu", "totem.transport", "quorum.wait_for_all", "gatun.threading"),
+                reload.ignoredKeys());
         reload.commit(live);
         assertEquals("udpu", live.getString("totem.transport"));
         assertEquals(List.of("1 totem.client_made"), events);
@@ -168,8 +178,9 @@ class ConfigReloadTest {
     void shouldRejectChangedNodeAddresses(final String transport) throws IOException, ConfigurationException {
         final String totem = "transport: " + transport + "/cluster_name: c";
         start(totem, nodes(3));
-        for (final String[] change : new String[][] {{"127.0.0.1\n", "127.0.0.9\n"}, {"127.0.0.3\n", "127.0.0.9\n"},
-            {"127.0.0.", "fd77::"}}) {
+        for (final String[] change :
+                new String[][] {{"127.0.0.1\n", "127.0.0.9\n"}, {"127.0.0.3\n", "127.0.0.9\n"}, {"127.0.0.", "fd77::"}
+                }) {
             write(totem, nodes(3).replace(change[0], change[1]));
             // With udp, the multicast address derived from the cluster name fails an earlier address family check.
             final String text = reloadError();
@@ -181,10 +192,11 @@ class ConfigReloadTest {
     @ParameterizedTest
     @CsvSource({"ipv6-4, false", "ipv4-6, true", "ipv4, true"})
     void shouldRejectNamesThatResolveToDifferentAddress(final String version, final boolean accepted)
-        throws IOException, ConfigurationException {
+            throws IOException, ConfigurationException {
         host.withName("one", "10.77.0.1").withName("two", "10.77.0.2");
-        start("transport: udpu/ip_version: " + version, nodes(2).replace("127.0.0.1", "one").replace("127.0.0.2", "two")
-            .replace("name: n1", "name: host"));
+        start(
+                "transport: udpu/ip_version: " + version,
+                nodes(2).replace("127.0.0.1", "one").replace("127.0.0.2", "two").replace("name: n1", "name: host"));
         host.withName("two", "10.77.0.2", "fd77::2").withName("one", "10.77.0.1", "fd77::1");
         if (accepted) {
             assertEquals(List.of(), prepare().ignoredKeys());
@@ -206,7 +218,11 @@ class ConfigReloadTest {
         write("transport: knet/interface {/knet_link_priority: 2/}", nodes(1).replace("ring0_addr: 127.0.0.1\n", ""));
         assertTrue(reloadError().contains("New config has no address for this node"));
         write("transport: knet", nodes(1).replace("ring0_addr", "ring1_addr"));
-        assertEquals(List.of(1), effectiveAfterReload().totem().links().stream().map(LinkSettings::link).toList());
+        assertEquals(
+                List.of(1),
+                effectiveAfterReload().totem().links().stream()
+                        .map(LinkSettings::link)
+                        .toList());
     }
 
     private EffectiveConfig effectiveAfterReload() throws ConfigurationException {

@@ -51,7 +51,8 @@ final class FakeHost implements HostResolver {
             return names.get(name);
         }
         return name.matches("[0-9.]+") && name.split("\\.").length == 4 || name.contains(":")
-            ? List.of(literal(name)) : List.of();
+                ? List.of(literal(name))
+                : List.of();
     }
 
     @Override

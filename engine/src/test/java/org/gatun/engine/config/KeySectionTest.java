@@ -36,17 +36,23 @@ class KeySectionTest {
 
     @Test
     void shouldDocumentAllowedValues() {
-        final List<String> closed = keys.keySet().stream().filter(name -> KeyTypes.allowedValues(name) != null).toList();
+        final List<String> closed = keys.keySet().stream()
+                .filter(name -> KeyTypes.allowedValues(name) != null)
+                .toList();
         assertFalse(closed.isEmpty());
         for (final String name : closed) {
-            assertEquals(String.join(", ", KeyTypes.allowedValues(name)), keys.get(name).values(), name);
+            assertEquals(
+                    String.join(", ", KeyTypes.allowedValues(name)),
+                    keys.get(name).values(),
+                    name);
         }
     }
 
     @Test
     void shouldDocumentGatunKeys() {
-        assertEquals(GatunSettings.keys().stream().sorted().toList(),
-            keys.keySet().stream().filter(name -> name.startsWith("gatun.")).toList());
+        assertEquals(
+                GatunSettings.keys().stream().sorted().toList(),
+                keys.keySet().stream().filter(name -> name.startsWith("gatun.")).toList());
     }
 
     @Test
@@ -61,9 +67,15 @@ class KeySectionTest {
     @Test
     void shouldRecognizeFullyQualifiedKeys() {
         final List<KeySection> all = KeySection.all();
-        for (final String key : List.of("totem.interface.3.mcastport", "nodelist.node.0.ring2_addr", "totem.token",
-            "logging.logger_subsys.CPG.debug", "resources.system.load_15min.max", "totem.rrp_token_expired_timeout",
-            "uidgid.config.uid.1000", "quorum.device.net.host")) {
+        for (final String key : List.of(
+                "totem.interface.3.mcastport",
+                "nodelist.node.0.ring2_addr",
+                "totem.token",
+                "logging.logger_subsys.CPG.debug",
+                "resources.system.load_15min.max",
+                "totem.rrp_token_expired_timeout",
+                "uidgid.config.uid.1000",
+                "quorum.device.net.host")) {
             assertTrue(KeySection.isListed(all, key), key);
         }
         for (final String key : List.of("totem.tokn", "nodelist.node.0.token", "tokens.token")) {

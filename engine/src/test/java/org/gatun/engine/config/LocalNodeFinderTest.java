@@ -10,8 +10,10 @@ class LocalNodeFinderTest {
     @Test
     void shouldPreferExactNodeName() {
         final FakeHost host = new FakeHost("a.b.c", "10.0.0.2");
-        assertEquals(1,
-            LocalNodeFinder.find(host, List.of(new Candidate(0, "a", "10.0.0.2"), new Candidate(1, "a.b.c", "10.0.0.3"))));
+        assertEquals(
+                1,
+                LocalNodeFinder.find(
+                        host, List.of(new Candidate(0, "a", "10.0.0.2"), new Candidate(1, "a.b.c", "10.0.0.3"))));
     }
 
     @Test
@@ -21,8 +23,10 @@ class LocalNodeFinderTest {
 
     @Test
     void shouldStripDomainLabelsFromHostName() {
-        assertEquals(1,
-            LocalNodeFinder.find(new FakeHost("a.b.c"), List.of(new Candidate(0, "a", null), new Candidate(1, "a.b", null))));
+        assertEquals(
+                1,
+                LocalNodeFinder.find(
+                        new FakeHost("a.b.c"), List.of(new Candidate(0, "a", null), new Candidate(1, "a.b", null))));
         assertEquals(0, LocalNodeFinder.find(new FakeHost("a.b.c"), List.of(new Candidate(0, "a", null))));
     }
 
@@ -34,31 +38,39 @@ class LocalNodeFinderTest {
     @Test
     void shouldMatchReverseLookupOfInterfaceAddress() {
         final FakeHost host = new FakeHost("none", "10.0.0.2").withReverse("10.0.0.2", "n2.cluster");
-        assertEquals(1,
-            LocalNodeFinder.find(host, List.of(new Candidate(0, "n1", null), new Candidate(1, "n2.cluster", null))));
-        assertEquals(1, LocalNodeFinder.find(host, List.of(new Candidate(0, "n1", null), new Candidate(1, "n2", null))));
+        assertEquals(
+                1,
+                LocalNodeFinder.find(
+                        host, List.of(new Candidate(0, "n1", null), new Candidate(1, "n2.cluster", null))));
+        assertEquals(
+                1, LocalNodeFinder.find(host, List.of(new Candidate(0, "n1", null), new Candidate(1, "n2", null))));
     }
 
     @Test
     void shouldMatchInterfaceAddressLiteral() {
         final FakeHost host = new FakeHost("none", "::1", "10.0.0.2");
-        assertEquals(1,
-            LocalNodeFinder.find(host, List.of(new Candidate(0, null, "10.0.0.1"), new Candidate(1, null, "10.0.0.2"))));
+        assertEquals(
+                1,
+                LocalNodeFinder.find(
+                        host, List.of(new Candidate(0, null, "10.0.0.1"), new Candidate(1, null, "10.0.0.2"))));
     }
 
     @Test
     void shouldResolveNamesLast() {
         final FakeHost host = new FakeHost("none", "fd77::2").withName("two", "10.0.0.9", "fd77::2");
-        assertEquals(1,
-            LocalNodeFinder.find(host, List.of(new Candidate(0, "one", "10.0.0.1"), new Candidate(1, "two", "10.0.0.9"))));
+        assertEquals(
+                1,
+                LocalNodeFinder.find(
+                        host, List.of(new Candidate(0, "one", "10.0.0.1"), new Candidate(1, "two", "10.0.0.9"))));
         assertEquals(0, LocalNodeFinder.find(host, List.of(new Candidate(0, null, "fd77:0::2"))));
     }
 
     @Test
     void shouldFindNoneWhenNothingMatches() {
         final FakeHost host = new FakeHost("none", "10.0.0.9");
-        assertEquals(-1,
-            LocalNodeFinder.find(host, List.of(new Candidate(0, "one", "10.0.0.1"), new Candidate(1, null, null))));
+        assertEquals(
+                -1,
+                LocalNodeFinder.find(host, List.of(new Candidate(0, "one", "10.0.0.1"), new Candidate(1, null, null))));
         assertEquals(-1, LocalNodeFinder.find(new FakeHost(""), List.of(new Candidate(0, "", ""))));
     }
 }

@@ -15,8 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsTest {
     private static ConfigFile section(final String name, final String body) throws ConfigurationException {
-        return ConfigFile.parse("x.conf", (name + " {\n" + body.replace('/', '\n') + "\n}\n")
-            .getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem());
+        return ConfigFile.parse(
+                "x.conf",
+                (name + " {\n" + body.replace('/', '\n') + "\n}\n").getBytes(StandardCharsets.UTF_8),
+                AccountResolver.ofSystem());
     }
 
     private static LoggingSettings logging(final String body) throws ConfigurationException {
@@ -34,24 +36,38 @@ class SettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"timestamp", "fileline", "function_name", "blackbox", "to_stderr",
-        "to_syslog", "to_logfile", "to_file", "logfile_priority", "syslog_priority", "syslog_level",
-            "syslog_facility", "debug"})
+    @ValueSource(
+            strings = {
+                "timestamp",
+                "fileline",
+                "function_name",
+                "blackbox",
+                "to_stderr",
+                "to_syslog",
+                "to_logfile",
+                "to_file",
+                "logfile_priority",
+                "syslog_priority",
+                "syslog_level",
+                "syslog_facility",
+                "debug"
+            })
     void shouldRejectUnknownLoggingValueWithStatusSeven(final String key) {
         for (final String word : new String[] {"foo", "", "1"}) {
             final ConfigurationException e =
-                assertThrows(ConfigurationException.class, () -> logging(key + ": " + word));
+                    assertThrows(ConfigurationException.class, () -> logging(key + ": " + word));
             assertEquals(ConfigurationException.EXIT_LOGGING, e.exitStatus());
-            assertTrue(e.getMessage().startsWith("parse error in config: x.conf:2: logging." + key + ": "),
-                e.getMessage());
+            assertTrue(
+                    e.getMessage().startsWith("parse error in config: x.conf:2: logging." + key + ": "),
+                    e.getMessage());
         }
     }
 
     @Test
     void shouldOverrideForSubsystem() throws ConfigurationException {
         final LoggingSettings settings =
-            logging("to_syslog: no/debug: on/logfile_priority: err/timestamp: off/fileline: on"
-            + "/logger_subsys {/subsys: CPG/debug: off/to_stderr: off/syslog_facility: local3/}");
+                logging("to_syslog: no/debug: on/logfile_priority: err/timestamp: off/fileline: on"
+                        + "/logger_subsys {/subsys: CPG/debug: off/to_stderr: off/syslog_facility: local3/}");
         final LogTarget other = settings.target("TOTEM");
         assertEquals(LogPriority.DEBUG, other.debug());
         assertTrue(other.logs(LogPriority.DEBUG));
@@ -85,12 +101,17 @@ class SettingsTest {
 
     @ParameterizedTest
     @CsvSource({"'',NATIVE,true", "qb_ipc_type: socket,SOCKET,true", "qb_ipc_type: shm/sched_rr: no,SHM,false"})
-    void shouldReadSystemSection(final String body, final SystemSettings.IpcType type, final boolean roundRobin,
-        @TempDir final Path directory) throws ConfigurationException {
+    void shouldReadSystemSection(
+            final String body,
+            final SystemSettings.IpcType type,
+            final boolean roundRobin,
+            @TempDir final Path directory)
+            throws ConfigurationException {
         final String state = "\nstate_dir: " + directory;
-        final SystemSettings settings = SystemSettings.read(ConfigFile.parse("x.conf",
-            ("system {\n" + body.replace('/', '\n') + state + "\n}\n").getBytes(StandardCharsets.UTF_8),
-            AccountResolver.ofSystem()));
+        final SystemSettings settings = SystemSettings.read(ConfigFile.parse(
+                "x.conf",
+                ("system {\n" + body.replace('/', '\n') + state + "\n}\n").getBytes(StandardCharsets.UTF_8),
+                AccountResolver.ofSystem()));
         assertEquals(type, settings.ipcType());
         assertEquals(roundRobin, settings.roundRobin());
         assertEquals(directory, settings.stateDirectory());
@@ -98,46 +119,81 @@ class SettingsTest {
 
     @Test
     void shouldRejectMissingStateDirectoryWithStatusSixteen() {
-        final ConfigurationException e =
-            assertThrows(ConfigurationException.class, () -> SystemSettings.read(ConfigFile.parse("x.conf",
-            "system {\nstate_dir: /nonexistent\n}\n".getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem())));
+        final ConfigurationException e = assertThrows(
+                ConfigurationException.class,
+                () -> SystemSettings.read(ConfigFile.parse(
+                        "x.conf",
+                        "system {\nstate_dir: /nonexistent\n}\n".getBytes(StandardCharsets.UTF_8),
+                        AccountResolver.ofSystem())));
         assertEquals(ConfigurationException.EXIT_STATE_DIRECTORY, e.exitStatus());
     }
 
     @Test
     void shouldUseDefaultsWithoutGatunSection() throws ConfigurationException {
-        assertEquals(new GatunSettings("", Path.of("/run/corosync.pid"),
-            GatunSettings.Threading.SHARED, GatunSettings.Idle.BLOCK, GatunSettings.Switch.OFF, GatunSettings.Knet.AUTO,
-            GatunSettings.Crypto.AUTO, GatunSettings.Switch.ON, GatunSettings.FailureDetection.FAST),
-            GatunSettings.read(section("totem", "")));
+        assertEquals(
+                new GatunSettings(
+                        "",
+                        Path.of("/run/corosync.pid"),
+                        GatunSettings.Threading.SHARED,
+                        GatunSettings.Idle.BLOCK,
+                        GatunSettings.Switch.OFF,
+                        GatunSettings.Knet.AUTO,
+                        GatunSettings.Crypto.AUTO,
+                        GatunSettings.Switch.ON,
+                        GatunSettings.FailureDetection.FAST),
+                GatunSettings.read(section("totem", "")));
     }
 
     @Test
     void shouldReadGatunSection() throws ConfigurationException {
         assertEquals(
-            new GatunSettings("-n1", Path.of("run.pid"), GatunSettings.Threading.DEDICATED, GatunSettings.Idle.SPIN,
-                GatunSettings.Switch.ON, GatunSettings.Knet.AUTO,
-                GatunSettings.Crypto.BOUNCYCASTLE, GatunSettings.Switch.OFF, GatunSettings.FailureDetection.TIMEOUT),
-            GatunSettings.read(section("gatun", "ipc_name_suffix: -n1/pid_file: run.pid/threading: dedicated"
-                + "/idle_strategy: spin/flight_recorder: on/crypto_provider: bouncycastle/token_linger: off/failure_detection: timeout")));
+                new GatunSettings(
+                        "-n1",
+                        Path.of("run.pid"),
+                        GatunSettings.Threading.DEDICATED,
+                        GatunSettings.Idle.SPIN,
+                        GatunSettings.Switch.ON,
+                        GatunSettings.Knet.AUTO,
+                        GatunSettings.Crypto.BOUNCYCASTLE,
+                        GatunSettings.Switch.OFF,
+                        GatunSettings.FailureDetection.TIMEOUT),
+                GatunSettings.read(
+                        section(
+                                "gatun",
+                                "ipc_name_suffix: -n1/pid_file: run.pid/threading: dedicated"
+                                        + "/idle_strategy: spin/flight_recorder: on/crypto_provider: bouncycastle/token_linger: off/failure_detection: timeout")));
     }
 
     @ParameterizedTest
-    @CsvSource({"shared,spin,1,BLOCK", "shared,yield,1,BLOCK", "shared,backoff,1,BACKOFF", "shared,spin,2,SPIN",
-        "dedicated,spin,2,BLOCK", "dedicated,spin,3,SPIN"})
-    void shouldBlockWhenSpinningWouldOccupyEveryCpu(final String threading, final String idle, final int cpus,
-        final GatunSettings.Idle expected) throws ConfigurationException {
-        assertEquals(expected, GatunSettings.read(section("gatun",
-            "threading: " + threading + "/idle_strategy: " + idle)).idleOn(cpus));
+    @CsvSource({
+        "shared,spin,1,BLOCK",
+        "shared,yield,1,BLOCK",
+        "shared,backoff,1,BACKOFF",
+        "shared,spin,2,SPIN",
+        "dedicated,spin,2,BLOCK",
+        "dedicated,spin,3,SPIN"
+    })
+    void shouldBlockWhenSpinningWouldOccupyEveryCpu(
+            final String threading, final String idle, final int cpus, final GatunSettings.Idle expected)
+            throws ConfigurationException {
+        assertEquals(
+                expected,
+                GatunSettings.read(section("gatun", "threading: " + threading + "/idle_strategy: " + idle))
+                        .idleOn(cpus));
     }
 
     @ParameterizedTest
-    @CsvSource({"foo: 1,gatun.foo", "threading: many,gatun.threading", "idle_strategy: sleep,gatun.idle_strategy",
+    @CsvSource({
+        "foo: 1,gatun.foo",
+        "threading: many,gatun.threading",
+        "idle_strategy: sleep,gatun.idle_strategy",
         "flight_recorder: yes,gatun.flight_recorder",
-        "ipc_name_suffix: a b,gatun.ipc_name_suffix", "sub {/threading: shared/},gatun.sub.threading"})
+        "ipc_name_suffix: a b,gatun.ipc_name_suffix",
+        "sub {/threading: shared/},gatun.sub.threading"
+    })
     void shouldReportKeyAndLineWhenGatunSectionIsInvalid(final String body, final String key) {
         final ConfigurationException e =
-            assertThrows(ConfigurationException.class, () -> GatunSettings.read(section("gatun", body)));
+                assertThrows(ConfigurationException.class, () -> GatunSettings.read(section("gatun", body)));
         assertTrue(e.getMessage().matches("parse error in config: x.conf:[23]: " + key + ": .*"), e.getMessage());
     }
 }

@@ -24,11 +24,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TotemReaderTest {
     private static final String LOCAL = "nodelist {\nnode {\nring0_addr: 127.0.0.1\nnodeid: 1\n}\n}\n";
     private static final FakeHost HOST =
-        new FakeHost("host", "127.0.0.1", "::1").withName("both", "127.0.0.5", "fd77::5");
+            new FakeHost("host", "127.0.0.1", "::1").withName("both", "127.0.0.5", "fd77::5");
 
     private static TotemReader reader(final String totem, final String rest) throws ConfigurationException {
         final String text = "totem {\nversion: 2\n" + totem.replace('/', '\n') + "\n}\n" + rest;
-        final ConfigFile file = ConfigFile.parse("x.conf", text.getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem());
+        final ConfigFile file =
+                ConfigFile.parse("x.conf", text.getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem());
         return new TotemReader(file, HOST);
     }
 
@@ -55,32 +56,75 @@ class TotemReaderTest {
      * knet ping interval.
      */
     @ParameterizedTest
-    @CsvSource({"1,3000,714,561,3600,1500,750", "2,3000,714,561,3600,1500,750", "3,3650,869,685,4380,1825,912",
-        "4,4300,1023,808,5160,2150,1075", "5,4950,1178,932,5940,2475,1237", "6,5600,1333,1056,6720,2800,1400",
-        "12,9500,2261,1798,11400,4750,2375", "24,17300,4119,3285,20760,8650,4325"})
-    void shouldDeriveTimersFromNumberOfNodes(final int size, final int token, final int retransmit, final int hold,
-        final int consensus, final int pingTimeout, final int pingInterval) throws ConfigurationException {
+    @CsvSource({
+        "1,3000,714,561,3600,1500,750",
+        "2,3000,714,561,3600,1500,750",
+        "3,3650,869,685,4380,1825,912",
+        "4,4300,1023,808,5160,2150,1075",
+        "5,4950,1178,932,5940,2475,1237",
+        "6,5600,1333,1056,6720,2800,1400",
+        "12,9500,2261,1798,11400,4750,2375",
+        "24,17300,4119,3285,20760,8650,4325"
+    })
+    void shouldDeriveTimersFromNumberOfNodes(
+            final int size,
+            final int token,
+            final int retransmit,
+            final int hold,
+            final int consensus,
+            final int pingTimeout,
+            final int pingInterval)
+            throws ConfigurationException {
         final TotemSettings settings = read("transport: udpu", cluster(size));
         final TotemParameters parameters = settings.parameters();
-        assertEquals(List.of(token, retransmit, hold, consensus),
-            List.of(parameters.token(), parameters.tokenRetransmit(), parameters.hold(), parameters.consensus()));
-        assertEquals(List.of(pingTimeout, pingInterval),
-            List.of(settings.links().getFirst().knetPingTimeout(), settings.links().getFirst().knetPingInterval()));
+        assertEquals(
+                List.of(token, retransmit, hold, consensus),
+                List.of(parameters.token(), parameters.tokenRetransmit(), parameters.hold(), parameters.consensus()));
+        assertEquals(
+                List.of(pingTimeout, pingInterval),
+                List.of(
+                        settings.links().getFirst().knetPingTimeout(),
+                        settings.links().getFirst().knetPingInterval()));
     }
 
     @ParameterizedTest
     @CsvSource({"1000,238,180,1200", "1650,392,303,1980", "5000,1190,942,6000", "10000,2380,1894,12000"})
     void shouldDeriveTimersFromToken(final int token, final int retransmit, final int hold, final int consensus)
-        throws ConfigurationException {
-        final TotemParameters parameters = read("transport: udpu/token: " + token, LOCAL).parameters();
-        assertEquals(List.of(token, retransmit, hold, consensus),
-            List.of(parameters.token(), parameters.tokenRetransmit(), parameters.hold(), parameters.consensus()));
+            throws ConfigurationException {
+        final TotemParameters parameters =
+                read("transport: udpu/token: " + token, LOCAL).parameters();
+        assertEquals(
+                List.of(token, retransmit, hold, consensus),
+                List.of(parameters.token(), parameters.tokenRetransmit(), parameters.hold(), parameters.consensus()));
     }
 
     @Test
     void shouldUseProtocolDefaults() throws ConfigurationException {
-        assertEquals(new TotemParameters(1, 1410, 3000, 75, 714, 561, 4, 50, 0, 3600, 200, 1000, 2500,
-            30, 0, 50, 50, 17, 5, false, Map.of(1, 1), TieBreaker.NONE), read("transport: udpu", LOCAL).parameters());
+        assertEquals(
+                new TotemParameters(
+                        1,
+                        1410,
+                        3000,
+                        75,
+                        714,
+                        561,
+                        4,
+                        50,
+                        0,
+                        3600,
+                        200,
+                        1000,
+                        2500,
+                        30,
+                        0,
+                        50,
+                        50,
+                        17,
+                        5,
+                        false,
+                        Map.of(1, 1),
+                        TieBreaker.NONE),
+                read("transport: udpu", LOCAL).parameters());
         assertEquals(65446, read("", LOCAL).parameters().netMtu());
     }
 
@@ -93,10 +137,12 @@ class TotemReaderTest {
 
     @Test
     void shouldTreatZeroAsDefaultUnlessItMeansOff() throws ConfigurationException {
-        final TotemParameters parameters =
-            read("transport: udpu/token: 0/join: 0/window_size: 0/token_warning: 0", LOCAL).parameters();
-        assertEquals(List.of(3000, 50, 50, 0),
-            List.of(parameters.token(), parameters.join(), parameters.windowSize(), parameters.tokenWarning()));
+        final TotemParameters parameters = read(
+                        "transport: udpu/token: 0/join: 0/window_size: 0/token_warning: 0", LOCAL)
+                .parameters();
+        assertEquals(
+                List.of(3000, 50, 50, 0),
+                List.of(parameters.token(), parameters.join(), parameters.windowSize(), parameters.tokenWarning()));
     }
 
     /**
@@ -160,10 +206,11 @@ class TotemReaderTest {
         transport: knet | nodeid: 1/name: a/ring0_addr: 127.0.0.1/ring1_addr: 127.0.0.2 | nodeid: 2/name: b/ring0_addr: 127.0.0.9 | same number of links
         transport: knet | nodeid: 1/name: a/ring0_addr: 127.0.0.1/ring1_addr: 127.0.0.2 | nodeid: 2/ring0_addr: 127.0.0.9 | every node needs a name
         """)
-    void shouldRejectInvalidNodelist(final String totem, final String first, final String second,
-    final String problem) {
-        final ConfigurationException e = assertThrows(ConfigurationException.class,
-            () -> reader(totem, nodes(first, second)).read());
+    void shouldRejectInvalidNodelist(
+            final String totem, final String first, final String second, final String problem) {
+        final ConfigurationException e = assertThrows(
+                ConfigurationException.class,
+                () -> reader(totem, nodes(first, second)).read());
         assertTrue(e.getMessage().contains(problem), e.getMessage());
     }
 
@@ -174,20 +221,22 @@ class TotemReaderTest {
         assertNull(TotemTunables.of(map, 3).validationError());
         assertEquals(5650, new TotemParameters(1, 1410, TotemTunables.of(map, 3), Map.of(), TieBreaker.NONE).token());
         map.put("totem.token", Value.ofU32(1));
-        assertEquals("totem.token: must be at least 30 ms, but is 1 ms", TotemTunables.of(map, 2).validationError());
+        assertEquals(
+                "totem.token: must be at least 30 ms, but is 1 ms",
+                TotemTunables.of(map, 2).validationError());
     }
 
     @Test
     void shouldRejectConfigurationWithoutNodelist() {
         assertThrows(ConfigurationException.class, () -> read("transport: udpu", ""));
-        assertThrows(ConfigurationException.class,
-            () -> read("transport: udpu/interface {/bindnetaddr: 127.0.0.1/}", ""));
+        assertThrows(
+                ConfigurationException.class, () -> read("transport: udpu/interface {/bindnetaddr: 127.0.0.1/}", ""));
     }
 
     @Test
     void shouldDeriveNodeIdsFromIpv4Addresses() throws ConfigurationException {
-        final TotemReader reader = reader("transport: udpu/clear_node_high_bit: yes",
-            nodes("ring0_addr: 127.0.0.1", "ring0_addr: 200.0.0.1"));
+        final TotemReader reader = reader(
+                "transport: udpu/clear_node_high_bit: yes", nodes("ring0_addr: 127.0.0.1", "ring0_addr: 200.0.0.1"));
         final TotemSettings settings = reader.read();
         assertEquals(2130706433, settings.localNode().nodeId());
         assertEquals(0x48000001, settings.nodes().get(1).nodeId());
@@ -195,10 +244,12 @@ class TotemReaderTest {
 
     @Test
     void shouldWriteDerivedKeysToMap() throws ConfigurationException {
-        final ConfigFile file = ConfigFile.parse("x.conf",
-            ("totem {\nversion: 2\ntransport: udp\ncluster_name: rich\n}\n"
-            + nodes("ring0_addr: 127.0.0.9", "ring0_addr: 127.0.0.1"))
-                .getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem());
+        final ConfigFile file = ConfigFile.parse(
+                "x.conf",
+                ("totem {\nversion: 2\ntransport: udp\ncluster_name: rich\n}\n"
+                                + nodes("ring0_addr: 127.0.0.9", "ring0_addr: 127.0.0.1"))
+                        .getBytes(StandardCharsets.UTF_8),
+                AccountResolver.ofSystem());
         final TotemSettings settings = new TotemReader(file, HOST).read();
         settings.publish(file.keys());
         assertEquals(Value.ofU32(1), file.keys().get("nodelist.local_node_pos"));
@@ -208,35 +259,39 @@ class TotemReaderTest {
         assertEquals(Value.ofU32(3000), file.keys().get("runtime.config.totem.token"));
         assertEquals(Value.ofU32(750), file.keys().get("runtime.config.totem.interface.0.knet_ping_interval"));
         assertEquals(Value.ofString("none"), file.keys().get("runtime.config.totem.knet_compression_model"));
-        assertEquals(FakeHost.literal("239.192.6.104"), settings.links().getFirst().multicastAddress());
+        assertEquals(
+                FakeHost.literal("239.192.6.104"), settings.links().getFirst().multicastAddress());
     }
 
     @Test
     void shouldDeriveMulticastAddressFromClusterName() {
         assertEquals("ff15::662", MulticastAddresses.derive(Value.ofString("rich"), 0, FakeHost.literal("::1")));
-        assertEquals("239.192.6.105", MulticastAddresses.derive(Value.ofString("rich"), 1, FakeHost.literal("10.0.0.1")));
+        assertEquals(
+                "239.192.6.105", MulticastAddresses.derive(Value.ofString("rich"), 1, FakeHost.literal("10.0.0.1")));
     }
 
     /** The hash must treat characters as signed bytes, as C does. */
     @Test
     void shouldPreserveStringsThatAreNotUtf8() {
         final byte[] bytes = new byte[ConfigMap.VALUE_LENGTH_MAX];
-        Arrays.fill(bytes, (byte)0xff);
+        Arrays.fill(bytes, (byte) 0xff);
         final Value longest = Value.text(bytes);
         final ConfigMap map = new ConfigMap();
         map.put("totem.knet_compression_model", longest);
         TotemTunables.of(map, 2).publish(map);
         assertEquals(longest, map.get("runtime.config.totem.knet_compression_model"));
-        assertEquals("ff15::ffe9",
-            MulticastAddresses.derive(Value.text(new byte[] {(byte)0xe9}), 0, FakeHost.literal("::1")));
+        assertEquals(
+                "ff15::ffe9",
+                MulticastAddresses.derive(Value.text(new byte[] {(byte) 0xe9}), 0, FakeHost.literal("::1")));
     }
 
     @ParameterizedTest
     @CsvSource({"'',5405,1", "mcastport: 5500,5500,1", "mcastport: 0,5405,1", "broadcast: yes,5405,1", "ttl: 7,5405,7"})
     void shouldReadUdpLinkSettings(final String line, final int port, final int ttl) throws ConfigurationException {
-        final LinkSettings link =
-            read("transport: udp/cluster_name: x/interface {/bindnetaddr: 1.2.3.4/" + line + "/}", LOCAL)
-            .links().getFirst();
+        final LinkSettings link = read(
+                        "transport: udp/cluster_name: x/interface {/bindnetaddr: 1.2.3.4/" + line + "/}", LOCAL)
+                .links()
+                .getFirst();
         assertEquals(port, link.port());
         assertEquals(ttl, link.ttl());
         assertEquals(line.startsWith("broadcast"), link.broadcast());
@@ -245,35 +300,47 @@ class TotemReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"udpu,'',fd77::5", "udpu,ipv4,127.0.0.5", "udpu,ipv6,fd77::5",
-        "udpu,ipv4-6,127.0.0.5", "udpu,ipv6-4,fd77::5"})
+    @CsvSource({
+        "udpu,'',fd77::5",
+        "udpu,ipv4,127.0.0.5",
+        "udpu,ipv6,fd77::5",
+        "udpu,ipv4-6,127.0.0.5",
+        "udpu,ipv6-4,fd77::5"
+    })
     void shouldChooseAddressFamilyByIpVersion(final String transport, final String version, final String address)
-        throws ConfigurationException {
+            throws ConfigurationException {
         final String line = version.isEmpty() ? "" : "/ip_version: " + version;
-        final TotemSettings settings = new TotemReader(ConfigFile.parse("x.conf",
-            ("totem {\nversion: 2\ntransport: " + transport + line.replace('/', '\n') + "\n}\n"
-                + nodes("ring0_addr: both/nodeid: 3")).getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem()),
-            new FakeHost("both").withName("both", "127.0.0.5", "fd77::5")).read();
+        final TotemSettings settings = new TotemReader(
+                        ConfigFile.parse(
+                                "x.conf",
+                                ("totem {\nversion: 2\ntransport: " + transport + line.replace('/', '\n') + "\n}\n"
+                                                + nodes("ring0_addr: both/nodeid: 3"))
+                                        .getBytes(StandardCharsets.UTF_8),
+                                AccountResolver.ofSystem()),
+                        new FakeHost("both").withName("both", "127.0.0.5", "fd77::5"))
+                .read();
         assertEquals(FakeHost.literal(address), settings.links().getFirst().bindAddress());
     }
 
     @Test
     void shouldWarnAboutIgnoredKeys() throws ConfigurationException {
         final TotemReader reader =
-            reader("transport: udpu/nodeid: 5/interface {/bindnetaddr: x/member {/memberaddr: y/}/}", LOCAL);
+                reader("transport: udpu/nodeid: 5/interface {/bindnetaddr: x/member {/memberaddr: y/}/}", LOCAL);
         reader.read();
         assertEquals(3, reader.warnings().size());
     }
 
     @Test
-    void shouldPreferKeyFileOverInlineKey(@TempDir final Path directory)
-        throws IOException, ConfigurationException {
+    void shouldPreferKeyFileOverInlineKey(@TempDir final Path directory) throws IOException, ConfigurationException {
         final byte[] key = new byte[5000];
         new Random(7).nextBytes(key);
         final Path file = Files.write(directory.resolve("key"), key);
-        final ConfigFile conf =
-            ConfigFile.parse("x.conf", ("totem {\nversion: 2\nsecauth: on\ncrypto_hash: sha512\nkey: " + "k".repeat(200)
-            + "\nkeyfile: " + file + "\n}\n" + LOCAL).getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem());
+        final ConfigFile conf = ConfigFile.parse(
+                "x.conf",
+                ("totem {\nversion: 2\nsecauth: on\ncrypto_hash: sha512\nkey: " + "k".repeat(200) + "\nkeyfile: " + file
+                                + "\n}\n" + LOCAL)
+                        .getBytes(StandardCharsets.UTF_8),
+                AccountResolver.ofSystem());
         final CryptoSettings crypto = new TotemReader(conf, HOST).read().knet().crypto();
         assertEquals(List.of("nss", "aes256", "sha512"), List.of(crypto.model(), crypto.cipher(), crypto.hash()));
         assertArrayEquals(Arrays.copyOf(key, 4096), crypto.key());
@@ -282,7 +349,9 @@ class TotemReaderTest {
 
     @Test
     void shouldIncludeNulInInlineKey() throws ConfigurationException {
-        final CryptoSettings crypto = read("crypto_hash: sha256/key: " + "k".repeat(127), LOCAL).knet().crypto();
+        final CryptoSettings crypto = read("crypto_hash: sha256/key: " + "k".repeat(127), LOCAL)
+                .knet()
+                .crypto();
         assertEquals(128, crypto.key().length);
         assertTrue(crypto.isEnabled());
         assertThrows(ConfigurationException.class, () -> read("crypto_hash: sha256/key: " + "k".repeat(126), LOCAL));
@@ -296,9 +365,10 @@ class TotemReaderTest {
 
     @Test
     void shouldReadFlags() throws ConfigurationException {
-        final TotemSettings settings =
-            read("transport: udpu/block_unlisted_ips: no/cancel_token_hold_on_retransmit: yes"
-            + "/config_version: 7/cluster_name: c", LOCAL);
+        final TotemSettings settings = read(
+                "transport: udpu/block_unlisted_ips: no/cancel_token_hold_on_retransmit: yes"
+                        + "/config_version: 7/cluster_name: c",
+                LOCAL);
         assertFalse(settings.blockUnlistedIps());
         assertTrue(settings.parameters().cancelTokenHoldOnRetransmit());
         assertEquals(7, settings.configVersion());

@@ -40,7 +40,9 @@ final class AgentLoopTest {
             agent.loop.run();
         }
         // A busy machine may make some cycles slow, but not all of them.
-        assertTrue(tracker.slowCycles() >= 1 && tracker.slowCycles() <= SLEEPS, () -> tracker.slowCycles() + " long turns");
+        assertTrue(
+                tracker.slowCycles() >= 1 && tracker.slowCycles() <= SLEEPS,
+                () -> tracker.slowCycles() + " long turns");
         assertTrue(tracker.maxCycleTimeUs() >= SLEEP_NS / 1000, () -> tracker.maxCycleTimeUs() + " us");
     }
 }

@@ -45,7 +45,7 @@ class BackgroundThreadTest {
             result[0] = Processes.schedSetscheduler(0, Processes.SCHED_RR, 2);
             background.execute(() -> {
                 priorities.add(realTimePriority());
-                return () -> { };
+                return () -> {};
             });
         });
         engine.join();
@@ -68,9 +68,11 @@ class BackgroundThreadTest {
     void shouldContinueAfterTaskFails() {
         final List<String> results = new ArrayList<>();
 
-        background.execute(() -> {
-            throw new IllegalStateException("on purpose");
-        }, () -> results.add("failed"));
+        background.execute(
+                () -> {
+                    throw new IllegalStateException("on purpose");
+                },
+                () -> results.add("failed"));
         background.execute(() -> () -> results.add("next"));
         woken.acquireUninterruptibly(2);
         background.doWork(0);

@@ -14,10 +14,13 @@ final class CoalescingTaskTest {
     private final List<String> results = new ArrayList<>();
     private int runs;
     private Runnable failed;
-    private final CoalescingTask<Integer> work = new CoalescingTask<>((run, whenFailed) -> {
-        waiting.add(run);
-        failed = whenFailed;
-    }, () -> ++runs, -1);
+    private final CoalescingTask<Integer> work = new CoalescingTask<>(
+            (run, whenFailed) -> {
+                waiting.add(run);
+                failed = whenFailed;
+            },
+            () -> ++runs,
+            -1);
 
     private void request(final String requester) {
         work.request(run -> results.add(requester + run));

@@ -2,7 +2,6 @@ package org.gatun.engine.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.LoggerContext;
@@ -57,15 +56,18 @@ class DaemonConfigurationTest {
     private DaemonOptions options(final String transport, final String more) {
         final Path file = directory.resolve("corosync.conf");
         try {
-            Files.writeString(file, "totem {\nversion: 2\ntransport: " + transport
-                + "\n}\nnodelist {\nnode {\nnodeid: 1\n"
-                + "ring0_addr: 127.0.0.1\n}\n}\nlogging {\nto_syslog: no\nto_logfile: yes\nlogfile: "
-                + directory.resolve("log")
-                + "\ntimestamp: off\n}\nsystem {\nstate_dir: " + directory + "\n}\n" + more);
+            Files.writeString(
+                    file,
+                    "totem {\nversion: 2\ntransport: " + transport
+                            + "\n}\nnodelist {\nnode {\nnodeid: 1\n"
+                            + "ring0_addr: 127.0.0.1\n}\n}\nlogging {\nto_syslog: no\nto_logfile: yes\nlogfile: "
+                            + directory.resolve("log")
+                            + "\ntimestamp: off\n}\nsystem {\nstate_dir: " + directory + "\n}\n" + more);
         } catch (final IOException e) {
             throw new AssertionError(e);
         }
-        return DaemonOptions.parse(new String[] {"-c", file.toString()}, System.out, errors()).options();
+        return DaemonOptions.parse(new String[] {"-c", file.toString()}, System.out, errors())
+                .options();
     }
 
     private StartupErrorReporter errors() {
@@ -78,7 +80,7 @@ class DaemonConfigurationTest {
 
     @AfterEach
     void resetLog() {
-        ((LoggerContext)LoggerFactory.getILoggerFactory()).reset();
+        ((LoggerContext) LoggerFactory.getILoggerFactory()).reset();
     }
 
     @Test
@@ -95,8 +97,9 @@ class DaemonConfigurationTest {
     @Test
     void shouldReportParserErrorsBeforeLoggingStarts() {
         assertEquals(8, DaemonConfiguration.check(options("udpu", "nonsense\n"), HOST, errors()));
-        assertTrue(err.toString(StandardCharsets.UTF_8).matches("parser error: .*corosync\\.conf:20: .*\n"),
-            err.toString());
+        assertTrue(
+                err.toString(StandardCharsets.UTF_8).matches("parser error: .*corosync\\.conf:20: .*\n"),
+                err.toString());
         assertEquals(err.toString(StandardCharsets.UTF_8), String.join("", systemLog) + '\n');
     }
 
@@ -112,8 +115,11 @@ class DaemonConfigurationTest {
     void shouldLogStartAndExitMessages() throws IOException {
         DaemonConfiguration.check(options("udpu", "gatun {\nfoo: 1\n}\n"), HOST, errors());
         final List<String> lines = log().lines().toList();
-        assertTrue(lines.getFirst().contains("notice  [MAIN  ] Corosync Cluster Engine (Gatun "
-            + DaemonOptions.version() + ") starting up"), log());
+        assertTrue(
+                lines.getFirst()
+                        .contains("notice  [MAIN  ] Corosync Cluster Engine (Gatun " + DaemonOptions.version()
+                                + ") starting up"),
+                log());
         assertTrue(lines.getLast().endsWith("error   [MAIN  ] Corosync Cluster Engine exiting with status 8."), log());
     }
 
@@ -122,8 +128,9 @@ class DaemonConfigurationTest {
         assertEquals(8, DaemonConfiguration.check(options("udpu", "gatun {\nfoo: 1\n}\n"), HOST, errors()));
         assertTrue(log().contains("corosyncerror   [MAIN  ] parse error in config: "), log());
         assertTrue(log().contains("corosync.conf:21: gatun.foo: unknown key"), log());
-        assertEquals(16,
-            DaemonConfiguration.check(options("udpu", "system {\nstate_dir: /nonexistent\n}\n"), HOST, errors()));
+        assertEquals(
+                16,
+                DaemonConfiguration.check(options("udpu", "system {\nstate_dir: /nonexistent\n}\n"), HOST, errors()));
     }
 
     @Test
@@ -136,10 +143,16 @@ class DaemonConfigurationTest {
     @Test
     void shouldRejectPathThatLocaleCannotEncode() throws IOException, InterruptedException {
         final DaemonOptions options = options("udpu", "gatun {\npid_file: /run/\u00e4.pid\n}\n");
-        final ProcessBuilder builder =
-            new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
-            Gatund.class.getName(), "-t", "-c", options.configurationFile().toString()).redirectErrorStream(true);
+        final ProcessBuilder builder = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Gatund.class.getName(),
+                        "-t",
+                        "-c",
+                        options.configurationFile().toString())
+                .redirectErrorStream(true);
         builder.environment().put("LC_ALL", "C");
         final Process engine = builder.start();
         final String output = new String(engine.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -21,18 +21,26 @@ class DaemonOptionsTest {
     private final List<String> systemLog = new ArrayList<>();
 
     private DaemonOptions.Parsed parse(final String line) {
-        return DaemonOptions.parse(line.isEmpty() ? new String[0] : line.split(" "),
-            new PrintStream(out, true, StandardCharsets.UTF_8),
-            new StartupErrorReporter(new PrintStream(err, true, StandardCharsets.UTF_8), systemLog::add));
+        return DaemonOptions.parse(
+                line.isEmpty() ? new String[0] : line.split(" "),
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                new StartupErrorReporter(new PrintStream(err, true, StandardCharsets.UTF_8), systemLog::add));
     }
 
     @ParameterizedTest
-    @CsvSource({"'',false,false,/etc/corosync/corosync.conf", "-f,true,false,/etc/corosync/corosync.conf",
-        "-c x -t,false,true,x", "-tfcx,true,true,x", "-c x -c y -f -f,true,false,y", "-t -c -f,false,true,-f",
-            "-t -- -f,false,true,/etc/corosync/corosync.conf", "- -t,false,true,/etc/corosync/corosync.conf",
-            "extra -f words,true,false,/etc/corosync/corosync.conf"})
-    void shouldParseOptionsLikeGetopt(final String line, final boolean foreground, final boolean test,
-    final Path file) {
+    @CsvSource({
+        "'',false,false,/etc/corosync/corosync.conf",
+        "-f,true,false,/etc/corosync/corosync.conf",
+        "-c x -t,false,true,x",
+        "-tfcx,true,true,x",
+        "-c x -c y -f -f,true,false,y",
+        "-t -c -f,false,true,-f",
+        "-t -- -f,false,true,/etc/corosync/corosync.conf",
+        "- -t,false,true,/etc/corosync/corosync.conf",
+        "extra -f words,true,false,/etc/corosync/corosync.conf"
+    })
+    void shouldParseOptionsLikeGetopt(
+            final String line, final boolean foreground, final boolean test, final Path file) {
         final DaemonOptions.Parsed parsed = parse(line);
         assertEquals(DaemonOptions.Parsed.RUN, parsed.exitStatus());
         assertEquals(foreground, parsed.options().foreground());
@@ -54,8 +62,10 @@ class DaemonOptionsTest {
     void shouldPrintVersionAndExit(final String line) {
         assertEquals(0, parse(line).exitStatus());
         final String text = out.toString(StandardCharsets.UTF_8);
-        assertTrue(text.startsWith("Corosync Cluster Engine, version '3.1.7' (Gatun '" + DaemonOptions.version()
-            + "')\nCopyright"), text);
+        assertTrue(
+                text.startsWith("Corosync Cluster Engine, version '3.1.7' (Gatun '" + DaemonOptions.version()
+                        + "')\nCopyright"),
+                text);
     }
 
     @Test

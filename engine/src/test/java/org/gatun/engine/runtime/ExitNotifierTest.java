@@ -50,9 +50,14 @@ class ExitNotifierTest {
 
     @Test
     void shouldSendOnlyAfterExitDespiteTerminationSignals() throws Exception {
-        final Process engine = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
-            FakeEngine.class.getName(), "127.0.0.2/" + peer.getLocalPort()).start();
+        final Process engine = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        FakeEngine.class.getName(),
+                        "127.0.0.2/" + peer.getLocalPort())
+                .start();
         try {
             assertEquals("ready", engine.inputReader().readLine());
             final ProcessHandle companion = awaitCompanion(engine.pid());
@@ -68,7 +73,8 @@ class ExitNotifierTest {
             assertNothingReceived();
 
             engine.destroyForcibly();
-            assertEquals(List.of(NOTICE.text(), NOTICE.text(), NOTICE.text()), List.of(receive(), receive(), receive()));
+            assertEquals(
+                    List.of(NOTICE.text(), NOTICE.text(), NOTICE.text()), List.of(receive(), receive(), receive()));
             await(() -> companionOf(engine.pid()).isEmpty());
         } finally {
             engine.destroyForcibly();
@@ -95,20 +101,25 @@ class ExitNotifierTest {
 
     @Test
     void shouldReportAMissingShell() {
-        assertThrows(IOException.class, () -> CompanionProcess.start(directory.resolve("bash").toString(), NOTICE));
+        assertThrows(
+                IOException.class,
+                () -> CompanionProcess.start(directory.resolve("bash").toString(), NOTICE));
     }
 
     @Test
     void shouldAddressOnlyOtherConfiguredMembers() {
         final TotemSettings settings = KnetNode.settings(directory, 1, 4, 5410, "");
-        assertEquals(List.of("127.0.0.2/5410", "127.0.0.4/5410"),
-            ExitNotifier.destinations(settings, new int[] {1, 2, 4, 9}));
+        assertEquals(
+                List.of("127.0.0.2/5410", "127.0.0.4/5410"),
+                ExitNotifier.destinations(settings, new int[] {1, 2, 4, 9}));
     }
 
     @Test
     void shouldGenerateNewSecretForEachIncarnation() {
         final TotemSettings settings = KnetNode.settings(directory, 1, 2, 5410, "");
-        assertNotEquals(new ExitNotifier(settings).notice().text(), new ExitNotifier(settings).notice().text());
+        assertNotEquals(
+                new ExitNotifier(settings).notice().text(),
+                new ExitNotifier(settings).notice().text());
     }
 
     private String receive() throws IOException {
@@ -132,7 +143,9 @@ class ExitNotifierTest {
     }
 
     private static Optional<ProcessHandle> companionOf(final long enginePid) {
-        return ProcessHandle.allProcesses().filter(process -> isCompanion(process, enginePid)).findAny();
+        return ProcessHandle.allProcesses()
+                .filter(process -> isCompanion(process, enginePid))
+                .findAny();
     }
 
     private static boolean isCompanion(final ProcessHandle process, final long enginePid) {
@@ -156,8 +169,7 @@ class ExitNotifierTest {
 
     /** Starts a companion for the destination in its argument, and runs until it is killed. */
     static final class FakeEngine {
-        private FakeEngine() {
-        }
+        private FakeEngine() {}
 
         public static void main(final String[] arguments) throws IOException {
             final CompanionProcess companion = CompanionProcess.start("/bin/bash", NOTICE);

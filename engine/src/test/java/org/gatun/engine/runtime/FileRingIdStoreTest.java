@@ -43,7 +43,10 @@ final class FileRingIdStoreTest {
         assertEquals(0, store.load());
         assertTrue(store.reserve(5));
         final Path file = directory.resolve("ringid_1");
-        assertTrue(ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder()).getLong() > 5);
+        assertTrue(ByteBuffer.wrap(Files.readAllBytes(file))
+                        .order(ByteOrder.nativeOrder())
+                        .getLong()
+                > 5);
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     }
 

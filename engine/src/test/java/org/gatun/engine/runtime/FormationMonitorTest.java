@@ -26,8 +26,9 @@ class FormationMonitorTest {
             gathers = 0;
             failedSends = 31;
             monitor.doWork(3000 * MS);
-            assertTrue(log.take().getFirst()
-                .contains("(reason: number of multicast sendmsg failures is above threshold)"));
+            assertTrue(log.take()
+                    .getFirst()
+                    .contains("(reason: number of multicast sendmsg failures is above threshold)"));
             failedSends = 0;
             monitor.doWork(4500 * MS);
             assertEquals(List.of(), log.take());

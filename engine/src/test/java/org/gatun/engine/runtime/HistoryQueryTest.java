@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class HistoryQueryTest {
     private final ConfigMap config = new ConfigMap();
     private final StatisticsMap statistics = new StatisticsMap();
-    private final HistoryQuery query = new HistoryQuery(1, statistics, () -> "local", () -> { });
+    private final HistoryQuery query = new HistoryQuery(1, statistics, () -> "local", () -> {});
     private int requests;
 
     @BeforeEach

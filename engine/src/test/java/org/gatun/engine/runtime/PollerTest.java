@@ -29,7 +29,8 @@ final class PollerTest {
     @ValueSource(ints = {Errno.ENOSYS, Errno.EPERM})
     void shouldKeepMicrosecondTimeoutsWithoutEpollPwait2(final int errno) throws InterruptedException {
         withFailingSyscall(SYS_EPOLL_PWAIT2, errno, () -> {
-            try (Poller poller = new Poller(); Arena arena = Arena.ofConfined()) {
+            try (Poller poller = new Poller();
+                    Arena arena = Arena.ofConfined()) {
                 final MemorySegment counter = arena.allocate(Long.BYTES, Long.BYTES);
                 final int fd = Errno.check("eventfd", EventFds.eventfd(0, EventFds.EFD_NONBLOCK));
                 final long[] seen = new long[1];
@@ -37,8 +38,12 @@ final class PollerTest {
                     EventFds.eventfdRead(fd, counter);
                     seen[0]++;
                 });
-                Epoll.epollCtl(poller.descriptor(), Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN,
-                    (long)OWNER << Poller.OWNER_SHIFT);
+                Epoll.epollCtl(
+                        poller.descriptor(),
+                        Epoll.EPOLL_CTL_ADD,
+                        fd,
+                        Epoll.EPOLLIN,
+                        (long) OWNER << Poller.OWNER_SHIFT);
 
                 assertEquals(0, poller.poll(SHORT_NS));
                 final long shortest = shortestSleepNs(poller);
@@ -79,7 +84,7 @@ final class PollerTest {
 
     /** Runs a check on a thread where seccomp makes the given system call fail. */
     private static void withFailingSyscall(final int number, final int errno, final Runnable check)
-        throws InterruptedException {
+            throws InterruptedException {
         final AtomicReference<Throwable> failure = new AtomicReference<>();
         final Thread thread = new Thread(() -> {
             forbid(number, errno);
@@ -98,9 +103,10 @@ final class PollerTest {
         try (Arena arena = Arena.ofConfined()) {
             // Four struct sock_filter instructions: load the syscall number, compare it, return the error, allow.
             final long[] instructions = {
-                0x20, 0x15 | 1L << 24 | (long)number << 32, 0x06 | (0x50000L | errno) << 32, 0x06 | 0x7fff0000L << 32};
+                0x20, 0x15 | 1L << 24 | (long) number << 32, 0x06 | (0x50000L | errno) << 32, 0x06 | 0x7fff0000L << 32
+            };
             final MemorySegment program = arena.allocate(16, 8);
-            program.set(ValueLayout.JAVA_SHORT, 0, (short)instructions.length);
+            program.set(ValueLayout.JAVA_SHORT, 0, (short) instructions.length);
             program.set(ValueLayout.ADDRESS, 8, arena.allocateFrom(ValueLayout.JAVA_LONG, instructions));
             Errno.check("prctl", Processes.prctl(noNewPrivileges, 1, 0, 0, 0));
             Errno.check("prctl", Processes.prctl(setSeccomp, filterMode, program.address(), 0, 0));

@@ -23,8 +23,11 @@ class RingHistoryTest {
             history.idConflict(IdConflict.TWO_SENDERS, nodeId);
             history.idConflict(IdConflict.TWO_SENDERS, nodeId);
         }
-        assertEquals(List.of(3, 4, 5, 6, 7, 8, 9, 10),
-            ConflictRecord.parseAll(history.text()).stream().map(ConflictRecord::nodeId).toList());
+        assertEquals(
+                List.of(3, 4, 5, 6, 7, 8, 9, 10),
+                ConflictRecord.parseAll(history.text()).stream()
+                        .map(ConflictRecord::nodeId)
+                        .toList());
         assertEquals(1, RingChange.parseAll(history.text()).size());
     }
 
@@ -40,7 +43,8 @@ class RingHistoryTest {
         assertEquals(List.of(1, 2, 3, 4, -1), changes.getFirst().members());
         assertEquals(new RingId(1, 4), changes.getLast().before());
         assertEquals(1000, changes.getLast().tokenMs());
-        assertEquals(Map.of(Departure.ANNOUNCED, List.of(2, 4), Departure.ENDED, List.of(3), Departure.MISSING,
-            List.of(-1)), changes.getLast().left());
+        assertEquals(
+                Map.of(Departure.ANNOUNCED, List.of(2, 4), Departure.ENDED, List.of(3), Departure.MISSING, List.of(-1)),
+                changes.getLast().left());
     }
 }

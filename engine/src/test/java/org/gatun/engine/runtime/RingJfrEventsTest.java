@@ -22,7 +22,7 @@ class RingJfrEventsTest {
     @Test
     void shouldEmitJfrEventsForLoggedRingEvents() throws IOException {
         final TotemParameters parameters = new TotemParameters.Builder(2).build(7);
-        final RingLog log = new RingLog(() -> parameters, new RingHistory(), () -> { });
+        final RingLog log = new RingLog(() -> parameters, new RingHistory(), () -> {});
         final Path file = directory.resolve("ring.jfr");
         try (Recording recording = new Recording()) {
             recording.start();
@@ -34,9 +34,11 @@ class RingJfrEventsTest {
             recording.dump(file);
         }
         final List<RecordedEvent> events = RecordingFile.readAllEvents(file).stream()
-            .filter(event -> event.getEventType().getName().startsWith("org.gatun.")).toList();
-        assertEquals(List.of("Token Lost", "Messages Missing", "Membership Changed", "Engine Paused"),
-            events.stream().map(event -> event.getEventType().getLabel()).toList());
+                .filter(event -> event.getEventType().getName().startsWith("org.gatun."))
+                .toList();
+        assertEquals(
+                List.of("Token Lost", "Messages Missing", "Membership Changed", "Engine Paused"),
+                events.stream().map(event -> event.getEventType().getLabel()).toList());
         assertEquals(Duration.ofMillis(parameters.token()), events.get(0).getDuration("timeout"));
         assertEquals(2, events.get(1).getInt("count"));
         assertEquals(7, events.get(2).getLong("node"));

@@ -20,7 +20,7 @@ final class SchedulingMonitorTest {
     private final StatisticsMap statistics = new StatisticsMap();
     private int tokenMs = 3000;
     private final SchedulingMonitor monitor =
-        new SchedulingMonitor(() -> tokenMs, new SchedulingMisses(statistics), Runnable::run);
+            new SchedulingMonitor(() -> tokenMs, new SchedulingMisses(statistics), Runnable::run);
 
     @BeforeEach
     void begin() {
@@ -28,8 +28,8 @@ final class SchedulingMonitorTest {
     }
 
     private void assertDelay(final int n, final Float expected) {
-        assertEquals(expected == null ? null : Value.ofFloat(expected),
-            statistics.get("stats.schedmiss." + n + ".delay"));
+        assertEquals(
+                expected == null ? null : Value.ofFloat(expected), statistics.get("stats.schedmiss." + n + ".delay"));
     }
 
     @Test
@@ -58,8 +58,10 @@ final class SchedulingMonitorTest {
     @Test
     void shouldKeepTenMissesUntilClearedWithoutNotifyingTrackers() {
         final List<String> events = new ArrayList<>();
-        statistics.track("stats.", ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX,
-            (key, event, now, before) -> events.add(key));
+        statistics.track(
+                "stats.",
+                ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX,
+                (key, event, now, before) -> events.add(key));
         for (int i = 1; i <= 12; i++) {
             monitor.doWork(i * 4000 * MS);
         }

@@ -35,8 +35,7 @@ class SchedulingTest {
 
     /** Runs in a separate JVM and prints how much of its memory is locked. */
     static final class Locking {
-        private Locking() {
-        }
+        private Locking() {}
 
         public static void main(final String[] arguments) throws IOException {
             Scheduling.lockMemory();
@@ -51,14 +50,20 @@ class SchedulingTest {
     @Test
     void shouldLockAllCodeInMemory() throws IOException, InterruptedException {
         assumeTrue(Processes.geteuid() == 0, "needs root");
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"), Locking.class.getName(),
-            "code").redirectErrorStream(true).start();
+        final Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Locking.class.getName(),
+                        "code")
+                .redirectErrorStream(true)
+                .start();
         final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), output);
-        final Matcher code =
-            Pattern.compile("r-xp [^\n]*/libjvm.so\nSize: +(\\d+) kB\n(?:[^\n]*\n){2}Rss: +(\\d+) kB\n")
-            .matcher(output);
+        final Matcher code = Pattern.compile(
+                        "r-xp [^\n]*/libjvm.so\nSize: +(\\d+) kB\n(?:[^\n]*\n){2}Rss: +(\\d+) kB\n")
+                .matcher(output);
         assertTrue(code.find(), output);
         assertEquals(code.group(1), code.group(2));
     }
@@ -67,11 +72,19 @@ class SchedulingTest {
     @Test
     void shouldNotLockMemoryWhenLimitCannotBeRaised() throws IOException, InterruptedException {
         assumeTrue(Processes.geteuid() == 0, "needs root");
-        final Process process =
-            new ProcessBuilder("prlimit", "--memlock=1048576", "setpriv", "--bounding-set", "-sys_resource",
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"), Locking.class.getName())
-            .redirectErrorStream(true).start();
+        final Process process = new ProcessBuilder(
+                        "prlimit",
+                        "--memlock=1048576",
+                        "setpriv",
+                        "--bounding-set",
+                        "-sys_resource",
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Locking.class.getName())
+                .redirectErrorStream(true)
+                .start();
         final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), output);
         assertTrue(output.matches("(?s).*\nVmLck:\\s+0 kB\n.*"), output);

@@ -29,10 +29,10 @@ final class TokenLingerPolicyTest {
     private boolean clientRepliesInTime = true;
     private long replyDelayNs;
     private long tokenNs;
-    private Runnable withinVisit = () -> { };
+    private Runnable withinVisit = () -> {};
     private long nowNs = 1_000_000_000;
-    private TokenLingerPolicy policy =
-        new TokenLingerPolicy(true, new Ring(), this::serveClients, () -> requests, () -> events, () -> 1000, () -> nowNs);
+    private TokenLingerPolicy policy = new TokenLingerPolicy(
+            true, new Ring(), this::serveClients, () -> requests, () -> events, () -> 1000, () -> nowNs);
 
     private final class Ring implements TokenHolder {
         @Override
@@ -42,7 +42,7 @@ final class TokenLingerPolicyTest {
                 tokenNs = nowNs;
                 lingering = lingerAllowed && ownClientSends;
                 final Runnable then = withinVisit;
-                withinVisit = () -> { };
+                withinVisit = () -> {};
                 then.run();
             } else {
                 done.add("mcast");
@@ -85,7 +85,6 @@ final class TokenLingerPolicyTest {
         public void onInterfaceChange(final boolean up, final long nowNs) {
             done.add(up ? "up" : "down");
         }
-
     }
 
     /** Simulates a client that takes some time to reply. */
@@ -106,12 +105,12 @@ final class TokenLingerPolicyTest {
 
     private void receive(final byte type) {
         final MemorySegment frame = arena.allocate(57);
-        frame.set(ValueLayout.JAVA_SHORT, 0, (short)0xC070);
-        frame.set(ValueLayout.JAVA_BYTE, 2, (byte)3);
+        frame.set(ValueLayout.JAVA_SHORT, 0, (short) 0xC070);
+        frame.set(ValueLayout.JAVA_BYTE, 2, (byte) 3);
         frame.set(ValueLayout.JAVA_BYTE, 3, type);
         nowNs += type == TOKEN ? ROTATION_NS : 0;
         // Frames from one poll share a timestamp, which may be older than the last token.
-        policy.onFrame(frame, 0, (int)frame.byteSize(), 0);
+        policy.onFrame(frame, 0, (int) frame.byteSize(), 0);
     }
 
     private long waits(final int visits) {
@@ -227,8 +226,9 @@ final class TokenLingerPolicyTest {
         clientRepliesInTime = false;
         receive(MCAST);
         receive(TOKEN);
-        assertEquals(List.of(2L, 1L, 4 * ROTATION_NS / 1000),
-            List.of(policy.lingers(), policy.lingerMisses(), policy.lingerUs()));
+        assertEquals(
+                List.of(2L, 1L, 4 * ROTATION_NS / 1000),
+                List.of(policy.lingers(), policy.lingerMisses(), policy.lingerUs()));
         requests += 20;
         receive(TOKEN);
         assertEquals(3, policy.lingers(), "for more of a stream");
@@ -247,8 +247,8 @@ final class TokenLingerPolicyTest {
 
     @Test
     void shouldNotLingerWhenDisabled() {
-        final TokenLingerPolicy off =
-            new TokenLingerPolicy(false, new Ring(), this::serveClients, () -> requests, () -> events, () -> 1000, () -> nowNs);
+        final TokenLingerPolicy off = new TokenLingerPolicy(
+                false, new Ring(), this::serveClients, () -> requests, () -> events, () -> 1000, () -> nowNs);
         policy = off;
         receive(MCAST);
         receive(TOKEN);

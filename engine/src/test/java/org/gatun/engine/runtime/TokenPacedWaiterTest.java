@@ -47,8 +47,9 @@ final class TokenPacedWaiterTest {
     }
 
     private static void watch(final int epollFd, final int fd, final int owner) {
-        Errno.check("epoll_ctl", Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN,
-            (long)owner << Poller.OWNER_SHIFT));
+        Errno.check(
+                "epoll_ctl",
+                Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, (long) owner << Poller.OWNER_SHIFT));
     }
 
     private void take(final int fd, final String what) {

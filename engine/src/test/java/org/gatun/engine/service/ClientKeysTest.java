@@ -22,22 +22,47 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Verifies that no value written by a client to a writable cmap key makes a service throw or stops the ring. */
 class ClientKeysTest {
-    private static final List<Value> VALUES =
-        List.of(Value.ofString(""), Value.ofString("joined"), Value.ofString("-1"), Value.ofString("9".repeat(40)),
-        Value.ofU8(0), Value.ofU8(255), Value.ofI32(-1), Value.ofU32(0), Value.ofU32(0xffff_ffffL), Value.ofU64(1),
-        Value.ofU64(-1), Value.ofFloat(Float.NaN));
+    private static final List<Value> VALUES = List.of(
+            Value.ofString(""),
+            Value.ofString("joined"),
+            Value.ofString("-1"),
+            Value.ofString("9".repeat(40)),
+            Value.ofU8(0),
+            Value.ofU8(255),
+            Value.ofI32(-1),
+            Value.ofU32(0),
+            Value.ofU32(0xffff_ffffL),
+            Value.ofU64(1),
+            Value.ofU64(-1),
+            Value.ofFloat(Float.NaN));
     /**
      * Keys that exist only once a client creates them. The last is so long that no sibling key can be derived from it.
      */
-    private static final List<String> CLIENT_CREATED_KEYS =
-        List.of("runtime.members.new.status", "runtime.members.3.status", "runtime.members..status",
-        "runtime.members.1.join_count", "quorum.expected_votes", "quorum.votes",
-        "quorum.two_node", "quorum.device.model", "quorum.device.votes", "quorum.device.timeout",
-        "quorum.cancel_wait_for_all", "cfg.shutdown_timeout", "totem.config_version",
-        "resources.system.memory_used.max", "resources.system.memory_used.poll_period",
-        "resources.system.load_15min.max", "resources.process.x.recovery", "resources.process.x.poll_period",
-        "resources.process.x.last_updated", "resources.process.x.state", "resources.watchdog_timeout", "pload.count",
-        "pload.size", "resources.process." + "y".repeat(ConfigMap.KEY_LENGTH_MAX - 24) + ".state");
+    private static final List<String> CLIENT_CREATED_KEYS = List.of(
+            "runtime.members.new.status",
+            "runtime.members.3.status",
+            "runtime.members..status",
+            "runtime.members.1.join_count",
+            "quorum.expected_votes",
+            "quorum.votes",
+            "quorum.two_node",
+            "quorum.device.model",
+            "quorum.device.votes",
+            "quorum.device.timeout",
+            "quorum.cancel_wait_for_all",
+            "cfg.shutdown_timeout",
+            "totem.config_version",
+            "resources.system.memory_used.max",
+            "resources.system.memory_used.poll_period",
+            "resources.system.load_15min.max",
+            "resources.process.x.recovery",
+            "resources.process.x.poll_period",
+            "resources.process.x.last_updated",
+            "resources.process.x.state",
+            "resources.watchdog_timeout",
+            "pload.count",
+            "pload.size",
+            "resources.process." + "y".repeat(ConfigMap.KEY_LENGTH_MAX - 24) + ".state");
 
     private final TestRing ring = new TestRing();
 
@@ -46,8 +71,14 @@ class ClientKeysTest {
         node.config().put("system.state_dir", Value.ofString(state.toString()));
         node.config().put("quorum.provider", Value.ofString("corosync_votequorum"));
         node.config().put("quorum.expected_votes", Value.ofU32(2));
-        for (final Service service : List.of(new CmapService(node.statistics()), new CfgService(),
-            new CpgService(), new PloadService(), new MonService(), new WdService(), new QuorumService())) {
+        for (final Service service : List.of(
+                new CmapService(node.statistics()),
+                new CfgService(),
+                new CpgService(),
+                new PloadService(),
+                new MonService(),
+                new WdService(),
+                new QuorumService())) {
             node.manager().load(service);
         }
         return node;

@@ -75,7 +75,11 @@ final class LibraryGatewayTest {
         assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, request(-7, 16)));
         assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, request(CpgMessages.JOIN, 160)));
         assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, MemorySegment.ofArray(new byte[8])));
-        assertEquals(4, node.statistics().get("stats.ipcs.service2.100.0x1.invalid_request").asLong());
+        assertEquals(
+                4,
+                node.statistics()
+                        .get("stats.ipcs.service2.100.0x1.invalid_request")
+                        .asLong());
         assertEquals(0, node.ring().reserved());
     }
 
@@ -85,9 +89,11 @@ final class LibraryGatewayTest {
         final TestSession session = node.connect(CPG, 100);
         node.ring().capacity(0);
         assertRejected(CsError.TRY_AGAIN, node.call(CPG, session, request(CpgMessages.JOIN, 168)));
-        assertEquals(CpgMessages.LOCAL_GET_RESPONSE,
-            ResponseHeader.id(node.call(CPG, session, request(CpgMessages.LOCAL_GET, 16)), 0));
-        assertEquals(1, node.statistics().get("stats.ipcs.service2.100.0x1.overload").asLong());
+        assertEquals(
+                CpgMessages.LOCAL_GET_RESPONSE,
+                ResponseHeader.id(node.call(CPG, session, request(CpgMessages.LOCAL_GET, 16)), 0));
+        assertEquals(
+                1, node.statistics().get("stats.ipcs.service2.100.0x1.overload").asLong());
     }
 
     @Test
@@ -104,9 +110,10 @@ final class LibraryGatewayTest {
         final TestNode other = new TestNode(ring, 2, new Service(CPG, "failing", "a service that fails", "failing") {
             @Override
             public void start(final ServiceContext context) {
-                registerLibraryRequests(LibraryRequest.flowControlled(RequestHeader.LENGTH, (session, request, offset, length) -> {
-                    throw new IllegalStateException("a flaw");
-                }));
+                registerLibraryRequests(
+                        LibraryRequest.flowControlled(RequestHeader.LENGTH, (session, request, offset, length) -> {
+                            throw new IllegalStateException("a flaw");
+                        }));
             }
         });
         ring.install(1, 2);

@@ -7,9 +7,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class MemberKeysTest {
     @ParameterizedTest
-    @CsvSource({"runtime.members.7.status, 7", "runtime.members.4294967295.status, -1", "runtime.members.7.ip, 0",
-        "runtime.members.status, 0", "runtime.members..status, 0", "runtime.members.seven.status, 0",
-            "runtime.members.4294967296.status, 0", "runtime.services.7.status, 0"})
+    @CsvSource({
+        "runtime.members.7.status, 7",
+        "runtime.members.4294967295.status, -1",
+        "runtime.members.7.ip, 0",
+        "runtime.members.status, 0",
+        "runtime.members..status, 0",
+        "runtime.members.seven.status, 0",
+        "runtime.members.4294967296.status, 0",
+        "runtime.services.7.status, 0"
+    })
     void shouldParseNodeIdFromStatusKey(final String key, final int nodeId) {
         assertEquals(nodeId, MemberKeys.nodeOfStatus(key));
     }

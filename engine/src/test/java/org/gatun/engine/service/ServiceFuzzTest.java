@@ -30,8 +30,9 @@ import org.gatun.ipc.message.ResponseHeader;
  * client is served afterwards.
  */
 final class ServiceFuzzTest {
-    private static final int[] SERVICES =
-        {CmapService.ID, CfgService.ID, CpgService.ID, QuorumService.ID, VoteQuorumService.ID};
+    private static final int[] SERVICES = {
+        CmapService.ID, CfgService.ID, CpgService.ID, QuorumService.ID, VoteQuorumService.ID
+    };
     private static final int STEPS_MAX = 100;
     private static final int ROUNDS_MAX = 1000;
     private static final int NODES = 2;
@@ -123,8 +124,13 @@ final class ServiceFuzzTest {
         final int opcode = input.u8();
         final int index = (opcode >> 3 & 15) % SERVICES.length;
         switch (opcode & 7) {
-            case 0 -> deliver(opcode, GroupName.SERVICES, input.u8(), ExecHeader.id(SERVICES[index], input.u8()),
-                input.block());
+            case 0 ->
+                deliver(
+                        opcode,
+                        GroupName.SERVICES,
+                        input.u8(),
+                        ExecHeader.id(SERVICES[index], input.u8()),
+                        input.block());
             case 1 -> deliver(opcode, GroupName.SYNC, input.u8(), input.u8(), input.block());
             case 2 -> request(index, input.u8(), input.block());
             case 3 -> deliver(opcode, GroupName.SERVICES, input.u8(), input.i32(), input.block());

@@ -72,7 +72,7 @@ public final class TestNode implements NodeDirectory, EngineControl {
     public void request(final int serviceId, final TestSession session, final MemorySegment request) {
         final MemorySegment copy = Arena.ofAuto().allocate(request.byteSize() + 3);
         MemorySegment.copy(request, 0, copy, 3, request.byteSize());
-        manager.gateway().request(serviceId, session, copy, 3, (int)request.byteSize());
+        manager.gateway().request(serviceId, session, copy, 3, (int) request.byteSize());
     }
 
     /** Submits a request and returns its response. */
@@ -89,7 +89,7 @@ public final class TestNode implements NodeDirectory, EngineControl {
     @Override
     public List<InetAddress> addresses(final int nodeId) {
         try {
-            return nodeId > 9 ? List.of() : List.of(InetAddress.getByAddress(new byte[] {10, 77, 0, (byte)nodeId}));
+            return nodeId > 9 ? List.of() : List.of(InetAddress.getByAddress(new byte[] {10, 77, 0, (byte) nodeId}));
         } catch (final UnknownHostException e) {
             throw new AssertionError(e);
         }
@@ -102,8 +102,16 @@ public final class TestNode implements NodeDirectory, EngineControl {
 
     @Override
     public Status status(final int nodeId, final boolean isMember) {
-        return nodeId > 9 ? null : new Status(true, false, false, 0, 0, 0,
-            List.of(new Link(0, true, true, false, 1410, "10.77.0." + nodeId, "")));
+        return nodeId > 9
+                ? null
+                : new Status(
+                        true,
+                        false,
+                        false,
+                        0,
+                        0,
+                        0,
+                        List.of(new Link(0, true, true, false, 1410, "10.77.0." + nodeId, "")));
     }
 
     @Override

@@ -18,8 +18,7 @@ import org.gatun.ipc.message.RingId;
  * delivered to all members, at unaligned offsets.
  */
 public final class TestRing {
-    private record Message(GroupName group, byte[] bytes) {
-    }
+    private record Message(GroupName group, byte[] bytes) {}
 
     /** A ring member with its send queue and current membership. */
     public final class Node implements Groups {
@@ -69,9 +68,15 @@ public final class TestRing {
         }
 
         @Override
-        public boolean multicast(final MessageKind kind, final GroupName group,
-            final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-            final long bodyOffset, final int bodyLength) {
+        public boolean multicast(
+                final MessageKind kind,
+                final GroupName group,
+                final MemorySegment head,
+                final long headOffset,
+                final int headLength,
+                final MemorySegment body,
+                final long bodyOffset,
+                final int bodyLength) {
             if (queue.size() >= capacity) {
                 return false;
             }
@@ -139,8 +144,8 @@ public final class TestRing {
         private void deliver(final Node to, final Message message) {
             final byte[] unaligned = new byte[message.bytes.length + 5];
             System.arraycopy(message.bytes, 0, unaligned, 5, message.bytes.length);
-            to.listener.onDeliver(message.group, nodeId, MemorySegment.ofArray(unaligned), 5,
-                message.bytes.length, false);
+            to.listener.onDeliver(
+                    message.group, nodeId, MemorySegment.ofArray(unaligned), 5, message.bytes.length, false);
         }
     }
 
@@ -167,11 +172,12 @@ public final class TestRing {
             final Node node = nodes.get(member);
             // The transitional configuration contains only nodes that come from the same old ring without a restart.
             final int[] transitional = Arrays.stream(node.members)
-                .filter(other -> before.containsKey(other) && Arrays.equals(before.get(other), node.members)).toArray();
-            node.listener.onConfigurationChange(true, ringId, transitional,
-                without(node.members, transitional), new int[0]);
-            node.listener.onConfigurationChange(false, ringId, members.clone(), new int[0],
-                without(members, transitional));
+                    .filter(other -> before.containsKey(other) && Arrays.equals(before.get(other), node.members))
+                    .toArray();
+            node.listener.onConfigurationChange(
+                    true, ringId, transitional, without(node.members, transitional), new int[0]);
+            node.listener.onConfigurationChange(
+                    false, ringId, members.clone(), new int[0], without(members, transitional));
         }
         for (final int member : members) {
             nodes.get(member).members = members.clone();
@@ -200,6 +206,8 @@ public final class TestRing {
     }
 
     private static int[] without(final int[] nodes, final int[] others) {
-        return Arrays.stream(nodes).filter(node -> Arrays.stream(others).noneMatch(other -> other == node)).toArray();
+        return Arrays.stream(nodes)
+                .filter(node -> Arrays.stream(others).noneMatch(other -> other == node))
+                .toArray();
     }
 }

@@ -15,6 +15,7 @@ public final class TestSession implements ClientSession {
     private final List<byte[]> events = new ArrayList<>();
     /** Labels of the responses and events, in send order. */
     private final List<String> order = new ArrayList<>();
+
     private Object attachment;
     private boolean discard;
     private long discarded;
@@ -61,8 +62,13 @@ public final class TestSession implements ClientSession {
     }
 
     @Override
-    public void event(final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    public void event(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         if (discard) {
             discarded += headLength + bodyLength;
             return;

@@ -17,6 +17,5 @@ public final class CountingInput implements TotemInput {
     }
 
     @Override
-    public void onInterfaceChange(final boolean up, final long nowNs) {
-    }
+    public void onInterfaceChange(final boolean up, final long nowNs) {}
 }

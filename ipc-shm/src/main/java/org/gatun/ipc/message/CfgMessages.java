@@ -72,6 +72,7 @@ public final class CfgMessages {
 
     /** Offset of a request's single argument: a node id, flags or a shutdown reply. */
     public static final int ARGUMENT = 16;
+
     public static final int ARGUMENT_REQUEST_LENGTH = 24;
     public static final int KILL_REASON_LENGTH = 24;
     public static final int KILL_REASON = 26;
@@ -99,6 +100,7 @@ public final class CfgMessages {
 
     /** The only supported version of the node status structure. */
     public static final int NODE_STATUS_V1 = 1;
+
     public static final int STATUS_VERSION = 24;
     public static final int STATUS_NODE_ID = 28;
     public static final int STATUS_REACHABLE = 32;
@@ -127,6 +129,5 @@ public final class CfgMessages {
     public static final int SHUTDOWN_REGARDLESS = 1;
     public static final int SHUTDOWN_IMMEDIATE = 2;
 
-    private CfgMessages() {
-    }
+    private CfgMessages() {}
 }

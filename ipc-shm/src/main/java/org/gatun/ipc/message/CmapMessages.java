@@ -64,11 +64,13 @@ public final class CmapMessages {
 
     /** Offset of the key in requests. */
     public static final int KEY = 16;
+
     public static final int SET_VALUE_LENGTH = 280;
     public static final int SET_TYPE = 288;
     public static final int SET_VALUE = 296;
     /** Length of a request that contains only a key. */
     public static final int KEY_REQUEST_LENGTH = 280;
+
     public static final int GET_VALUE_LENGTH = 280;
     public static final int GET_LENGTH = 288;
     public static final int ADJUST_STEP = 280;
@@ -78,6 +80,7 @@ public final class CmapMessages {
     public static final int TRACK_ADD_LENGTH = 296;
     /** Offset of the handle or map number in requests. */
     public static final int HANDLE = 16;
+
     public static final int HANDLE_REQUEST_LENGTH = 24;
 
     public static final int GET_RESPONSE_VALUE_LENGTH = 24;
@@ -85,6 +88,7 @@ public final class CmapMessages {
     public static final int GET_RESPONSE_VALUE = 40;
     /** Offset of the handle or instance in responses. */
     public static final int RESPONSE_HANDLE = 24;
+
     public static final int HANDLE_RESPONSE_LENGTH = 32;
     public static final int NEXT_KEY = 24;
     public static final int NEXT_VALUE_LENGTH = 288;
@@ -105,6 +109,5 @@ public final class CmapMessages {
     /** The statistics map. */
     public static final int MAP_STATS = 1;
 
-    private CmapMessages() {
-    }
+    private CmapMessages() {}
 }

@@ -90,6 +90,7 @@ public final class CpgMessages {
     public static final int LEAVE_RESPONSE = 1;
     /** The id of the response to {@link #ZERO_COPY_EXECUTE}. */
     public static final int EXECUTE_RESPONSE = 2;
+
     public static final int MEMBERSHIP_RESPONSE = 3;
     public static final int CONFIGURATION_EVENT = 4;
     public static final int DELIVER_EVENT = 5;
@@ -104,6 +105,7 @@ public final class CpgMessages {
 
     /** Offset of the group name in join, leave, membership and iteration requests. */
     public static final int REQUEST_GROUP = 16;
+
     public static final int REQUEST_PID = 152;
     public static final int JOIN_FLAGS = 160;
     public static final int JOIN_LENGTH = 168;
@@ -113,6 +115,7 @@ public final class CpgMessages {
     public static final int ITERATION_INITIALISE_LENGTH = 160;
     /** Offset of the handle in iteration requests. */
     public static final int REQUEST_HANDLE = 16;
+
     public static final int HANDLE_REQUEST_LENGTH = 24;
 
     public static final int MULTICAST_GUARANTEE = 24;
@@ -148,6 +151,7 @@ public final class CpgMessages {
 
     /** Offset of the group name in events. */
     public static final int EVENT_GROUP = 24;
+
     public static final int CONFIGURATION_MEMBERS = 160;
     public static final int CONFIGURATION_JOINED = 168;
     public static final int CONFIGURATION_LEFT = 176;
@@ -169,11 +173,13 @@ public final class CpgMessages {
 
     /** Length of a process record (node id, pid, reason) in bytes. */
     public static final int RECORD_LENGTH = 24;
+
     private static final int RECORD_PID = 8;
     private static final int RECORD_REASON = 16;
 
     /** The reason code of entries in a member list, which have no join or leave reason. */
     public static final int REASON_UNDEFINED = 0;
+
     public static final int REASON_JOIN = 1;
     public static final int REASON_LEAVE = 2;
     public static final int REASON_NODE_DOWN = 3;
@@ -182,6 +188,7 @@ public final class CpgMessages {
 
     /** The fragment type of the first part of a fragmented message. */
     public static final int PARTIAL_FIRST = 1;
+
     public static final int PARTIAL_CONTINUED = 2;
     public static final int PARTIAL_LAST = 3;
 
@@ -205,8 +212,7 @@ public final class CpgMessages {
      */
     public static final int GUARANTEE_SAFE = 3;
 
-    private CpgMessages() {
-    }
+    private CpgMessages() {}
 
     /** Returns the length of a configuration event with the given total number of records. */
     public static int configurationLength(final int records) {
@@ -219,8 +225,8 @@ public final class CpgMessages {
     }
 
     /** Writes a complete join request. */
-    public static void putJoin(final MemorySegment segment, final long offset, final byte[] group, final int pid,
-        final int flags) {
+    public static void putJoin(
+            final MemorySegment segment, final long offset, final byte[] group, final int pid, final int flags) {
         RequestHeader.put(segment, offset, JOIN, JOIN_LENGTH);
         Marshal.putCpgName(segment, offset + REQUEST_GROUP, group);
         Marshal.putLong(segment, offset + REQUEST_PID, pid & 0xffff_ffffL);
@@ -242,8 +248,12 @@ public final class CpgMessages {
     }
 
     /** Writes the first {@link #PARTIAL_DATA} bytes of a partial multicast request, which precede the fragment. */
-    public static void putPartialMulticastHead(final MemorySegment segment, final long offset, final int messageLength,
-        final int fragmentLength, final int type) {
+    public static void putPartialMulticastHead(
+            final MemorySegment segment,
+            final long offset,
+            final int messageLength,
+            final int fragmentLength,
+            final int type) {
         ResponseHeader.putRaw(segment, offset, PARTIAL_MULTICAST, PARTIAL_DATA + fragmentLength, 0);
         Marshal.putLong(segment, offset + MULTICAST_GUARANTEE, GUARANTEE_AGREED);
         Marshal.putLong(segment, offset + PARTIAL_MESSAGE_LENGTH, messageLength & 0xffff_ffffL);
@@ -257,8 +267,8 @@ public final class CpgMessages {
     }
 
     /** Writes one process record. */
-    public static void putRecord(final MemorySegment segment, final long offset, final int nodeId, final int pid,
-        final int reason) {
+    public static void putRecord(
+            final MemorySegment segment, final long offset, final int nodeId, final int pid, final int reason) {
         Marshal.putLong(segment, offset, nodeId & 0xffff_ffffL);
         Marshal.putLong(segment, offset + RECORD_PID, pid & 0xffff_ffffL);
         Marshal.putLong(segment, offset + RECORD_REASON, reason);

@@ -27,12 +27,11 @@ public final class Marshal {
     public static final int SOURCE_LENGTH = 16;
 
     private static final ValueLayout.OfShort SHORT =
-        ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+            ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-    private Marshal() {
-    }
+    private Marshal() {}
 
     public static int getU8(final MemorySegment segment, final long offset) {
         return segment.get(ValueLayout.JAVA_BYTE, offset) & 0xff;
@@ -51,11 +50,11 @@ public final class Marshal {
     }
 
     public static void putU8(final MemorySegment segment, final long offset, final int value) {
-        segment.set(ValueLayout.JAVA_BYTE, offset, (byte)value);
+        segment.set(ValueLayout.JAVA_BYTE, offset, (byte) value);
     }
 
     public static void putU16(final MemorySegment segment, final long offset, final int value) {
-        segment.set(SHORT, offset, (short)value);
+        segment.set(SHORT, offset, (short) value);
     }
 
     public static void putInt(final MemorySegment segment, final long offset, final int value) {
@@ -68,7 +67,7 @@ public final class Marshal {
 
     /** Sets {@code length} bytes to zero. */
     public static void clear(final MemorySegment segment, final long offset, final long length) {
-        segment.asSlice(offset, length).fill((byte)0);
+        segment.asSlice(offset, length).fill((byte) 0);
     }
 
     /** Reads a NUL-terminated UTF-8 string of at most {@code capacity} bytes. */

@@ -56,9 +56,11 @@ public final class QuorumMessages {
 
     /** Offset of a request's single argument. */
     public static final int ARGUMENT = 16;
+
     public static final int ARGUMENT_REQUEST_LENGTH = 24;
     /** Offset of a response's single result value. */
     public static final int RESULT = 24;
+
     public static final int RESULT_RESPONSE_LENGTH = 32;
 
     public static final int TRACK_CURRENT = 1;
@@ -84,6 +86,5 @@ public final class QuorumMessages {
     public static final int NODELIST_NODES = 60;
     public static final int NODELIST_LENGTH = 64;
 
-    private QuorumMessages() {
-    }
+    private QuorumMessages() {}
 }

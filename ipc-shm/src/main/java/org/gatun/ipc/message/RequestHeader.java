@@ -16,11 +16,11 @@ import java.lang.foreign.MemorySegment;
 public final class RequestHeader {
     /** Length of the header in bytes. */
     public static final int LENGTH = 16;
+
     private static final int ID = 0;
     private static final int SIZE = 8;
 
-    private RequestHeader() {
-    }
+    private RequestHeader() {}
 
     public static int id(final MemorySegment segment, final long offset) {
         return Marshal.getInt(segment, offset + ID);

@@ -19,11 +19,11 @@ import java.lang.foreign.MemorySegment;
 public final class ResponseHeader {
     /** Length of the header in bytes. */
     public static final int LENGTH = 24;
+
     private static final int SIZE = 8;
     private static final int ERROR = 16;
 
-    private ResponseHeader() {
-    }
+    private ResponseHeader() {}
 
     public static int id(final MemorySegment segment, final long offset) {
         return Marshal.getInt(segment, offset);
@@ -39,14 +39,14 @@ public final class ResponseHeader {
     }
 
     /** Writes the complete 24-byte header, including padding. */
-    public static void put(final MemorySegment segment, final long offset, final int id, final int size,
-        final CsError error) {
+    public static void put(
+            final MemorySegment segment, final long offset, final int id, final int size, final CsError error) {
         putRaw(segment, offset, id, size, error.code());
     }
 
     /** Writes the complete 24-byte header with a raw error code. */
-    public static void putRaw(final MemorySegment segment, final long offset, final int id, final int size,
-        final int error) {
+    public static void putRaw(
+            final MemorySegment segment, final long offset, final int id, final int size, final int error) {
         Marshal.putLong(segment, offset, id & 0xffff_ffffL);
         Marshal.putLong(segment, offset + SIZE, size & 0xffff_ffffL);
         Marshal.putLong(segment, offset + ERROR, error & 0xffff_ffffL);

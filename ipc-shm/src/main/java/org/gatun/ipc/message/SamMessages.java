@@ -48,6 +48,7 @@ public final class SamMessages {
     public static final int STORE_DATA = 16;
     /** Offset of a response's single result value. */
     public static final int RESULT = 24;
+
     public static final int RESULT_RESPONSE_LENGTH = 32;
     public static final int RESTORE_DATA = 24;
     /** Maximum size of the stored data, in bytes. */
@@ -55,6 +56,5 @@ public final class SamMessages {
     /** The environment variable that gives a supervised program the abstract name of its supervisor's socket. */
     public static final String SOCKET_VARIABLE = "GATUN_SAM_SOCKET";
 
-    private SamMessages() {
-    }
+    private SamMessages() {}
 }

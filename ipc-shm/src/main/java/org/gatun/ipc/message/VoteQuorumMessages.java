@@ -65,6 +65,7 @@ public final class VoteQuorumMessages {
 
     /** Offset of a request's first field, which is a number or a name. */
     public static final int ARGUMENT = 16;
+
     public static final int ARGUMENT_REQUEST_LENGTH = 24;
     public static final int SET_VOTES_NODE = 20;
     public static final int TRACK_CONTEXT = 16;
@@ -117,6 +118,5 @@ public final class VoteQuorumMessages {
     public static final int EVENT_NODELIST_COUNT = 48;
     public static final int EVENT_NODELIST_NODES = 56;
 
-    private VoteQuorumMessages() {
-    }
+    private VoteQuorumMessages() {}
 }

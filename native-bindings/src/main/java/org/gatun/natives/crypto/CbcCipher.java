@@ -39,9 +39,17 @@ public final class CbcCipher {
             final MemorySegment iv = scratch.allocate(BLOCK);
             final MemorySegment copy = scratch.allocateFrom(ValueLayout.JAVA_BYTE, key);
             // Not a critical call: as in HmacHash, initialization may read a file.
-            Libcrypto.check(name, (int)INIT.call(context.address(), cipher.address(), 0, copy.address(),
-                iv.address(), encrypts ? 1 : 0) == 1);
-            Libcrypto.check(name, (int)SET_PADDING.call(context.address(), 0) == 1);
+            Libcrypto.check(
+                    name,
+                    (int) INIT.call(
+                                    context.address(),
+                                    cipher.address(),
+                                    0,
+                                    copy.address(),
+                                    iv.address(),
+                                    encrypts ? 1 : 0)
+                            == 1);
+            Libcrypto.check(name, (int) SET_PADDING.call(context.address(), 0) == 1);
         }
         Reference.reachabilityFence(context);
     }
@@ -52,7 +60,7 @@ public final class CbcCipher {
      * @param length the number of bytes, a multiple of {@link #BLOCK}
      */
     public void update(final MemorySegment from, final int length, final MemorySegment to) {
-        final int rc = (int)UPDATE.callCritical(context.address(), to, outputLength.address(), from, length, 0);
+        final int rc = (int) UPDATE.callCritical(context.address(), to, outputLength.address(), from, length, 0);
         Reference.reachabilityFence(context);
         if (rc != 1 || outputLength.get(ValueLayout.JAVA_INT, 0) != length) {
             throw new IllegalStateException("EVP_CipherUpdate: length=" + length + ", rc=" + rc);

@@ -39,10 +39,11 @@ public final class HmacHash {
             // Not a critical call: the first use of an algorithm reads OpenSSL's configuration, and would stall JVM
             // safepoints on disk I/O.
             final MemorySegment copy = scratch.allocateFrom(ValueLayout.JAVA_BYTE, key);
-            Libcrypto.check("HMAC-" + digest,
-                (int)INIT.call(context.address(), copy.address(), key.length, method.address()) == 1);
+            Libcrypto.check(
+                    "HMAC-" + digest,
+                    (int) INIT.call(context.address(), copy.address(), key.length, method.address()) == 1);
         }
-        length = (int)SIZE.call(context.address());
+        length = (int) SIZE.call(context.address());
         Reference.reachabilityFence(context);
     }
 
@@ -67,9 +68,9 @@ public final class HmacHash {
     public void compute(final MemorySegment bytes, final int count, final MemorySegment hash) {
         final long hmac = context.address();
         // NULL arguments reuse the existing key and digest.
-        final int rc = (int)INIT.callCritical(hmac, MemorySegment.NULL, 0, MemorySegment.NULL, 0, 0)
-            & (int)UPDATE.callCritical(hmac, bytes, count, MemorySegment.NULL, 0, 0)
-            & (int)FINAL.callCritical(hmac, hash, 0, MemorySegment.NULL, 0, 0);
+        final int rc = (int) INIT.callCritical(hmac, MemorySegment.NULL, 0, MemorySegment.NULL, 0, 0)
+                & (int) UPDATE.callCritical(hmac, bytes, count, MemorySegment.NULL, 0, 0)
+                & (int) FINAL.callCritical(hmac, hash, 0, MemorySegment.NULL, 0, 0);
         Reference.reachabilityFence(context);
         if (rc != 1) {
             throw new IllegalStateException("HMAC_Update: count=" + count + ", rc=" + rc);

@@ -9,14 +9,13 @@ import org.gatun.natives.link.NativeLibrary;
 /** Shared support for calling OpenSSL's libcrypto: library loading, error reporting and object cleanup. Thread-safe. */
 final class Libcrypto {
     private static final NativeLibrary LIBRARY =
-        NativeLibrary.load("libcrypto.so.3", "libcrypto.so.1.1", "libssl3", "1.1.1");
+            NativeLibrary.load("libcrypto.so.3", "libcrypto.so.1.1", "libssl3", "1.1.1");
     private static final CFunction GET_ERROR = function("ERR_get_error");
     private static final CFunction CLEAR_ERROR = function("ERR_clear_error");
     private static final CFunction ERROR_STRING = function("ERR_error_string_n");
     private static final int TEXT_MAX = 256;
 
-    private Libcrypto() {
-    }
+    private Libcrypto() {}
 
     static CFunction function(final String name) {
         return LIBRARY.function(name);
@@ -37,7 +36,7 @@ final class Libcrypto {
      */
     @SuppressWarnings("restricted")
     static MemorySegment create(final String what, final CFunction function, final CFunction free)
-        throws GeneralSecurityException {
+            throws GeneralSecurityException {
         final long pointer = function.call();
         check(what, pointer != 0);
         return MemorySegment.ofAddress(pointer).reinterpret(Arena.ofAuto(), segment -> free.call(segment.address()));

@@ -16,14 +16,14 @@ public final class KnetLog {
     public static final int INFO = LibKnet.KNET_LOG_INFO();
     public static final int DEBUG = LibKnet.KNET_LOG_DEBUG();
     /** Size of a log record in bytes. */
-    public static final int SIZE = (int)knet_log_msg.sizeof();
+    public static final int SIZE = (int) knet_log_msg.sizeof();
 
-    private KnetLog() {
-    }
+    private KnetLog() {}
 
     /** Returns the text of the record at {@code offset}. */
     public static String text(final MemorySegment messages, final long offset) {
-        final byte[] bytes = messages.asSlice(offset, LibKnet.KNET_MAX_LOG_MSG_SIZE()).toArray(ValueLayout.JAVA_BYTE);
+        final byte[] bytes =
+                messages.asSlice(offset, LibKnet.KNET_MAX_LOG_MSG_SIZE()).toArray(ValueLayout.JAVA_BYTE);
         int length = 0;
         while (length < bytes.length && bytes[length] != 0) {
             length++;

@@ -42,8 +42,9 @@ public final class KnetStats {
      */
     public long number(final String name) {
         final MemoryLayout.PathElement field = MemoryLayout.PathElement.groupElement(name);
-        final MemoryLayout.PathElement[] path = hasMember(name) ? new MemoryLayout.PathElement[] {field}
-            : new MemoryLayout.PathElement[] {MemoryLayout.PathElement.groupElement(STATS), field};
+        final MemoryLayout.PathElement[] path = hasMember(name)
+                ? new MemoryLayout.PathElement[] {field}
+                : new MemoryLayout.PathElement[] {MemoryLayout.PathElement.groupElement(STATS), field};
         final long offset = layout.byteOffset(path);
         return switch (layout.select(path)) {
             case ValueLayout.OfByte b -> Byte.toUnsignedLong(segment.get(b, offset));
@@ -57,7 +58,7 @@ public final class KnetStats {
     public String text(final String name) {
         final MemoryLayout.PathElement field = MemoryLayout.PathElement.groupElement(name);
         return segment.asSlice(layout.byteOffset(field), layout.select(field).byteSize())
-            .getString(0, StandardCharsets.US_ASCII);
+                .getString(0, StandardCharsets.US_ASCII);
     }
 
     MemorySegment segment() {
@@ -65,6 +66,7 @@ public final class KnetStats {
     }
 
     private boolean hasMember(final String name) {
-        return layout.memberLayouts().stream().anyMatch(member -> member.name().filter(name::equals).isPresent());
+        return layout.memberLayouts().stream()
+                .anyMatch(member -> member.name().filter(name::equals).isPresent());
     }
 }

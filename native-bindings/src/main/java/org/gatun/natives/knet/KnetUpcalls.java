@@ -30,19 +30,29 @@ final class KnetUpcalls {
      * The signature of {@code dst_host_filter_fn}, with pointers declared as longs so that no segment is allocated per
      * message.
      */
-    private static final FunctionDescriptor FILTER = FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG,
-        ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG, ValueLayout.JAVA_BYTE,
-        ValueLayout.JAVA_SHORT, ValueLayout.JAVA_SHORT, ValueLayout.JAVA_LONG,
-        ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG);
+    private static final FunctionDescriptor FILTER = FunctionDescriptor.of(
+            ValueLayout.JAVA_INT,
+            ValueLayout.JAVA_LONG,
+            ValueLayout.JAVA_LONG,
+            ValueLayout.JAVA_LONG,
+            ValueLayout.JAVA_BYTE,
+            ValueLayout.JAVA_SHORT,
+            ValueLayout.JAVA_SHORT,
+            ValueLayout.JAVA_LONG,
+            ValueLayout.JAVA_LONG,
+            ValueLayout.JAVA_LONG);
+
     private static final int PTHREAD_CANCEL_DISABLE = 1;
     /**
      * {@code int pthread_setcancelstate(int state, int *oldstate)}. It only sets a thread-local word, so it is safe as
      * a critical call.
      */
-    private static final MethodHandle SET_CANCEL_STATE = Linker.nativeLinker().downcallHandle(
-        Linker.nativeLinker().defaultLookup().findOrThrow("pthread_setcancelstate"),
-        FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS),
-        Linker.Option.critical(false));
+    private static final MethodHandle SET_CANCEL_STATE = Linker.nativeLinker()
+            .downcallHandle(
+                    Linker.nativeLinker().defaultLookup().findOrThrow("pthread_setcancelstate"),
+                    FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS),
+                    Linker.Option.critical(false));
+
     private static final MemorySegment MEMORY = memory();
 
     private final KnetListener listener;
@@ -60,9 +70,21 @@ final class KnetUpcalls {
     MemorySegment filter(final Arena arena) {
         final MethodHandle target;
         try {
-            target = MethodHandles.lookup().bind(this, "onFilter",
-                MethodType.methodType(int.class, long.class, long.class, long.class, byte.class, short.class,
-                short.class, long.class, long.class, long.class));
+            target = MethodHandles.lookup()
+                    .bind(
+                            this,
+                            "onFilter",
+                            MethodType.methodType(
+                                    int.class,
+                                    long.class,
+                                    long.class,
+                                    long.class,
+                                    byte.class,
+                                    short.class,
+                                    short.class,
+                                    long.class,
+                                    long.class,
+                                    long.class));
         } catch (final ReflectiveOperationException e) {
             throw new AssertionError(e);
         }
@@ -70,52 +92,65 @@ final class KnetUpcalls {
     }
 
     MemorySegment socket(final Arena arena) {
-        return knet_handle_enable_sock_notify$sock_notify_fn.allocate((data, fd, channel, direction, result, errno) -> {
-            try {
-                disableCancellation();
-                listener.onSocket(fd, channel, direction == LibKnet.KNET_NOTIFY_TX(), result, errno);
-            } catch (final Throwable t) {
-                recordFailure(t);
-            }
-        }, arena);
+        return knet_handle_enable_sock_notify$sock_notify_fn.allocate(
+                (data, fd, channel, direction, result, errno) -> {
+                    try {
+                        disableCancellation();
+                        listener.onSocket(fd, channel, direction == LibKnet.KNET_NOTIFY_TX(), result, errno);
+                    } catch (final Throwable t) {
+                        recordFailure(t);
+                    }
+                },
+                arena);
     }
 
     MemorySegment host(final Arena arena) {
-        return knet_host_enable_status_change_notify$host_status_change_notify_fn.allocate((data, host, reachable,
-            remote, external) -> {
-            try {
-                disableCancellation();
-                listener.onHost(Short.toUnsignedInt(host), reachable != 0);
-            } catch (final Throwable t) {
-                recordFailure(t);
-            }
-        }, arena);
+        return knet_host_enable_status_change_notify$host_status_change_notify_fn.allocate(
+                (data, host, reachable, remote, external) -> {
+                    try {
+                        disableCancellation();
+                        listener.onHost(Short.toUnsignedInt(host), reachable != 0);
+                    } catch (final Throwable t) {
+                        recordFailure(t);
+                    }
+                },
+                arena);
     }
 
     MemorySegment mtu(final Arena arena) {
-        return knet_handle_enable_pmtud_notify$pmtud_notify_fn.allocate((data, mtu) -> {
-            try {
-                disableCancellation();
-                listener.onMtu(mtu);
-            } catch (final Throwable t) {
-                recordFailure(t);
-            }
-        }, arena);
+        return knet_handle_enable_pmtud_notify$pmtud_notify_fn.allocate(
+                (data, mtu) -> {
+                    try {
+                        disableCancellation();
+                        listener.onMtu(mtu);
+                    } catch (final Throwable t) {
+                        recordFailure(t);
+                    }
+                },
+                arena);
     }
 
-    private int onFilter(final long data, final long message, final long length, final byte direction, final short self,
-        final short source, final long channel, final long hosts, final long hostCount) {
+    private int onFilter(
+            final long data,
+            final long message,
+            final long length,
+            final byte direction,
+            final short self,
+            final short source,
+            final long channel,
+            final long hosts,
+            final long hostCount) {
         try {
             disableCancellation();
             final int destination =
-                listener.destination(MEMORY, message, length, MEMORY.get(ValueLayout.JAVA_BYTE, channel));
+                    listener.destination(MEMORY, message, length, MEMORY.get(ValueLayout.JAVA_BYTE, channel));
             if (destination == KnetListener.ALL_NODES) {
                 return BROADCAST;
             }
             if (destination == KnetListener.NO_NODE) {
                 return DROP;
             }
-            MEMORY.set(ValueLayout.JAVA_SHORT, hosts, (short)destination);
+            MEMORY.set(ValueLayout.JAVA_SHORT, hosts, (short) destination);
             MEMORY.set(ValueLayout.JAVA_LONG, hostCount, 1);
             return UNICAST;
         } catch (final Throwable t) {
@@ -125,7 +160,7 @@ final class KnetUpcalls {
     }
 
     private static void disableCancellation() throws Throwable {
-        final int ignored = (int)SET_CANCEL_STATE.invokeExact(PTHREAD_CANCEL_DISABLE, MemorySegment.NULL);
+        final int ignored = (int) SET_CANCEL_STATE.invokeExact(PTHREAD_CANCEL_DISABLE, MemorySegment.NULL);
     }
 
     private void recordFailure(final Throwable t) {

@@ -22,8 +22,9 @@ import java.lang.invoke.MethodHandle;
  */
 public final class CFunction {
     private static final MethodHandle CALL = Downcalls.link(
-        FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
-        ErrnoCapture.OPTION);
+            FunctionDescriptor.of(
+                    JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+            ErrnoCapture.OPTION);
 
     private final String name;
     private final MemorySegment address;
@@ -33,8 +34,8 @@ public final class CFunction {
     /** Lazy holder of the downcall handle for critical calls, linked on first use. */
     private static final class CriticalHandle {
         static final MethodHandle CALL = Downcalls.link(
-            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG),
-            Linker.Option.critical(true));
+                FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG),
+                Linker.Option.critical(true));
     }
 
     /** @param address the function's address, which must stay valid for the life of the process */
@@ -48,8 +49,9 @@ public final class CFunction {
     public long call(final long a, final long b, final long c, final long d, final long e, final long f, final long g) {
         try {
             final MemorySegment state = ErrnoCapture.state();
-            return interceptor == null ? (long)CALL.invokeExact(address, state, a, b, c, d, e, f, g)
-                : (long)interceptor.invokeExact(state, a, b, c, d, e, f, g);
+            return interceptor == null
+                    ? (long) CALL.invokeExact(address, state, a, b, c, d, e, f, g)
+                    : (long) interceptor.invokeExact(state, a, b, c, d, e, f, g);
         } catch (final Throwable t) {
             throw ErrnoCapture.misuse(name, t);
         }
@@ -94,10 +96,10 @@ public final class CFunction {
      * Makes a critical call, whose segments may be heap arrays. The function must be short and must not block, because
      * the JVM cannot reach a safepoint during the call. errno is not captured.
      */
-    public long callCritical(final long a, final MemorySegment b, final long c, final MemorySegment d, final long e,
-        final long f) {
+    public long callCritical(
+            final long a, final MemorySegment b, final long c, final MemorySegment d, final long e, final long f) {
         try {
-            return (long)CriticalHandle.CALL.invokeExact(address, a, b, c, d, e, f);
+            return (long) CriticalHandle.CALL.invokeExact(address, a, b, c, d, e, f);
         } catch (final Throwable t) {
             throw ErrnoCapture.misuse(name, t);
         }

@@ -10,8 +10,7 @@ final class Downcalls {
     private static final Linker LINKER = Linker.nativeLinker();
     private static final CallInterceptor INTERCEPTOR = findInterceptor();
 
-    private Downcalls() {
-    }
+    private Downcalls() {}
 
     /** Links a function with errno capture. Outside of system tests, the handle calls it directly. */
     static MethodHandle link(final String function, final MemorySegment symbol, final FunctionDescriptor descriptor) {
@@ -33,8 +32,9 @@ final class Downcalls {
 
     private static CallInterceptor findInterceptor() {
         try {
-            return (CallInterceptor)Class.forName("org.gatun.natives.link.FaultInjector")
-                .getDeclaredConstructor().newInstance();
+            return (CallInterceptor) Class.forName("org.gatun.natives.link.FaultInjector")
+                    .getDeclaredConstructor()
+                    .newInstance();
         } catch (final ClassNotFoundException e) {
             return null;
         } catch (final ReflectiveOperationException e) {

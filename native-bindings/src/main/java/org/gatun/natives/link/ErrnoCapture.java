@@ -19,17 +19,16 @@ public final class ErrnoCapture {
 
     private static final int EINVAL = 22;
     private static final long OFFSET =
-        Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
+            Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
     private static final ThreadLocal<MemorySegment> STATE =
-        ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(Linker.Option.captureStateLayout()));
+            ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(Linker.Option.captureStateLayout()));
 
     /** A native call that captures its errno in the given state segment. */
     public interface Call {
         int on(MemorySegment state) throws Throwable;
     }
 
-    private ErrnoCapture() {
-    }
+    private ErrnoCapture() {}
 
     /**
      * Makes a native call. Not for hot paths.

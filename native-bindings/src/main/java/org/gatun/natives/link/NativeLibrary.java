@@ -14,8 +14,8 @@ public final class NativeLibrary {
     private final String version;
     private final SymbolLookup symbols;
 
-    private NativeLibrary(final String fileName, final String packageName, final String version,
-        final SymbolLookup symbols) {
+    private NativeLibrary(
+            final String fileName, final String packageName, final String version, final SymbolLookup symbols) {
         this.fileName = fileName;
         this.packageName = packageName;
         this.version = version;
@@ -33,12 +33,12 @@ public final class NativeLibrary {
     @SuppressWarnings("restricted")
     public static NativeLibrary load(final String fileName, final String packageName, final String version) {
         try {
-            return new NativeLibrary(fileName, packageName, version,
-                SymbolLookup.libraryLookup(fileName, Arena.global()));
+            return new NativeLibrary(
+                    fileName, packageName, version, SymbolLookup.libraryLookup(fileName, Arena.global()));
         } catch (final IllegalArgumentException e) {
             final UnsatisfiedLinkError error = new UnsatisfiedLinkError("the library " + fileName
-                + " cannot be loaded: install version " + version + " or later (Debian: apt install " + packageName
-                + ")");
+                    + " cannot be loaded: install version " + version + " or later (Debian: apt install " + packageName
+                    + ")");
             error.initCause(e);
             throw error;
         }
@@ -49,8 +49,8 @@ public final class NativeLibrary {
      *
      * @param olderName the name to try if {@code fileName} cannot be loaded
      */
-    public static NativeLibrary load(final String fileName, final String olderName, final String packageName,
-        final String version) {
+    public static NativeLibrary load(
+            final String fileName, final String olderName, final String packageName, final String version) {
         try {
             return load(fileName, packageName, version);
         } catch (final UnsatisfiedLinkError e) {
@@ -84,8 +84,10 @@ public final class NativeLibrary {
     }
 
     private MemorySegment address(final String symbol) {
-        return symbols.find(symbol).orElseThrow(() -> new UnsatisfiedLinkError("the library " + fileName
-            + " lacks " + symbol + ": install version " + version + " or later (Debian: apt install " + packageName
-            + ")"));
+        return symbols.find(symbol)
+                .orElseThrow(() -> new UnsatisfiedLinkError("the library " + fileName
+                        + " lacks " + symbol + ": install version " + version + " or later (Debian: apt install "
+                        + packageName
+                        + ")"));
     }
 }

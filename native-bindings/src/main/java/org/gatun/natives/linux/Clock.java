@@ -21,8 +21,7 @@ public final class Clock {
     private static final long NANOS = 1_000_000_000L;
     private static final CFunction CLOCK_GETTIME = Libc.function("clock_gettime");
 
-    private Clock() {
-    }
+    private Clock() {}
 
     /** Writes a time of {@code nanos} ≥ 0 nanoseconds as a timespec. */
     public static void setTimespec(final MemorySegment timespec, final long offset, final long nanos) {

@@ -34,6 +34,7 @@ public final class Epoll {
     private static final boolean PACKED = "amd64".equals(System.getProperty("os.arch"));
     /** Size of {@code struct epoll_event}. */
     public static final int EVENT_SIZE = PACKED ? 12 : 16;
+
     private static final long DATA_OFFSET = PACKED ? 4 : 8;
 
     private static final CFunction EPOLL_CREATE1 = Libc.function("epoll_create1");
@@ -41,10 +42,10 @@ public final class Epoll {
     private static final CFunction EPOLL_WAIT = Libc.function("epoll_wait");
     /** System call number of {@code epoll_pwait2}, which glibc wraps only since 2.35. */
     private static final long SYS_EPOLL_PWAIT2 = 441;
+
     private static final CFunction EPOLL_PWAIT2 = Libc.function("syscall");
 
-    private Epoll() {
-    }
+    private Epoll() {}
 
     /** Allocates an array of {@code count} events for {@link #epollWait} and {@link #epollPwait2}. */
     public static MemorySegment allocateEvents(final SegmentAllocator allocator, final int count) {
@@ -102,8 +103,11 @@ public final class Epoll {
      * @param timeout 16 bytes filled by {@link Clock#setTimespec}, or {@link MemorySegment#NULL} to wait indefinitely
      */
     public static int epollPwait2(final int epfd, final MemorySegment events, final MemorySegment timeout) {
-        return (int) Libc.result(EPOLL_PWAIT2.call(SYS_EPOLL_PWAIT2, epfd, Libc.address(events), capacity(events),
-            Libc.address(timeout)), events, timeout);
+        return (int) Libc.result(
+                EPOLL_PWAIT2.call(
+                        SYS_EPOLL_PWAIT2, epfd, Libc.address(events), capacity(events), Libc.address(timeout)),
+                events,
+                timeout);
     }
 
     private static int capacity(final MemorySegment events) {

@@ -72,8 +72,7 @@ public final class Errno {
     /** The XSI variant of {@code strerror_r}, which always fills the buffer. The default GNU variant may not. */
     private static final CFunction STRERROR_R = Libc.function("__xpg_strerror_r");
 
-    private Errno() {
-    }
+    private Errno() {}
 
     /** Returns the message for an error number in the process's locale, from {@code strerror_r(3)}. */
     public static String strerror(final int errno) {

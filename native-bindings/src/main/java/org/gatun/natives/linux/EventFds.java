@@ -15,8 +15,7 @@ public final class EventFds {
     private static final CFunction EVENTFD_WRITE = Libc.function("eventfd_write");
     private static final CFunction EVENTFD_READ = Libc.function("eventfd_read");
 
-    private EventFds() {
-    }
+    private EventFds() {}
 
     /**
      * Calls {@code eventfd(2)}. Never blocks.

@@ -68,8 +68,7 @@ public final class Files {
     private static final CFunction POLL = Libc.function("poll");
     private static final CFunction PPOLL = Libc.function("ppoll");
 
-    private Files() {
-    }
+    private Files() {}
 
     /**
      * Calls {@code open(2)}. May block on devices and FIFOs.
@@ -176,8 +175,8 @@ public final class Files {
     /** Calls {@code rename(2)}, which atomically replaces an existing target. Returns 0 or -errno (ENOENT). */
     public static int rename(final String from, final String to) {
         try (Arena arena = Arena.ofConfined()) {
-            return Libc.result((int) RENAME.call(Libc.address(arena.allocateFrom(from)),
-                Libc.address(arena.allocateFrom(to))));
+            return Libc.result(
+                    (int) RENAME.call(Libc.address(arena.allocateFrom(from)), Libc.address(arena.allocateFrom(to))));
         }
     }
 
@@ -254,8 +253,9 @@ public final class Files {
      * @return the number of descriptors with events, 0 on timeout, or -EINTR
      */
     public static int poll(final MemorySegment descriptors, final int timeoutMs) {
-        return Libc.result((int) POLL.call(Libc.address(descriptors), descriptors.byteSize() / POLLFD_SIZE, timeoutMs),
-            descriptors);
+        return Libc.result(
+                (int) POLL.call(Libc.address(descriptors), descriptors.byteSize() / POLLFD_SIZE, timeoutMs),
+                descriptors);
     }
 
     /**
@@ -264,8 +264,11 @@ public final class Files {
      * @param timeout 16 bytes filled by {@link Clock#setTimespec}
      */
     public static int ppoll(final MemorySegment descriptors, final MemorySegment timeout) {
-        return Libc.result((int) PPOLL.call(Libc.address(descriptors),
-            descriptors.byteSize() / POLLFD_SIZE, Libc.address(timeout)), descriptors, timeout);
+        return Libc.result(
+                (int) PPOLL.call(
+                        Libc.address(descriptors), descriptors.byteSize() / POLLFD_SIZE, Libc.address(timeout)),
+                descriptors,
+                timeout);
     }
 
     /**

@@ -17,8 +17,7 @@ public final class Futex {
 
     private static final CFunction FUTEX = Libc.function("syscall");
 
-    private Futex() {
-    }
+    private Futex() {}
 
     /**
      * Wakes up to {@code count} waiters with {@code FUTEX_WAKE}. Never blocks.
@@ -41,7 +40,7 @@ public final class Futex {
     }
 
     private static int futex(final long address, final int operation, final int value, final MemorySegment deadline) {
-        return (int) Libc.result(FUTEX.call(SYS_FUTEX, address, operation, value, Libc.address(deadline), 0, ANY),
-            deadline);
+        return (int)
+                Libc.result(FUTEX.call(SYS_FUTEX, address, operation, value, Libc.address(deadline), 0, ANY), deadline);
     }
 }

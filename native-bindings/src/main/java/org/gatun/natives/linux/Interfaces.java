@@ -30,8 +30,7 @@ public final class Interfaces {
     private static final CFunction FREEIFADDRS = Libc.function("freeifaddrs");
     private static final CFunction IF_NAMETOINDEX = Libc.function("if_nametoindex");
 
-    private Interfaces() {
-    }
+    private Interfaces() {}
 
     /**
      * One IP address of a network interface.
@@ -85,8 +84,12 @@ public final class Interfaces {
                     // Skip an interface that has been removed in the meantime and so has no index.
                     final int index = ifNametoindex(name);
                     if (index > 0) {
-                        found.add(new InterfaceAddress(name, index, entry.get(C_INT, 16), ip(address),
-                            prefixLength(entry.get(ValueLayout.ADDRESS, 32))));
+                        found.add(new InterfaceAddress(
+                                name,
+                                index,
+                                entry.get(C_INT, 16),
+                                ip(address),
+                                prefixLength(entry.get(ValueLayout.ADDRESS, 32))));
                     }
                 }
             }
@@ -102,10 +105,14 @@ public final class Interfaces {
     private static byte[] ipBytes(final MemorySegment pointer) {
         final MemorySegment family = Libc.sized(pointer, 2);
         return switch (SocketAddresses.family(family, 0)) {
-            case Sockets.AF_INET -> Libc.sized(pointer, SocketAddresses.SOCKADDR_IN_SIZE)
-                .asSlice(SocketAddresses.IN_ADDRESS_OFFSET, 4).toArray(ValueLayout.JAVA_BYTE);
-            case Sockets.AF_INET6 -> Libc.sized(pointer, SocketAddresses.SOCKADDR_IN6_SIZE)
-                .asSlice(SocketAddresses.IN6_ADDRESS_OFFSET, 16).toArray(ValueLayout.JAVA_BYTE);
+            case Sockets.AF_INET ->
+                Libc.sized(pointer, SocketAddresses.SOCKADDR_IN_SIZE)
+                        .asSlice(SocketAddresses.IN_ADDRESS_OFFSET, 4)
+                        .toArray(ValueLayout.JAVA_BYTE);
+            case Sockets.AF_INET6 ->
+                Libc.sized(pointer, SocketAddresses.SOCKADDR_IN6_SIZE)
+                        .asSlice(SocketAddresses.IN6_ADDRESS_OFFSET, 16)
+                        .toArray(ValueLayout.JAVA_BYTE);
             default -> new byte[0];
         };
     }

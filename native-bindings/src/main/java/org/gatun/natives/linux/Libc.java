@@ -16,12 +16,13 @@ final class Libc {
 
     private static final SymbolLookup SYMBOLS = Linker.nativeLinker().defaultLookup();
 
-    private Libc() {
-    }
+    private Libc() {}
 
     static CFunction function(final String name) {
-        return new CFunction(name, SYMBOLS.find(name)
-            .orElseThrow(() -> new UnsatisfiedLinkError("the C library lacks a function: symbol=" + name)));
+        return new CFunction(
+                name,
+                SYMBOLS.find(name)
+                        .orElseThrow(() -> new UnsatisfiedLinkError("the C library lacks a function: symbol=" + name)));
     }
 
     /** Returns a call's result if it is ≥ 0, otherwise the negated errno. */

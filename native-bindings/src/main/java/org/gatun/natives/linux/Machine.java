@@ -16,8 +16,7 @@ public final class Machine {
     private static final CFunction GETLOADAVG = Libc.function("getloadavg");
     private static final CFunction REBOOT = Libc.function("reboot");
 
-    private Machine() {
-    }
+    private Machine() {}
 
     /** Returns the 15-minute load average from {@code getloadavg(3)}, or a negative value if it is unavailable. */
     public static double loadAverage15() {

@@ -19,6 +19,7 @@ public final class Memory {
     public static final int MCL_FUTURE = 2;
     /** Combined with MCL_CURRENT or MCL_FUTURE, locks pages when they are first touched. */
     public static final int MCL_ONFAULT = 4;
+
     public static final int MS_ASYNC = 1;
     public static final int MS_SYNC = 4;
 
@@ -30,8 +31,7 @@ public final class Memory {
     private static final CFunction MUNLOCKALL = Libc.function("munlockall");
     private static final CFunction GETPAGESIZE = Libc.function("getpagesize");
 
-    private Memory() {
-    }
+    private Memory() {}
 
     /** Returns the page size in bytes, from {@code getpagesize(2)}. */
     public static int pageSize() {
@@ -44,8 +44,13 @@ public final class Memory {
      * @param address 0, or with MAP_FIXED the address whose current mapping is replaced
      * @return the address of the mapping, or -errno (EACCES, EINVAL, ENOMEM)
      */
-    public static long mmap(final long address, final long length, final int protection, final int flags, final int fd,
-        final long offset) {
+    public static long mmap(
+            final long address,
+            final long length,
+            final int protection,
+            final int flags,
+            final int fd,
+            final long offset) {
         return Libc.result(MMAP.call(address, length, protection, flags, fd, offset));
     }
 

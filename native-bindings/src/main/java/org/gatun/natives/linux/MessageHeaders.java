@@ -26,6 +26,7 @@ public final class MessageHeaders {
     public static final int IOVEC_SIZE = 16;
     /** Size of {@code struct cmsghdr}, which precedes the data of a control message. */
     public static final int CMSGHDR_SIZE = 16;
+
     public static final int SCM_RIGHTS = 1;
     public static final int SCM_CREDENTIALS = 2;
     /** Size of {@code struct ucred}: i32 pid, u32 uid, u32 gid. */
@@ -39,8 +40,7 @@ public final class MessageHeaders {
     private static final int FLAGS = 48;
     private static final int TRANSFERRED = 56;
 
-    private MessageHeaders() {
-    }
+    private MessageHeaders() {}
 
     /** Points an iovec at memory; the memory must outlive its use. */
     public static void setIovec(final MemorySegment segment, final long offset, final long address, final long length) {
@@ -53,8 +53,12 @@ public final class MessageHeaders {
      *
      * @throws IndexOutOfBoundsException the bytes are not all in {@code data}
      */
-    public static void setIovec(final MemorySegment segment, final long offset, final MemorySegment data,
-        final long dataOffset, final long length) {
+    public static void setIovec(
+            final MemorySegment segment,
+            final long offset,
+            final MemorySegment data,
+            final long dataOffset,
+            final long length) {
         setIovec(segment, offset, Libc.address(data, dataOffset, length), length);
     }
 
@@ -82,8 +86,8 @@ public final class MessageHeaders {
      * Sets the pointer to a message's control data and its length (the capacity, when receiving). Pass 0 and 0 for
      * none.
      */
-    public static void setControl(final MemorySegment segment, final long offset, final long address,
-        final long length) {
+    public static void setControl(
+            final MemorySegment segment, final long offset, final long address, final long length) {
         segment.set(C_LONG, offset + CONTROL, address);
         segment.set(C_LONG, offset + CONTROL_LENGTH, length);
     }
@@ -113,8 +117,8 @@ public final class MessageHeaders {
      *
      * @return the offset of its data
      */
-    public static long setControlHeader(final MemorySegment control, final long offset, final int level, final int type,
-        final int dataLength) {
+    public static long setControlHeader(
+            final MemorySegment control, final long offset, final int level, final int type, final int dataLength) {
         control.set(C_LONG, offset, CMSGHDR_SIZE + (long) dataLength);
         control.set(C_INT, offset + 8, level);
         control.set(C_INT, offset + 12, type);
@@ -127,16 +131,17 @@ public final class MessageHeaders {
      * @param length the length of the control data, from {@link #controlLength}
      * @return the offset of its data, or -1 if there is none
      */
-    public static long findControl(final MemorySegment control, final long length, final int level, final int type,
-        final int dataLength) {
+    public static long findControl(
+            final MemorySegment control, final long length, final int level, final int type, final int dataLength) {
         final long end = Math.min(length, control.byteSize());
         for (long at = 0; end - at >= CMSGHDR_SIZE; ) {
             final long size = control.get(C_LONG, at);
             if (size < CMSGHDR_SIZE || size > end - at) {
                 return -1;
             }
-            if (control.get(C_INT, at + 8) == level && control.get(C_INT, at + 12) == type
-                && size >= CMSGHDR_SIZE + (long) dataLength) {
+            if (control.get(C_INT, at + 8) == level
+                    && control.get(C_INT, at + 12) == type
+                    && size >= CMSGHDR_SIZE + (long) dataLength) {
                 return at + CMSGHDR_SIZE;
             }
             at += (size + 7) & ~7L;
@@ -145,8 +150,8 @@ public final class MessageHeaders {
     }
 
     /** Writes an SCM_CREDENTIALS control message, which occupies {@code controlSpace(UCRED_SIZE)} bytes. */
-    public static void setCredentials(final MemorySegment control, final long offset, final int pid, final int uid,
-        final int gid) {
+    public static void setCredentials(
+            final MemorySegment control, final long offset, final int pid, final int uid, final int gid) {
         final long data = setControlHeader(control, offset, SocketOptions.SOL_SOCKET, SCM_CREDENTIALS, UCRED_SIZE);
         control.set(C_INT, data, pid);
         control.set(C_INT, data + 4, uid);

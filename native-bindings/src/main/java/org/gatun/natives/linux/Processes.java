@@ -54,8 +54,7 @@ public final class Processes {
     private static final CFunction UMASK = Libc.function("umask");
     private static final CFunction SETNS = Libc.function("setns");
 
-    private Processes() {
-    }
+    private Processes() {}
 
     /** Returns the process id. */
     public static int getpid() {
@@ -171,8 +170,8 @@ public final class Processes {
      */
     public static int setrlimit(final int resource, final long limit) {
         try (Arena arena = Arena.ofConfined()) {
-            return Libc.result((int) SETRLIMIT.call(resource,
-                Libc.address(arena.allocateFrom(ValueLayout.JAVA_LONG, limit, limit))));
+            return Libc.result((int)
+                    SETRLIMIT.call(resource, Libc.address(arena.allocateFrom(ValueLayout.JAVA_LONG, limit, limit))));
         }
     }
 
@@ -198,13 +197,18 @@ public final class Processes {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment found = arena.allocate(8, 8);
             final MemorySegment entry = arena.allocate(RECORD_SIZE, 8);
-            final int errno = (int) function.call(Libc.address(arena.allocateFrom(name)), Libc.address(entry),
-                Libc.address(arena.allocate(BUFFER_SIZE)), BUFFER_SIZE, Libc.address(found));
+            final int errno = (int) function.call(
+                    Libc.address(arena.allocateFrom(name)),
+                    Libc.address(entry),
+                    Libc.address(arena.allocate(BUFFER_SIZE)),
+                    BUFFER_SIZE,
+                    Libc.address(found));
             if (errno != 0) {
                 return -errno;
             }
-            return found.get(C_LONG, 0) == 0 ? -Errno.ENOENT
-                : Integer.toUnsignedLong(entry.get(ValueLayout.JAVA_INT, ID_OFFSET));
+            return found.get(C_LONG, 0) == 0
+                    ? -Errno.ENOENT
+                    : Integer.toUnsignedLong(entry.get(ValueLayout.JAVA_INT, ID_OFFSET));
         }
     }
 }

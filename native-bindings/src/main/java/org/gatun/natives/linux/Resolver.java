@@ -31,8 +31,7 @@ public final class Resolver {
     private static final CFunction FREEADDRINFO = Libc.function("freeaddrinfo");
     private static final CFunction GETNAMEINFO = Libc.function("getnameinfo");
 
-    private Resolver() {
-    }
+    private Resolver() {}
 
     /**
      * Resolves a host name or numeric address for UDP with {@code getaddrinfo(3)}.
@@ -45,8 +44,9 @@ public final class Resolver {
             hints.set(C_INT, 8, Sockets.SOCK_DGRAM);
             hints.set(C_INT, 12, IPPROTO_UDP);
             final MemorySegment head = arena.allocate(ValueLayout.ADDRESS);
-            if ((int) GETADDRINFO.call(Libc.address(arena.allocateFrom(name)), 0, Libc.address(hints),
-                Libc.address(head)) != 0) {
+            if ((int) GETADDRINFO.call(
+                            Libc.address(arena.allocateFrom(name)), 0, Libc.address(hints), Libc.address(head))
+                    != 0) {
                 return List.of();
             }
             final MemorySegment first = head.get(ValueLayout.ADDRESS, 0);
@@ -64,8 +64,8 @@ public final class Resolver {
             final MemorySegment socketAddress = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int length = SocketAddresses.setInet(socketAddress, 0, address, 0, 0);
             final MemorySegment name = arena.allocate(NI_MAXHOST);
-            final int rc = (int) GETNAMEINFO.call(Libc.address(socketAddress), length, Libc.address(name),
-                NI_MAXHOST, 0, 0, NI_NAMEREQD);
+            final int rc = (int) GETNAMEINFO.call(
+                    Libc.address(socketAddress), length, Libc.address(name), NI_MAXHOST, 0, 0, NI_NAMEREQD);
             return rc == 0 ? name.getString(0) : null;
         }
     }
@@ -86,8 +86,8 @@ public final class Resolver {
 
     private static InetAddress address(final MemorySegment socketAddress) {
         final InetAddress address = SocketAddresses.inet(socketAddress, 0);
-        final int scope = address instanceof Inet6Address
-            ? socketAddress.get(ValueLayout.JAVA_INT_UNALIGNED, SCOPE_OFFSET) : 0;
+        final int scope =
+                address instanceof Inet6Address ? socketAddress.get(ValueLayout.JAVA_INT_UNALIGNED, SCOPE_OFFSET) : 0;
         try {
             return scope == 0 ? address : Inet6Address.getByAddress(null, address.getAddress(), scope);
         } catch (final UnknownHostException e) {

@@ -20,8 +20,7 @@ public final class Semaphores {
     private static final CFunction SEM_TIMEDWAIT = Libc.function("sem_timedwait");
     private static final CFunction SEM_GETVALUE = Libc.function("sem_getvalue");
 
-    private Semaphores() {
-    }
+    private Semaphores() {}
 
     /** Calls {@code sem_init(3)}. Returns 0, or -EINVAL if the value exceeds 2,147,483,647. */
     public static int semInit(final long address, final boolean processShared, final int value) {

@@ -42,6 +42,7 @@ public final class Signals {
 
     /** Size of {@code struct sigaction}. Its first field is the handler: 0 for the default action, 1 to ignore. */
     private static final int ACTION_SIZE = 152;
+
     private static final long SIG_IGN = 1;
     private static final int SIG_UNBLOCK = 1;
     private static final int MASK_SIZE = 128;
@@ -67,7 +68,7 @@ public final class Signals {
             HANDLE = lookup.findStatic(SIGNAL, "handle", MethodType.methodType(HANDLER, SIGNAL, HANDLER));
             NUMBER = lookup.findVirtual(SIGNAL, "getNumber", MethodType.methodType(int.class));
             final MethodHandle accept =
-                lookup.findVirtual(IntConsumer.class, "accept", MethodType.methodType(void.class, int.class));
+                    lookup.findVirtual(IntConsumer.class, "accept", MethodType.methodType(void.class, int.class));
             ACCEPT = MethodHandles.filterArguments(accept, 1, NUMBER);
             DEFAULT = HANDLER.getField("SIG_DFL").get(null);
         } catch (final ReflectiveOperationException e) {
@@ -75,8 +76,7 @@ public final class Signals {
         }
     }
 
-    private Signals() {
-    }
+    private Signals() {}
 
     /**
      * Installs a handler, which is called with the signal number on a JVM thread. It runs concurrently with everything
@@ -143,9 +143,12 @@ public final class Signals {
             }
             Files.fcntl(descriptor, Files.F_SETFD, Files.FD_CLOEXEC);
             final MemorySegment action = arena.allocate(ACTION_SIZE, 8);
-            action.set(ValueLayout.ADDRESS, 0, Linker.nativeLinker().defaultLookup().findOrThrow("eventfd_write"));
+            action.set(
+                    ValueLayout.ADDRESS,
+                    0,
+                    Linker.nativeLinker().defaultLookup().findOrThrow("eventfd_write"));
             action.set(ValueLayout.JAVA_INT, ACTION_FLAGS_OFFSET, SA_SIGINFO | SA_RESTART);
-            final int result = Libc.result((int)SIGACTION.call(SIGQUIT, Libc.address(action), 0));
+            final int result = Libc.result((int) SIGACTION.call(SIGQUIT, Libc.address(action), 0));
             return result < 0 ? result : descriptor;
         } catch (final IOException e) {
             return -Errno.EBUSY;

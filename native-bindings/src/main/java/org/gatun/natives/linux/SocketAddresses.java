@@ -38,16 +38,19 @@ public final class SocketAddresses {
     private static final int UNIX_PATH_OFFSET = 2;
     private static final int UNIX_PATH_MAX = 108;
 
-    private SocketAddresses() {
-    }
+    private SocketAddresses() {}
 
     /**
      * Writes a {@code sockaddr_in} or {@code sockaddr_in6} and returns its length.
      *
      * @param scopeId the interface index for a link-local IPv6 address, otherwise 0
      */
-    public static int setInet(final MemorySegment segment, final long offset, final InetAddress address, final int port,
-        final int scopeId) {
+    public static int setInet(
+            final MemorySegment segment,
+            final long offset,
+            final InetAddress address,
+            final int port,
+            final int scopeId) {
         final byte[] bytes = address.getAddress();
         if (address instanceof Inet4Address) {
             segment.asSlice(offset, SOCKADDR_IN_SIZE).fill((byte) 0);
@@ -75,8 +78,8 @@ public final class SocketAddresses {
     }
 
     /** Returns whether two IPv4 or IPv6 socket addresses have the same family and IP address. Does not allocate. */
-    public static boolean haveSameIp(final MemorySegment a, final long aOffset, final MemorySegment b,
-        final long bOffset) {
+    public static boolean haveSameIp(
+            final MemorySegment a, final long aOffset, final MemorySegment b, final long bOffset) {
         if (family(a, aOffset) != family(b, bOffset)) {
             return false;
         }
@@ -84,8 +87,8 @@ public final class SocketAddresses {
             return a.get(INT, aOffset + IN_ADDRESS_OFFSET) == b.get(INT, bOffset + IN_ADDRESS_OFFSET);
         }
         return a.get(LONG, aOffset + IN6_ADDRESS_OFFSET) == b.get(LONG, bOffset + IN6_ADDRESS_OFFSET)
-            && a.get(LONG, aOffset + IN6_ADDRESS_OFFSET + Long.BYTES)
-            == b.get(LONG, bOffset + IN6_ADDRESS_OFFSET + Long.BYTES);
+                && a.get(LONG, aOffset + IN6_ADDRESS_OFFSET + Long.BYTES)
+                        == b.get(LONG, bOffset + IN6_ADDRESS_OFFSET + Long.BYTES);
     }
 
     /**

@@ -26,6 +26,7 @@ public final class SocketFilter {
     public static final int BPF_ABS = 0x20;
     /** Load mode: the length of the message. */
     public static final int BPF_LEN = 0x80;
+
     public static final int BPF_SUB = 0x10;
     public static final int BPF_MUL = 0x20;
     public static final int BPF_TAX = 0x00;
@@ -38,10 +39,10 @@ public final class SocketFilter {
 
     /** Size of {@code struct sock_fprog}. */
     private static final int PROGRAM_SIZE = 16;
+
     private static final int PROGRAM_INSTRUCTIONS = 8;
 
-    private SocketFilter() {
-    }
+    private SocketFilter() {}
 
     /**
      * Encodes a BPF instruction without jumps, such as a load or a return of the number of bytes to accept (0 drops the
@@ -53,7 +54,7 @@ public final class SocketFilter {
 
     /** Encodes a conditional BPF jump, with the number of instructions to skip if true and if false. */
     private static long jump(final int code, final int operand, final int ifTrue, final int ifFalse) {
-        return code | (long)ifTrue << 16 | (long)ifFalse << 24 | (long)operand << 32;
+        return code | (long) ifTrue << 16 | (long) ifFalse << 24 | (long) operand << 32;
     }
 
     /**
@@ -63,7 +64,7 @@ public final class SocketFilter {
     public static int attach(final int fd, final long... program) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment value = arena.allocate(PROGRAM_SIZE, Long.BYTES);
-            value.set(ValueLayout.JAVA_SHORT, 0, (short)program.length);
+            value.set(ValueLayout.JAVA_SHORT, 0, (short) program.length);
             value.set(ValueLayout.ADDRESS, PROGRAM_INSTRUCTIONS, arena.allocateFrom(ValueLayout.JAVA_LONG, program));
             return Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_ATTACH_FILTER, value);
         }
@@ -75,16 +76,15 @@ public final class SocketFilter {
     }
 
     /**
-     * Builds a BPF program. A message is accepted at the first {@link #accept} that it reaches, and dropped if it fails a
-     * check or reaches none. Comparisons are {@code BPF_JEQ}, {@code BPF_JGT} and {@code BPF_JGE}, unsigned, on the
+     * Builds a BPF program. A message is accepted at the first {@link #accept} that it reaches, and dropped if it fails
+     * a check or reaches none. Comparisons are {@code BPF_JEQ}, {@code BPF_JGT} and {@code BPF_JGE}, unsigned, on the
      * accumulator. Not thread-safe.
      */
     public static final class ProgramBuilder {
         private static final int NEXT = 0;
         private static final int DROP = -1;
 
-        private record Instruction(int code, int operand, int ifTrue, int ifFalse) {
-        }
+        private record Instruction(int code, int operand, int ifTrue, int ifFalse) {}
 
         private final List<Instruction> instructions = new ArrayList<>();
 
@@ -160,8 +160,11 @@ public final class SocketFilter {
             final long[] program = new long[last + 1];
             for (int i = 0; i < last; i++) {
                 final Instruction it = instructions.get(i);
-                program[i] = SocketFilter.jump(it.code, it.operand, it.ifTrue == DROP ? last - i - 1 : it.ifTrue,
-                    it.ifFalse == DROP ? last - i - 1 : it.ifFalse);
+                program[i] = SocketFilter.jump(
+                        it.code,
+                        it.operand,
+                        it.ifTrue == DROP ? last - i - 1 : it.ifTrue,
+                        it.ifFalse == DROP ? last - i - 1 : it.ifFalse);
             }
             program[last] = statement(BPF_RET | BPF_K, 0);
             return program;

@@ -11,12 +11,15 @@ public final class SocketOptions {
     public static final int SO_RCVBUF = 8;
     /** Value: 1 enables TCP keepalive probes. */
     public static final int SO_KEEPALIVE = 9;
+
     public static final int SO_PRIORITY = 12;
     /** Value: {@code struct linger}, i32 on or off at 0, i32 seconds at 4. With 0 s, a close resets the connection. */
     public static final int SO_LINGER = 13;
+
     public static final int SO_PASSCRED = 16;
     /** Value: {@code struct ucred}. */
     public static final int SO_PEERCRED = 17;
+
     public static final int SO_BINDTODEVICE = 25;
     /** Value: {@code struct sock_fprog}, see {@link SocketFilter}. */
     public static final int SO_ATTACH_FILTER = 26;
@@ -45,12 +48,14 @@ public final class SocketOptions {
      * u32 milliseconds since the last ACK at 56.
      */
     public static final int TCP_INFO = 11;
+
     public static final int IPPROTO_UDP = 17;
     public static final int IPPROTO_IPV6 = 41;
     /** Value: the type-of-service byte of outgoing IPv4 packets, such as {@link #IPTOS_LOWDELAY}. */
     public static final int IP_TOS = 1;
     /** The type of service "minimize delay" of RFC 1349, which switches read as DSCP 4. */
     public static final int IPTOS_LOWDELAY = 0x10;
+
     public static final int IP_TTL = 2;
     /** Value: {@link #IP_PMTUDISC_PROBE}, and others. */
     public static final int IP_MTU_DISCOVER = 10;
@@ -63,22 +68,27 @@ public final class SocketOptions {
     public static final int IP_FREEBIND = 15;
     /** Value: {@code struct in_addr} of the interface, or {@code struct ip_mreqn}. */
     public static final int IP_MULTICAST_IF = 32;
+
     public static final int IP_MULTICAST_TTL = 33;
     public static final int IP_MULTICAST_LOOP = 34;
     /** Value: {@code struct ip_mreq}, group at 0 and interface address at 4. */
     public static final int IP_ADD_MEMBERSHIP = 35;
+
     public static final int IP_DROP_MEMBERSHIP = 36;
     /** Value: interface index. */
     public static final int IPV6_MULTICAST_IF = 17;
+
     public static final int IPV6_MULTICAST_HOPS = 18;
     public static final int IPV6_MULTICAST_LOOP = 19;
     /** Value: {@code struct ipv6_mreq}, group at 0 and i32 interface index at 16. */
     public static final int IPV6_ADD_MEMBERSHIP = 20;
+
     public static final int IPV6_DROP_MEMBERSHIP = 21;
     /** IPv6 equivalent of IP_MTU_DISCOVER. */
     public static final int IPV6_MTU_DISCOVER = 23;
     /** IPv6 equivalent of IP_RECVERR. */
     public static final int IPV6_RECVERR = 25;
+
     public static final int IPV6_V6ONLY = 26;
     /** IPv6 equivalent of IP_FREEBIND. */
     public static final int IPV6_FREEBIND = 78;
@@ -89,6 +99,5 @@ public final class SocketOptions {
     /** Receive offload: several datagrams in one receive, their size in a control message. */
     public static final int UDP_GRO = 104;
 
-    private SocketOptions() {
-    }
+    private SocketOptions() {}
 }

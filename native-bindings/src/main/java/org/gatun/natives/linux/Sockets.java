@@ -54,8 +54,7 @@ public final class Sockets {
     private static final CFunction SENDMMSG = Libc.function("sendmmsg");
     private static final CFunction RECVMMSG = Libc.function("recvmmsg");
 
-    private Sockets() {
-    }
+    private Sockets() {}
 
     /** Calls {@code socket(2)}. Returns a file descriptor or -errno (EAFNOSUPPORT, EMFILE, EACCES, EPROTONOSUPPORT). */
     public static int socket(final int domain, final int type, final int protocol) {
@@ -67,8 +66,8 @@ public final class Sockets {
      *
      * @param descriptors 8 bytes that receive the two descriptors
      */
-    public static int socketpair(final int domain, final int type, final int protocol,
-        final MemorySegment descriptors) {
+    public static int socketpair(
+            final int domain, final int type, final int protocol, final MemorySegment descriptors) {
         return Libc.result((int) SOCKETPAIR.call(domain, type, protocol, Libc.address(descriptors)), descriptors);
     }
 
@@ -101,8 +100,8 @@ public final class Sockets {
      * @param lengthInOut 4 bytes: the capacity of {@code address} on entry, the address length on return
      */
     public static int getsockname(final int fd, final MemorySegment address, final MemorySegment lengthInOut) {
-        return Libc.result((int) GETSOCKNAME.call(fd, Libc.address(address), Libc.address(lengthInOut)), address,
-            lengthInOut);
+        return Libc.result(
+                (int) GETSOCKNAME.call(fd, Libc.address(address), Libc.address(lengthInOut)), address, lengthInOut);
     }
 
     /**
@@ -111,8 +110,8 @@ public final class Sockets {
      * @param lengthInOut 4 bytes: the capacity of {@code address} on entry, the address length on return
      */
     public static int getpeername(final int fd, final MemorySegment address, final MemorySegment lengthInOut) {
-        return Libc.result((int) GETPEERNAME.call(fd, Libc.address(address), Libc.address(lengthInOut)), address,
-            lengthInOut);
+        return Libc.result(
+                (int) GETPEERNAME.call(fd, Libc.address(address), Libc.address(lengthInOut)), address, lengthInOut);
     }
 
     /**
@@ -135,10 +134,16 @@ public final class Sockets {
      *
      * @param lengthInOut 4 bytes: the capacity of {@code value} on entry, the value's length on return
      */
-    public static int getsockopt(final int fd, final int level, final int option, final MemorySegment value,
-        final MemorySegment lengthInOut) {
-        return Libc.result((int) GETSOCKOPT.call(fd, level, option, Libc.address(value), Libc.address(lengthInOut)),
-            value, lengthInOut);
+    public static int getsockopt(
+            final int fd,
+            final int level,
+            final int option,
+            final MemorySegment value,
+            final MemorySegment lengthInOut) {
+        return Libc.result(
+                (int) GETSOCKOPT.call(fd, level, option, Libc.address(value), Libc.address(lengthInOut)),
+                value,
+                lengthInOut);
     }
 
     /** Returns the value of a non-negative {@code int} socket option, or -errno. Allocates temporary memory. */
@@ -157,8 +162,8 @@ public final class Sockets {
      */
     public static int peerCredentials(final int fd, final MemorySegment ucred) {
         try (Arena arena = Arena.ofConfined()) {
-            return getsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PEERCRED, ucred,
-                arena.allocateFrom(C_INT, 12));
+            return getsockopt(
+                    fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PEERCRED, ucred, arena.allocateFrom(C_INT, 12));
         }
     }
 
@@ -171,8 +176,8 @@ public final class Sockets {
      * Calls {@code send(2)}. Returns the number of bytes sent or -errno (EAGAIN, EINTR, EPIPE, EMSGSIZE, ENOBUFS;
      * ECONNREFUSED for an earlier datagram on a connected socket).
      */
-    public static long send(final int fd, final MemorySegment buffer, final long offset, final long length,
-        final int flags) {
+    public static long send(
+            final int fd, final MemorySegment buffer, final long offset, final long length, final int flags) {
         return Libc.result(SEND.call(fd, Libc.address(buffer, offset, length), length, flags), buffer);
     }
 
@@ -180,16 +185,25 @@ public final class Sockets {
      * Calls {@code recv(2)}. Returns the number of bytes received, 0 at end of stream, or -errno (EAGAIN, EINTR,
      * ECONNRESET).
      */
-    public static long recv(final int fd, final MemorySegment buffer, final long offset, final long length,
-        final int flags) {
+    public static long recv(
+            final int fd, final MemorySegment buffer, final long offset, final long length, final int flags) {
         return Libc.result(RECV.call(fd, Libc.address(buffer, offset, length), length, flags), buffer);
     }
 
     /** Calls {@code sendto(2)}. Returns the same as {@link #send}, or -ENETUNREACH. */
-    public static long sendto(final int fd, final MemorySegment buffer, final long offset, final long length,
-        final int flags, final MemorySegment address, final int addressLength) {
-        return Libc.result(SENDTO.call(fd, Libc.address(buffer, offset, length), length, flags,
-            Libc.address(address), addressLength), buffer, address);
+    public static long sendto(
+            final int fd,
+            final MemorySegment buffer,
+            final long offset,
+            final long length,
+            final int flags,
+            final MemorySegment address,
+            final int addressLength) {
+        return Libc.result(
+                SENDTO.call(
+                        fd, Libc.address(buffer, offset, length), length, flags, Libc.address(address), addressLength),
+                buffer,
+                address);
     }
 
     /**
@@ -197,11 +211,25 @@ public final class Sockets {
      *
      * @param lengthInOut 4 bytes: the capacity of {@code address} on entry, the address length on return
      */
-    public static long recvfrom(final int fd, final MemorySegment buffer, final long offset, final long length,
-        final int flags, final MemorySegment address, final MemorySegment lengthInOut) {
+    public static long recvfrom(
+            final int fd,
+            final MemorySegment buffer,
+            final long offset,
+            final long length,
+            final int flags,
+            final MemorySegment address,
+            final MemorySegment lengthInOut) {
         try {
-            return Libc.result(RECVFROM.call(fd, Libc.address(buffer, offset, length), length,
-                flags, Libc.address(address), Libc.address(lengthInOut)), address, lengthInOut);
+            return Libc.result(
+                    RECVFROM.call(
+                            fd,
+                            Libc.address(buffer, offset, length),
+                            length,
+                            flags,
+                            Libc.address(address),
+                            Libc.address(lengthInOut)),
+                    address,
+                    lengthInOut);
         } finally {
             Reference.reachabilityFence(buffer);
         }
@@ -223,10 +251,10 @@ public final class Sockets {
      * @param first the index of the first message to send
      * @return the number of messages sent, or an error of {@link #send} if the first message failed
      */
-    public static int sendmmsg(final int fd, final MemorySegment vector, final int first, final int count,
-        final int flags) {
-        final long address = Libc.address(vector, (long) first * MessageHeaders.MMSGHDR_SIZE,
-            (long) count * MessageHeaders.MMSGHDR_SIZE);
+    public static int sendmmsg(
+            final int fd, final MemorySegment vector, final int first, final int count, final int flags) {
+        final long address = Libc.address(
+                vector, (long) first * MessageHeaders.MMSGHDR_SIZE, (long) count * MessageHeaders.MMSGHDR_SIZE);
         return Libc.result((int) SENDMMSG.call(fd, address, count, flags), vector);
     }
 

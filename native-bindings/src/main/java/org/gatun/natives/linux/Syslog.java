@@ -32,8 +32,7 @@ public final class Syslog {
 
     private static Arena identArena;
 
-    private Syslog() {
-    }
+    private Syslog() {}
 
     /** Calls {@code openlog(3)}. Keeps the ident string allocated, because libc retains the pointer. */
     public static synchronized void openlog(final String ident, final int options, final int facility) {

@@ -23,8 +23,9 @@ public final class SystemdNotify {
      * Without {@code NOTIFY_SOCKET}, it sends nothing.
      */
     public static SystemdNotify fromEnvironment() {
-        return new SystemdNotify(System.getenv("NOTIFY_SOCKET"),
-            watchdogNs(System.getenv("WATCHDOG_USEC"), System.getenv("WATCHDOG_PID"), Processes.getpid()));
+        return new SystemdNotify(
+                System.getenv("NOTIFY_SOCKET"),
+                watchdogNs(System.getenv("WATCHDOG_USEC"), System.getenv("WATCHDOG_PID"), Processes.getpid()));
     }
 
     /**
@@ -34,7 +35,8 @@ public final class SystemdNotify {
     static long watchdogNs(final String microseconds, final String watchdogPid, final int pid) {
         final boolean isForThisProcess = watchdogPid == null || watchdogPid.equals(Integer.toString(pid));
         return isForThisProcess && microseconds != null && microseconds.matches("[0-9]{1,15}")
-            ? Long.parseLong(microseconds) * 1000 : 0;
+                ? Long.parseLong(microseconds) * 1000
+                : 0;
     }
 
     /**
@@ -55,7 +57,7 @@ public final class SystemdNotify {
 
     private boolean isUsable() {
         return (socketName.startsWith("/") || socketName.startsWith("@"))
-            && socketName.getBytes(StandardCharsets.UTF_8).length <= NAME_MAX;
+                && socketName.getBytes(StandardCharsets.UTF_8).length <= NAME_MAX;
     }
 
     /**
@@ -101,8 +103,8 @@ public final class SystemdNotify {
                 address.set(ValueLayout.JAVA_BYTE, Short.BYTES, (byte) 0);
                 length--;
             }
-            return (int) Math.min(0,
-                Sockets.sendto(fd, message, 0, bytes.length, Sockets.MSG_DONTWAIT, address, length));
+            return (int)
+                    Math.min(0, Sockets.sendto(fd, message, 0, bytes.length, Sockets.MSG_DONTWAIT, address, length));
         } finally {
             Files.close(fd);
         }

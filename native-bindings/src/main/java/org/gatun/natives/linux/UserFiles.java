@@ -19,6 +19,7 @@ public final class UserFiles {
     private static final long SYS_OPENAT2 = 437;
     /** Size of {@code struct open_how}: u64 flags at 0, u64 mode at 8, u64 resolve at 16. */
     private static final int OPEN_HOW_SIZE = 24;
+
     private static final int RESOLVE = 16;
     private static final int INVALID_ID = -1;
 
@@ -27,8 +28,7 @@ public final class UserFiles {
     private static final CFunction SETFSUID = Libc.function("setfsuid");
     private static final CFunction SETFSGID = Libc.function("setfsgid");
 
-    private UserFiles() {
-    }
+    private UserFiles() {}
 
     /**
      * Calls {@code openat2(2)}, for which glibc has no wrapper.
@@ -42,8 +42,8 @@ public final class UserFiles {
             final MemorySegment how = arena.allocate(OPEN_HOW_SIZE, 8);
             how.set(ValueLayout.JAVA_LONG, 0, flags);
             how.set(ValueLayout.JAVA_LONG, RESOLVE, resolve);
-            return (int) Libc.result(OPENAT2.call(SYS_OPENAT2, directory,
-                Libc.address(arena.allocateFrom(path)), Libc.address(how), OPEN_HOW_SIZE));
+            return (int) Libc.result(OPENAT2.call(
+                    SYS_OPENAT2, directory, Libc.address(arena.allocateFrom(path)), Libc.address(how), OPEN_HOW_SIZE));
         }
     }
 

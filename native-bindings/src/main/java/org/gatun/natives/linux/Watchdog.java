@@ -29,6 +29,5 @@ public final class Watchdog {
     /** Length of the identity string in bytes. */
     public static final int IDENTITY_LENGTH = 32;
 
-    private Watchdog() {
-    }
+    private Watchdog() {}
 }

@@ -36,19 +36,21 @@ public final class NozzleDevice implements AutoCloseable {
     private static final MethodHandle CLOSE = LIBRARY.withErrno("nozzle_close", LibNozzle::nozzle_close$descriptor);
     private static final MethodHandle SET_UP = LIBRARY.withErrno("nozzle_set_up", LibNozzle::nozzle_set_up$descriptor);
     private static final MethodHandle SET_DOWN =
-        LIBRARY.withErrno("nozzle_set_down", LibNozzle::nozzle_set_down$descriptor);
+            LIBRARY.withErrno("nozzle_set_down", LibNozzle::nozzle_set_down$descriptor);
     private static final MethodHandle SET_MAC =
-        LIBRARY.withErrno("nozzle_set_mac", LibNozzle::nozzle_set_mac$descriptor);
+            LIBRARY.withErrno("nozzle_set_mac", LibNozzle::nozzle_set_mac$descriptor);
     private static final MethodHandle SET_MTU =
-        LIBRARY.withErrno("nozzle_set_mtu", LibNozzle::nozzle_set_mtu$descriptor);
+            LIBRARY.withErrno("nozzle_set_mtu", LibNozzle::nozzle_set_mtu$descriptor);
     private static final MethodHandle GET_MTU =
-        LIBRARY.withErrno("nozzle_get_mtu", LibNozzle::nozzle_get_mtu$descriptor);
+            LIBRARY.withErrno("nozzle_get_mtu", LibNozzle::nozzle_get_mtu$descriptor);
     private static final MethodHandle ADD_IP = LIBRARY.withErrno("nozzle_add_ip", LibNozzle::nozzle_add_ip$descriptor);
     private static final MethodHandle GET_FD = LIBRARY.withErrno("nozzle_get_fd", LibNozzle::nozzle_get_fd$descriptor);
     private static final MethodHandle RUN_UPDOWN =
-        LIBRARY.withErrno("nozzle_run_updown", LibNozzle::nozzle_run_updown$descriptor);
-    private static final MethodHandle FREE = Linker.nativeLinker().downcallHandle(
-        Linker.nativeLinker().defaultLookup().findOrThrow("free"), FunctionDescriptor.ofVoid(ValueLayout.ADDRESS));
+            LIBRARY.withErrno("nozzle_run_updown", LibNozzle::nozzle_run_updown$descriptor);
+    private static final MethodHandle FREE = Linker.nativeLinker()
+            .downcallHandle(
+                    Linker.nativeLinker().defaultLookup().findOrThrow("free"),
+                    FunctionDescriptor.ofVoid(ValueLayout.ADDRESS));
     private static final String MAC = "[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2}){5}";
 
     private final String name;
@@ -71,9 +73,10 @@ public final class NozzleDevice implements AutoCloseable {
         final MemorySegment state = ErrnoCapture.state();
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment requested = scratch.allocateFrom(requestedName);
-            final MemorySegment text = scratch.allocate(Math.max(NAME_MAX + 1L, requested.byteSize())).copyFrom(requested);
+            final MemorySegment text = scratch.allocate(Math.max(NAME_MAX + 1L, requested.byteSize()))
+                    .copyFrom(requested);
             final MemorySegment path = scripts == null ? MemorySegment.NULL : scratch.allocateFrom(scripts);
-            final MemorySegment handle = (MemorySegment)OPEN.invokeExact(state, text, text.byteSize(), path);
+            final MemorySegment handle = (MemorySegment) OPEN.invokeExact(state, text, text.byteSize(), path);
             if (handle.equals(MemorySegment.NULL)) {
                 throw new LinuxException("nozzle_open", ErrnoCapture.errno(state));
             }
@@ -92,17 +95,17 @@ public final class NozzleDevice implements AutoCloseable {
      * Returns the descriptor for reading and writing frames, from {@code nozzle_get_fd}. It is closed with the device.
      */
     public int fd() {
-        return call(state -> (int)GET_FD.invokeExact(state, handle));
+        return call(state -> (int) GET_FD.invokeExact(state, handle));
     }
 
     /** Brings the device up with {@code nozzle_set_up}. Idempotent. */
     public int setUp() {
-        return call(state -> (int)SET_UP.invokeExact(state, handle));
+        return call(state -> (int) SET_UP.invokeExact(state, handle));
     }
 
     /** Takes the device down with {@code nozzle_set_down}. Idempotent. */
     public int setDown() {
-        return call(state -> (int)SET_DOWN.invokeExact(state, handle));
+        return call(state -> (int) SET_DOWN.invokeExact(state, handle));
     }
 
     /** Sets the MAC address, given as six colon-separated hexadecimal numbers, with {@code nozzle_set_mac}. */
@@ -113,18 +116,18 @@ public final class NozzleDevice implements AutoCloseable {
         }
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment text = scratch.allocateFrom(mac);
-            return call(state -> (int)SET_MAC.invokeExact(state, handle, text));
+            return call(state -> (int) SET_MAC.invokeExact(state, handle, text));
         }
     }
 
     /** Sets the MTU in bytes with {@code nozzle_set_mtu}. */
     public int setMtu(final int bytes) {
-        return call(state -> (int)SET_MTU.invokeExact(state, handle, bytes));
+        return call(state -> (int) SET_MTU.invokeExact(state, handle, bytes));
     }
 
     /** Returns the MTU in bytes, from {@code nozzle_get_mtu}. */
     public int mtu() {
-        return call(state -> (int)GET_MTU.invokeExact(state, handle));
+        return call(state -> (int) GET_MTU.invokeExact(state, handle));
     }
 
     /**
@@ -134,7 +137,7 @@ public final class NozzleDevice implements AutoCloseable {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment addressText = scratch.allocateFrom(address);
             final MemorySegment prefixText = scratch.allocateFrom(prefix);
-            return call(state -> (int)ADD_IP.invokeExact(state, handle, addressText, prefixText));
+            return call(state -> (int) ADD_IP.invokeExact(state, handle, addressText, prefixText));
         }
     }
 
@@ -144,8 +147,7 @@ public final class NozzleDevice implements AutoCloseable {
      * @param result 0, {@code -ENOENT} if there is no script, or {@link #SCRIPT_FAILED}
      * @param output the combined standard output and standard error
      */
-    public record ScriptResult(int result, Optional<String> output) {
-    }
+    public record ScriptResult(int result, Optional<String> output) {}
 
     /**
      * Runs the device's script for an action ({@link #PRE_UP} to {@link #POST_DOWN}) with {@code nozzle_run_updown},
@@ -155,7 +157,7 @@ public final class NozzleDevice implements AutoCloseable {
         final MemorySegment state = ErrnoCapture.state();
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment output = scratch.allocate(ValueLayout.ADDRESS);
-            final int rc = (int)RUN_UPDOWN.invokeExact(state, handle, (byte)action, output);
+            final int rc = (int) RUN_UPDOWN.invokeExact(state, handle, (byte) action, output);
             final int errno = ErrnoCapture.errno(state);
             final MemorySegment text = output.get(ValueLayout.ADDRESS, 0);
             Optional<String> outputText = Optional.empty();
@@ -172,7 +174,7 @@ public final class NozzleDevice implements AutoCloseable {
     /** Removes the device with {@code nozzle_close}. Idempotent. */
     @Override
     public void close() {
-        call(state -> (int)CLOSE.invokeExact(state, handle));
+        call(state -> (int) CLOSE.invokeExact(state, handle));
         handle = MemorySegment.NULL;
     }
 

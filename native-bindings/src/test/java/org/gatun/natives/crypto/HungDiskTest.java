@@ -25,8 +25,7 @@ class HungDiskTest {
      * use first.
      */
     static final class Program {
-        private Program() {
-        }
+        private Program() {}
 
         public static void main(final String[] arguments) throws IOException, InterruptedException {
             final Thread first = Thread.ofPlatform().start(() -> use(arguments[1]));
@@ -56,13 +55,19 @@ class HungDiskTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"hash", "cipher"})
-    void shouldCollectGarbageWhileOpensslBlocksOnConfiguration(final String first) throws IOException, InterruptedException {
+    void shouldCollectGarbageWhileOpensslBlocksOnConfiguration(final String first)
+            throws IOException, InterruptedException {
         final String pipe = directory.resolve("openssl.cnf").toString();
         assertEquals(0, new ProcessBuilder("mkfifo", pipe).start().waitFor());
-        final ProcessBuilder builder =
-            new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
-            Program.class.getName(), pipe, first).inheritIO();
+        final ProcessBuilder builder = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Program.class.getName(),
+                        pipe,
+                        first)
+                .inheritIO();
         builder.environment().put("OPENSSL_CONF", pipe);
         final Process program = builder.start();
         try {

@@ -97,8 +97,9 @@ class KnetHandleTest {
         assertEquals(-Errno.E2BIG, one.sendSync("Bto all"));
         assertEquals(-Errno.EFAULT, one.sendSync("Xto nobody"));
         assertEquals(-Errno.EINVAL, one.sendSync(""));
-        assertThrows(IndexOutOfBoundsException.class,
-            () -> one.knet.sendSync(one.buffer, (int)one.buffer.byteSize() + 1, 0));
+        assertThrows(
+                IndexOutOfBoundsException.class,
+                () -> one.knet.sendSync(one.buffer, (int) one.buffer.byteSize() + 1, 0));
         assertEquals(0, one.knet.setForwarding(false));
         assertEquals(-Errno.ECANCELED, one.sendSync("\2too late"));
         assertEquals(null, one.knet.failure());
@@ -110,10 +111,10 @@ class KnetHandleTest {
         final Node one = node(1, 2);
         final Node two = node(2, 1);
         final byte[] next = KEY.clone();
-        Arrays.fill(next, (byte)7);
+        Arrays.fill(next, (byte) 7);
         int slot = 1;
-        for (final KnetCrypto crypto : List.of(new KnetCrypto("openssl", "aes256", "sha256", KEY),
-            new KnetCrypto("nss", "aes128", "sha512", next))) {
+        for (final KnetCrypto crypto : List.of(
+                new KnetCrypto("openssl", "aes256", "sha256", KEY), new KnetCrypto("nss", "aes128", "sha512", next))) {
             for (final Node node : nodes) {
                 assertEquals(0, node.knet.setCrypto(crypto, slot));
             }
@@ -188,8 +189,9 @@ class KnetHandleTest {
         final int theirs = pair.get(ValueLayout.JAVA_INT, 0);
         assertEquals(0, one.knet.addDataFd(theirs, 5));
         Files.close(pair.get(ValueLayout.JAVA_INT, 4));
-        assertEquals("fd=" + theirs + ", channel=5, sending=true, result=0, errno=0",
-            one.sockets.poll(20, TimeUnit.SECONDS));
+        assertEquals(
+                "fd=" + theirs + ", channel=5, sending=true, result=0, errno=0",
+                one.sockets.poll(20, TimeUnit.SECONDS));
         assertEquals(0, one.knet.removeDataFd(theirs));
         Files.close(theirs);
     }
@@ -212,16 +214,18 @@ class KnetHandleTest {
     /** Covers knet_handle_new_ex and knet_log_get_subsystem_name. */
     @Test
     void shouldWriteMessagesToTheLog() {
-        assertEquals(Errno.EINVAL,
-            assertThrows(LinuxException.class, () -> KnetHandle.open(1, -1, 0, false, new Node(1))).errno());
+        assertEquals(
+                Errno.EINVAL,
+                assertThrows(LinuxException.class, () -> KnetHandle.open(1, -1, 0, false, new Node(1)))
+                        .errno());
         final Node one = node(1, 2);
         final MemorySegment message = arena.allocate(KnetLog.SIZE);
         final List<String> lines = new ArrayList<>();
         await(() -> {
             while (Files.read(one.logFd, message, 0, KnetLog.SIZE) == KnetLog.SIZE) {
                 lines.add(KnetLog.level(message, 0) + " " + KnetHandle.subsystemName(KnetLog.subsystem(message, 0))
-                    + ": "
-                    + KnetLog.text(message, 0));
+                        + ": "
+                        + KnetLog.text(message, 0));
             }
             return lines.stream().anyMatch(line -> line.matches("3 link: .*host: 2 .*"));
         });
@@ -273,8 +277,17 @@ class KnetHandleTest {
             for (final int peer : peers) {
                 assertEquals(0, knet.addHost(peer));
                 assertEquals(0, knet.setPolicy(peer, KnetHandle.POLICY_PASSIVE));
-                assertEquals(0, knet.setLink(peer, 0, KnetHandle.TRANSPORT_UDP, address(id), address(peer), 23_405, 0,
-                    KnetHandle.LINK_HIGH_PRIORITY));
+                assertEquals(
+                        0,
+                        knet.setLink(
+                                peer,
+                                0,
+                                KnetHandle.TRANSPORT_UDP,
+                                address(id),
+                                address(peer),
+                                23_405,
+                                0,
+                                KnetHandle.LINK_HIGH_PRIORITY));
                 assertEquals(0, knet.setPriority(peer, 0, 1));
                 assertEquals(0, knet.setPingTimers(peer, 0, 200, 2000, 2048));
                 assertEquals(-Errno.EINVAL, knet.setPingTimers(peer, 0, 0, 2000, 2048));
@@ -319,10 +332,10 @@ class KnetHandleTest {
         }
 
         @Override
-        public void onSocket(final int socket, final int channel, final boolean sending, final int result,
-            final int errno) {
-            sockets.add("fd=" + socket + ", channel=" + channel + ", sending=" + sending + ", result="
-                + result + ", errno=" + errno);
+        public void onSocket(
+                final int socket, final int channel, final boolean sending, final int result, final int errno) {
+            sockets.add("fd=" + socket + ", channel=" + channel + ", sending=" + sending + ", result=" + result
+                    + ", errno=" + errno);
         }
 
         @Override
@@ -351,7 +364,7 @@ class KnetHandleTest {
 
     private static InetAddress address(final int id) {
         try {
-            return InetAddress.getByAddress(new byte[] {127, 0, 0, (byte)id});
+            return InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) id});
         } catch (final UnknownHostException e) {
             throw new AssertionError(e);
         }

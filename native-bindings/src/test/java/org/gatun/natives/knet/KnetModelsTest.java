@@ -10,12 +10,14 @@ import org.junit.jupiter.api.Test;
 class KnetModelsTest {
     @Test
     void shouldListCryptoModels() {
-        assertEquals(List.of("nss", "openssl"), KnetModels.crypto().stream().sorted().toList());
+        assertEquals(
+                List.of("nss", "openssl"), KnetModels.crypto().stream().sorted().toList());
     }
 
     @Test
     void shouldListCompressionModels() {
-        assertTrue(KnetModels.compression().containsAll(List.of("zlib", "lz4", "lzma", "bzip2", "zstd")),
-            () -> "" + KnetModels.compression());
+        assertTrue(
+                KnetModels.compression().containsAll(List.of("zlib", "lz4", "lzma", "bzip2", "zstd")),
+                () -> "" + KnetModels.compression());
     }
 }

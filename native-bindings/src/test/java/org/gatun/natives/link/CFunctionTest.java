@@ -16,15 +16,22 @@ class CFunctionTest {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment text = arena.allocate(64);
             final MemorySegment format = arena.allocateFrom("%d %ld %s %u");
-            assertEquals(31, (int)LIBC.function("snprintf").call(text.address(), text.byteSize(),
-                format.address(), -4, Long.MIN_VALUE, arena.allocateFrom("five").address(), 66));
+            assertEquals(31, (int) LIBC.function("snprintf")
+                    .call(
+                            text.address(),
+                            text.byteSize(),
+                            format.address(),
+                            -4,
+                            Long.MIN_VALUE,
+                            arena.allocateFrom("five").address(),
+                            66));
             assertEquals("-4 -9223372036854775808 five 66", text.getString(0));
         }
     }
 
     @Test
     void shouldCaptureErrno() {
-        assertEquals(-1, (int)LIBC.function("close").call(-1));
+        assertEquals(-1, (int) LIBC.function("close").call(-1));
         assertEquals(9, ErrnoCapture.errno(ErrnoCapture.state()));
     }
 
@@ -33,8 +40,8 @@ class CFunctionTest {
         final byte[] bytes = {1, 2, 3, 4};
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment copy = arena.allocate(4);
-            LIBC.function("memcpy").callCritical(copy.address(), MemorySegment.ofArray(bytes),
-                3, MemorySegment.NULL, 0, 0);
+            LIBC.function("memcpy")
+                    .callCritical(copy.address(), MemorySegment.ofArray(bytes), 3, MemorySegment.NULL, 0, 0);
             assertArrayEquals(new byte[] {1, 2, 3, 0}, copy.toArray(ValueLayout.JAVA_BYTE));
         }
     }

@@ -24,7 +24,8 @@ class WrappedSymbolsTest {
         final String test = Files.readString(Path.of("src/test", path.toString().replace(".java", "Test.java")));
         final List<String> untested = new ArrayList<>();
         int linked = 0;
-        final Matcher symbols = LINKED.matcher(Files.readString(Path.of("src/main").resolve(path)));
+        final Matcher symbols =
+                LINKED.matcher(Files.readString(Path.of("src/main").resolve(path)));
         while (symbols.find()) {
             linked++;
             if (!test.contains(symbols.group(1))) {

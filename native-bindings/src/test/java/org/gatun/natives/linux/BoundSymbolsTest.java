@@ -23,7 +23,8 @@ class BoundSymbolsTest {
         final String tests = read(Path.of("src/test/java").resolve(PACKAGE)).collect(Collectors.joining());
         final List<String> untested = new java.util.ArrayList<>();
         int bound = 0;
-        for (final String source : read(Path.of("src/main/java").resolve(PACKAGE)).toList()) {
+        for (final String source :
+                read(Path.of("src/main/java").resolve(PACKAGE)).toList()) {
             final String type = source.replaceAll("(?s).*?public final class (\\w+).*", "$1");
             if (source.contains("Libc.function(")) {
                 final Matcher methods = METHOD.matcher(source);
@@ -41,8 +42,12 @@ class BoundSymbolsTest {
 
     private static Stream<String> read(final Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(f -> f.toString().endsWith(".java")).sorted()
-                .map(BoundSymbolsTest::text).toList().stream();
+            return files
+                    .filter(f -> f.toString().endsWith(".java"))
+                    .sorted()
+                    .map(BoundSymbolsTest::text)
+                    .toList()
+                    .stream();
         }
     }
 

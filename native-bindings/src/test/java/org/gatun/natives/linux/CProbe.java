@@ -12,8 +12,7 @@ import java.util.Map;
  * Compiles and runs small C programs for tests, to read values from the system headers or to act as a second process.
  */
 public final class CProbe {
-    private CProbe() {
-    }
+    private CProbe() {}
 
     static Path compile(final Path dir, final String resource) throws IOException, InterruptedException {
         final Path source = dir.resolve(resource);
@@ -32,8 +31,8 @@ public final class CProbe {
     static Map<String, Long> run(final Path binary) throws IOException, InterruptedException {
         final Process probe = new ProcessBuilder(binary.toString()).start();
         final Map<String, Long> numbers = new HashMap<>();
-        for (final String line : new String(probe.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-            .split("\n")) {
+        for (final String line :
+                new String(probe.getInputStream().readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
             final int space = line.indexOf(' ');
             numbers.put(line.substring(0, space), Long.parseLong(line.substring(space + 1)));
         }
@@ -47,13 +46,15 @@ public final class CProbe {
         final Path binary = Path.of(source.toString().replace(".c", ""));
         final Process gcc;
         try {
-            gcc = new ProcessBuilder("gcc", "-D_GNU_SOURCE", "-Wall", "-Werror", "-o",
-                binary.toString(), source.toString())
-                .redirectErrorStream(true).start();
+            gcc = new ProcessBuilder(
+                            "gcc", "-D_GNU_SOURCE", "-Wall", "-Werror", "-o", binary.toString(), source.toString())
+                    .redirectErrorStream(true)
+                    .start();
         } catch (final IOException e) {
             throw new IOException(
-                "this test compiles a C probe and needs gcc with the C library's headers: apt install gcc"
-                + " libc6-dev", e);
+                    "this test compiles a C probe and needs gcc with the C library's headers: apt install gcc"
+                            + " libc6-dev",
+                    e);
         }
         final String output = new String(gcc.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (gcc.waitFor() != 0) {

@@ -20,8 +20,10 @@ class ErrnoTest {
     void shouldThrowOnlyOnNegativeResultsWhenChecked() {
         assertEquals(7, Errno.check("x", 7));
         assertEquals(1L << 40, Errno.check("x", 1L << 40));
-        assertEquals(Errno.EBADF,
-            assertThrows(LinuxException.class, () -> Errno.check("close", Files.close(-1))).errno());
+        assertEquals(
+                Errno.EBADF,
+                assertThrows(LinuxException.class, () -> Errno.check("close", Files.close(-1)))
+                        .errno());
         assertThrows(LinuxException.class, () -> Errno.check("x", -5L));
     }
 
@@ -41,8 +43,8 @@ class ErrnoTest {
             final MemorySegment buffer = arena.allocate(16);
             assertThrows(IndexOutOfBoundsException.class, () -> Files.read(0, buffer, 8, 9));
             assertThrows(IndexOutOfBoundsException.class, () -> Files.read(0, buffer, -1, 1));
-            assertThrows(IllegalArgumentException.class,
-                () -> Files.write(1, MemorySegment.ofArray(new byte[16]), 0, 1));
+            assertThrows(
+                    IllegalArgumentException.class, () -> Files.write(1, MemorySegment.ofArray(new byte[16]), 0, 1));
         }
     }
 }

@@ -149,7 +149,7 @@ class FilesTest {
         assertEquals(0, Files.lock(fd, Files.F_SETLK, Files.F_UNLCK));
         assertEquals(-Errno.EBADF, Files.lock(-1, Files.F_SETLK, Files.F_WRLCK));
         final Process holder =
-            new ProcessBuilder(CProbe.compile(dir, "lock_holder.c").toString(), path.toString()).start();
+                new ProcessBuilder(CProbe.compile(dir, "lock_holder.c").toString(), path.toString()).start();
         try {
             assertEquals('L', holder.getInputStream().read());
             assertEquals(-Errno.EAGAIN, Files.lock(fd, Files.F_SETLK, Files.F_WRLCK));

@@ -17,8 +17,8 @@ class FutexTest {
     @Test
     void shouldWaitUntilTheDeadlineOrAWakeUp() throws InterruptedException {
         final int size = Memory.pageSize();
-        final long address = Memory.mmap(0, size, Memory.PROT_READ | Memory.PROT_WRITE,
-            Memory.MAP_SHARED | Memory.MAP_ANONYMOUS, -1, 0);
+        final long address = Memory.mmap(
+                0, size, Memory.PROT_READ | Memory.PROT_WRITE, Memory.MAP_SHARED | Memory.MAP_ANONYMOUS, -1, 0);
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment word = Memory.segment(address, 4);
             assertEquals(-Errno.EAGAIN, Futex.waitUntil(address, 1, MemorySegment.NULL));

@@ -42,13 +42,17 @@ class HotCallsAllocationTest {
             MessageHeaders.setIovecs(vector, 0, iovec.address(), 1);
             final MemorySegment time = arena.allocate(Clock.TIMESPEC_SIZE, 8);
 
-            assertAllocationFree("send, recv", () -> Sockets.send(a, buffer, 8, 16, 0) == 16
-                && Sockets.recv(b, buffer, 0, 64, 0) == 16);
-            assertAllocationFree("sendmsg, recvmsg", () -> Sockets.sendmsg(a, vector, 0) == 64
-                && Sockets.recvmsg(b, vector, 0) == 64);
-            assertAllocationFree("sendmmsg, recvmmsg",
-                () -> Sockets.sendmmsg(a, vector, 0, 1, 0) == 1 && Sockets.recvmmsg(b, vector, 1, 0) == 1);
-            assertAllocationFree("write, read", () -> Files.write(a, buffer, 0, 8) == 8 && Files.read(b, buffer, 0, 64) == 8);
+            assertAllocationFree(
+                    "send, recv",
+                    () -> Sockets.send(a, buffer, 8, 16, 0) == 16 && Sockets.recv(b, buffer, 0, 64, 0) == 16);
+            assertAllocationFree(
+                    "sendmsg, recvmsg",
+                    () -> Sockets.sendmsg(a, vector, 0) == 64 && Sockets.recvmsg(b, vector, 0) == 64);
+            assertAllocationFree(
+                    "sendmmsg, recvmmsg",
+                    () -> Sockets.sendmmsg(a, vector, 0, 1, 0) == 1 && Sockets.recvmmsg(b, vector, 1, 0) == 1);
+            assertAllocationFree(
+                    "write, read", () -> Files.write(a, buffer, 0, 8) == 8 && Files.read(b, buffer, 0, 64) == 8);
             assertAllocationFree("epoll_wait", () -> Epoll.epollWait(epoll, events, -1) == 1);
             assertAllocationFree("epoll_pwait2", () -> Epoll.epollPwait2(epoll, events, time) == 1);
             Files.close(a);

@@ -11,7 +11,9 @@ class InterfacesTest {
     @Test
     void shouldListTheLoopbackInterface() throws Exception {
         final Interfaces.InterfaceAddress lo = Interfaces.getifaddrs().stream()
-            .filter(a -> a.address().equals(InetAddress.ofLiteral("127.0.0.1"))).findFirst().orElseThrow();
+                .filter(a -> a.address().equals(InetAddress.ofLiteral("127.0.0.1")))
+                .findFirst()
+                .orElseThrow();
         assertEquals("lo", lo.name());
         assertEquals(8, lo.prefixLength());
         assertTrue(lo.isUp());

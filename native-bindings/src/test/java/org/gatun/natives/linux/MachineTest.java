@@ -14,7 +14,8 @@ class MachineTest {
     @Test
     void shouldReadTheLoad() throws IOException {
         final double load = Machine.loadAverage15();
-        final double shown = Double.parseDouble(java.nio.file.Files.readString(Path.of("/proc/loadavg")).split(" ")[2]);
+        final double shown = Double.parseDouble(
+                java.nio.file.Files.readString(Path.of("/proc/loadavg")).split(" ")[2]);
         assertTrue(Math.abs(load - shown) < 0.1, load + " " + shown);
     }
 

@@ -20,12 +20,13 @@ class MemoryTest {
         final int fd = Files.open(dir.resolve("ring").toString(), Files.O_RDWR | Files.O_CREAT, 0600);
         assertEquals(0, Files.ftruncate(fd, PAGE));
         final long address =
-            Memory.mmap(0, 2L * PAGE, Memory.PROT_NONE, Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0);
+                Memory.mmap(0, 2L * PAGE, Memory.PROT_NONE, Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0);
         assertTrue(address > 0);
         final int protection = Memory.PROT_READ | Memory.PROT_WRITE;
         assertEquals(address, Memory.mmap(address, PAGE, protection, Memory.MAP_SHARED | Memory.MAP_FIXED, fd, 0));
-        assertEquals(address + PAGE,
-            Memory.mmap(address + PAGE, PAGE, protection, Memory.MAP_SHARED | Memory.MAP_FIXED, fd, 0));
+        assertEquals(
+                address + PAGE,
+                Memory.mmap(address + PAGE, PAGE, protection, Memory.MAP_SHARED | Memory.MAP_FIXED, fd, 0));
         Files.close(fd);
         final MemorySegment both = Memory.segment(address, 2L * PAGE);
         both.set(ValueLayout.JAVA_LONG_UNALIGNED, PAGE - 4, 0x1122334455667788L);
@@ -40,10 +41,11 @@ class MemoryTest {
     @Test
     void shouldLockMemory() {
         final long page =
-            Memory.mmap(0, Memory.pageSize(), Memory.PROT_READ, Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0);
+                Memory.mmap(0, Memory.pageSize(), Memory.PROT_READ, Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0);
         final int locked = Memory.mlock(page, Memory.pageSize());
-        assertTrue(locked == 0 || locked == -Errno.ENOMEM || locked == -Errno.EPERM,
-            () -> Errno.describe("mlock", locked));
+        assertTrue(
+                locked == 0 || locked == -Errno.ENOMEM || locked == -Errno.EPERM,
+                () -> Errno.describe("mlock", locked));
         assertEquals(0, Memory.munmap(page, Memory.pageSize()));
         assertEquals(-Errno.ENOMEM, Memory.mlock(0, Memory.pageSize()), "nothing is mapped there");
         assertEquals(-Errno.EINVAL, Memory.mlockall(0));

@@ -38,7 +38,10 @@ class ProcessesTest {
         final Path comm = Path.of("/proc/thread-self/comm");
         final String before = java.nio.file.Files.readString(comm).strip();
         try (Arena arena = Arena.ofConfined()) {
-            assertEquals(0, Processes.prctl(Processes.PR_SET_NAME, arena.allocateFrom("renamed").address(), 0, 0, 0));
+            assertEquals(
+                    0,
+                    Processes.prctl(
+                            Processes.PR_SET_NAME, arena.allocateFrom("renamed").address(), 0, 0, 0));
             assertEquals("renamed", java.nio.file.Files.readString(comm).strip());
             Processes.prctl(Processes.PR_SET_NAME, arena.allocateFrom(before).address(), 0, 0, 0);
         }
@@ -84,8 +87,9 @@ class ProcessesTest {
     void shouldRaiseLimitWhenPermitted() throws IOException {
         final int rc = Processes.setrlimit(Processes.RLIMIT_MEMLOCK, Processes.RLIM_INFINITY);
         assertTrue(rc == 0 || rc == -Errno.EPERM, () -> Errno.describe("setrlimit", rc));
-        assertTrue(rc < 0 || java.nio.file.Files.readString(Path.of("/proc/self/limits")).matches(
-            "(?s).*\nMax locked memory +unlimited +unlimited .*"));
+        assertTrue(rc < 0
+                || java.nio.file.Files.readString(Path.of("/proc/self/limits"))
+                        .matches("(?s).*\nMax locked memory +unlimited +unlimited .*"));
         assertEquals(-Errno.EINVAL, Processes.setrlimit(77, 0));
     }
 

@@ -29,14 +29,17 @@ class ResolverTest {
 
     @Test
     void shouldKeepTheInterfaceOfALinkLocalAddress() {
-        final Inet6Address address = (Inet6Address) Resolver.getaddrinfo("fe80::1%lo").getFirst();
+        final Inet6Address address =
+                (Inet6Address) Resolver.getaddrinfo("fe80::1%lo").getFirst();
         assertEquals(Interfaces.ifNametoindex("lo"), address.getScopeId());
     }
 
     @Test
     void shouldReverseResolveLoopbackAddress() {
-        assertEquals(InetAddress.ofLiteral("127.0.0.1"),
-            Resolver.getaddrinfo(Resolver.getnameinfo(InetAddress.ofLiteral("127.0.0.1"))).getFirst());
+        assertEquals(
+                InetAddress.ofLiteral("127.0.0.1"),
+                Resolver.getaddrinfo(Resolver.getnameinfo(InetAddress.ofLiteral("127.0.0.1")))
+                        .getFirst());
         assertNull(Resolver.getnameinfo(InetAddress.ofLiteral("0.0.0.1")));
     }
 
@@ -54,8 +57,26 @@ class ResolverTest {
                 return 0;
             }
             """);
-        assertEquals(Map.of("size", (long) Resolver.ADDRINFO_SIZE, "udp", (long) Resolver.IPPROTO_UDP, "namereqd",
-            (long) Resolver.NI_NAMEREQD, "ai_family", 4L, "ai_socktype", 8L, "ai_protocol", 12L, "ai_addrlen", 16L,
-            "ai_addr", 24L, "ai_next", 40L), headerValues);
+        assertEquals(
+                Map.of(
+                        "size",
+                        (long) Resolver.ADDRINFO_SIZE,
+                        "udp",
+                        (long) Resolver.IPPROTO_UDP,
+                        "namereqd",
+                        (long) Resolver.NI_NAMEREQD,
+                        "ai_family",
+                        4L,
+                        "ai_socktype",
+                        8L,
+                        "ai_protocol",
+                        12L,
+                        "ai_addrlen",
+                        16L,
+                        "ai_addr",
+                        24L,
+                        "ai_next",
+                        40L),
+                headerValues);
     }
 }

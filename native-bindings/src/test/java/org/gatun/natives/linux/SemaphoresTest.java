@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 class SemaphoresTest {
     @Test
     void shouldCountUpAndDown() throws InterruptedException {
-        final long address = Memory.mmap(0, 4096, Memory.PROT_READ | Memory.PROT_WRITE,
-            Memory.MAP_SHARED | Memory.MAP_ANONYMOUS, -1, 0);
+        final long address = Memory.mmap(
+                0, 4096, Memory.PROT_READ | Memory.PROT_WRITE, Memory.MAP_SHARED | Memory.MAP_ANONYMOUS, -1, 0);
         try (Arena arena = Arena.ofConfined()) {
             assertEquals(-Errno.EINVAL, Semaphores.semInit(address, true, -1));
             assertEquals(0, Semaphores.semInit(address, true, 1));

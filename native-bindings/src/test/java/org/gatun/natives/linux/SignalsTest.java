@@ -36,8 +36,11 @@ class SignalsTest {
     void shouldHandleIgnoredSignalOnlyWhenForced() throws ReflectiveOperationException, InterruptedException {
         final Class<?> signal = Class.forName("sun.misc.Signal");
         final Class<?> handler = Class.forName("sun.misc.SignalHandler");
-        signal.getMethod("handle", signal, handler).invoke(null, signal.getConstructor(String.class).newInstance("HUP"),
-            handler.getField("SIG_IGN").get(null));
+        signal.getMethod("handle", signal, handler)
+                .invoke(
+                        null,
+                        signal.getConstructor(String.class).newInstance("HUP"),
+                        handler.getField("SIG_IGN").get(null));
         final BlockingQueue<Integer> seen = new ArrayBlockingQueue<>(4);
         Signals.handle("HUP", seen::add);
         assertEquals(0, Processes.kill(Processes.getpid(), Signals.SIGHUP));
@@ -54,7 +57,7 @@ class SignalsTest {
 
     @Test
     void shouldRejectReservedAndUnknownSignals() {
-        assertThrows(IllegalArgumentException.class, () -> Signals.handle("SEGV", n -> { }));
-        assertThrows(IllegalArgumentException.class, () -> Signals.handle("NONE", n -> { }));
+        assertThrows(IllegalArgumentException.class, () -> Signals.handle("SEGV", n -> {}));
+        assertThrows(IllegalArgumentException.class, () -> Signals.handle("NONE", n -> {}));
     }
 }

@@ -41,9 +41,18 @@ class SocketFilterTest {
     @ValueSource(ints = {Sockets.SOCK_SEQPACKET, Sockets.SOCK_DGRAM})
     void shouldDropMessagesThatFilterRejects(final int type) {
         final int fd = open(type);
-        assertEquals(0, SocketFilter.attach(fd, new ProgramBuilder().loadLength()
-            .when(SocketFilter.BPF_JGE, 6, new ProgramBuilder().loadHalf(1).dropIf(SocketFilter.BPF_JEQ, 0xB2C3)).accept()
-            .program()));
+        assertEquals(
+                0,
+                SocketFilter.attach(
+                        fd,
+                        new ProgramBuilder()
+                                .loadLength()
+                                .when(
+                                        SocketFilter.BPF_JGE,
+                                        6,
+                                        new ProgramBuilder().loadHalf(1).dropIf(SocketFilter.BPF_JEQ, 0xB2C3))
+                                .accept()
+                                .program()));
         send(0xA1B2C3D4E5F60718L, 8);
         assertEquals(-Errno.EAGAIN, receive(fd));
         send(0xA1B2C3D4E5F60718L, 5);
@@ -58,17 +67,40 @@ class SocketFilterTest {
     @Test
     void shouldAcceptMessagesThatPassFilter() {
         final int fd = open(Sockets.SOCK_DGRAM);
-        final ProgramBuilder product = new ProgramBuilder().loadByte(1).require(SocketFilter.BPF_JGE, 2).copyToX().loadByte(2)
-            .requireX(SocketFilter.BPF_JGE)
-            .loadLength().subtract(3).multiplyByX().dropIf(SocketFilter.BPF_JGT, 10);
-        assertEquals(0, SocketFilter.attach(fd, new ProgramBuilder().loadByte(0).dropIf(SocketFilter.BPF_JGE, 0xB0)
-            .when(SocketFilter.BPF_JEQ, 0xA1, product).require(SocketFilter.BPF_JEQ, 0xA2).loadLength()
-            .require(SocketFilter.BPF_JEQ, 4).accept()
-            .program()));
+        final ProgramBuilder product = new ProgramBuilder()
+                .loadByte(1)
+                .require(SocketFilter.BPF_JGE, 2)
+                .copyToX()
+                .loadByte(2)
+                .requireX(SocketFilter.BPF_JGE)
+                .loadLength()
+                .subtract(3)
+                .multiplyByX()
+                .dropIf(SocketFilter.BPF_JGT, 10);
+        assertEquals(
+                0,
+                SocketFilter.attach(
+                        fd,
+                        new ProgramBuilder()
+                                .loadByte(0)
+                                .dropIf(SocketFilter.BPF_JGE, 0xB0)
+                                .when(SocketFilter.BPF_JEQ, 0xA1, product)
+                                .require(SocketFilter.BPF_JEQ, 0xA2)
+                                .loadLength()
+                                .require(SocketFilter.BPF_JEQ, 4)
+                                .accept()
+                                .program()));
         final List<Integer> accepted = new ArrayList<>();
-        final long[] messages =
-            {0xA102_0200_0000_0000L, 0xA101_0200_0000_0000L, 0xA103_0200_0000_0000L, 0xA105_0500_0000_0000L,
-            0xA106_0600_0000_0000L, 0xA200_0000_0000_0000L, 0xA300_0000_0000_0000L, 0xB000_0000_0000_0000L};
+        final long[] messages = {
+            0xA102_0200_0000_0000L,
+            0xA101_0200_0000_0000L,
+            0xA103_0200_0000_0000L,
+            0xA105_0500_0000_0000L,
+            0xA106_0600_0000_0000L,
+            0xA200_0000_0000_0000L,
+            0xA300_0000_0000_0000L,
+            0xB000_0000_0000_0000L
+        };
         for (int i = 0; i < messages.length; i++) {
             for (final int length : List.of(4, 5)) {
                 send(messages[i], length);
@@ -89,9 +121,11 @@ class SocketFilterTest {
     @Test
     void shouldReturnEinvalForInvalidProgram() {
         final int fd = open(Sockets.SOCK_SEQPACKET);
-        assertEquals(-Errno.EINVAL,
-            SocketFilter.attach(fd,
-            SocketFilter.statement(SocketFilter.BPF_LD | SocketFilter.BPF_W | SocketFilter.BPF_LEN, 0)));
+        assertEquals(
+                -Errno.EINVAL,
+                SocketFilter.attach(
+                        fd,
+                        SocketFilter.statement(SocketFilter.BPF_LD | SocketFilter.BPF_W | SocketFilter.BPF_LEN, 0)));
         assertEquals(-Errno.EINVAL, SocketFilter.attach(fd));
         Files.close(fd);
         Files.close(pair.get(ValueLayout.JAVA_INT, 4));

@@ -80,16 +80,22 @@ class SocketsTest {
         assertEquals(10, Sockets.sendmsg(a, vector, 0));
         control.fill((byte) 0);
         assertEquals(10, Sockets.recvmsg(b, vector, 0));
-        final long data = MessageHeaders.findControl(control, MessageHeaders.controlLength(vector, 0),
-            SocketOptions.SOL_SOCKET, MessageHeaders.SCM_CREDENTIALS, MessageHeaders.UCRED_SIZE);
+        final long data = MessageHeaders.findControl(
+                control,
+                MessageHeaders.controlLength(vector, 0),
+                SocketOptions.SOL_SOCKET,
+                MessageHeaders.SCM_CREDENTIALS,
+                MessageHeaders.UCRED_SIZE);
         assertEquals(16, data);
         assertEquals(Processes.getpid(), control.get(INT, data));
         assertEquals(0, MessageHeaders.flags(vector, 0) & Sockets.MSG_CTRUNC);
-        assertEquals(-1, MessageHeaders.findControl(control, space, SocketOptions.SOL_SOCKET,
-            MessageHeaders.SCM_RIGHTS, 4));
+        assertEquals(
+                -1, MessageHeaders.findControl(control, space, SocketOptions.SOL_SOCKET, MessageHeaders.SCM_RIGHTS, 4));
         control.set(ValueLayout.JAVA_LONG, 0, 1L << 62);
-        assertEquals(-1, MessageHeaders.findControl(control, space, SocketOptions.SOL_SOCKET,
-            MessageHeaders.SCM_CREDENTIALS, 12));
+        assertEquals(
+                -1,
+                MessageHeaders.findControl(
+                        control, space, SocketOptions.SOL_SOCKET, MessageHeaders.SCM_CREDENTIALS, 12));
         assertEquals(-Errno.EAGAIN, Sockets.recvmsg(b, vector, Sockets.MSG_DONTWAIT));
         Files.close(a);
         assertEquals(-Errno.EBADF, Sockets.sendmsg(a, vector, 0));
@@ -160,8 +166,9 @@ class SocketsTest {
         assertEquals(-Errno.ENOPROTOOPT, Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, 9999));
         final MemorySegment group = arena.allocate(8, 4);
         group.set(ValueLayout.JAVA_BYTE, 0, (byte) 1);
-        assertEquals(-Errno.EINVAL,
-            Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_ADD_MEMBERSHIP, group));
+        assertEquals(
+                -Errno.EINVAL,
+                Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_ADD_MEMBERSHIP, group));
         length.set(INT, 0, 4);
         assertEquals(0, Sockets.getsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_TYPE, group, length));
         assertEquals(Sockets.SOCK_DGRAM, group.get(INT, 0));

@@ -27,8 +27,9 @@ class SystemdNotifyTest {
             assertEquals(0, systemd.ready());
             final MemorySegment buffer = arena.allocate(100);
             final int length = (int) Sockets.recv(fd, buffer, 0, 100, 0);
-            assertEquals("READY=1", new String(buffer.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE),
-                StandardCharsets.US_ASCII));
+            assertEquals(
+                    "READY=1",
+                    new String(buffer.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE), StandardCharsets.US_ASCII));
 
             // Fill the receive queue with unread messages.
             int result = 0;

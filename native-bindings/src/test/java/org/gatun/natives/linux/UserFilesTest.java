@@ -14,12 +14,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class UserFilesTest {
     private static final int UNPRIVILEGED_ID = 65_534;
-    private static final int BENEATH_ONLY =
-        UserFiles.RESOLVE_BENEATH | UserFiles.RESOLVE_NO_SYMLINKS | UserFiles.RESOLVE_NO_XDEV
-        | UserFiles.RESOLVE_NO_MAGICLINKS;
+    private static final int BENEATH_ONLY = UserFiles.RESOLVE_BENEATH
+            | UserFiles.RESOLVE_NO_SYMLINKS
+            | UserFiles.RESOLVE_NO_XDEV
+            | UserFiles.RESOLVE_NO_MAGICLINKS;
 
     @TempDir
     Path dir;
+
     private int directory;
 
     @BeforeEach

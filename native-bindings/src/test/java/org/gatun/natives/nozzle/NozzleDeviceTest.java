@@ -38,11 +38,16 @@ class NozzleDeviceTest {
             assertEquals(-Errno.EINVAL, device.addAddress("192.0.2", "24"));
             assertEquals(0, device.setUp());
             final NetworkInterface found = NetworkInterface.getByName(NAME);
-            assertEquals("192.0.2.7", found.getInterfaceAddresses().getLast().getAddress().getHostAddress());
+            assertEquals(
+                    "192.0.2.7",
+                    found.getInterfaceAddresses().getLast().getAddress().getHostAddress());
             assertEquals(7, found.getHardwareAddress()[5]);
             assertEquals(0, device.setDown());
             assertFalse(NetworkInterface.getByName(NAME).isUp());
-            assertEquals(Errno.EBUSY, assertThrows(LinuxException.class, () -> NozzleDevice.open(NAME, null)).errno());
+            assertEquals(
+                    Errno.EBUSY,
+                    assertThrows(LinuxException.class, () -> NozzleDevice.open(NAME, null))
+                            .errno());
             assertThrows(IllegalArgumentException.class, () -> device.setMac("nonsense"));
         }
         assertEquals(null, NetworkInterface.getByName(NAME));
@@ -57,9 +62,12 @@ class NozzleDeviceTest {
             final NozzleDevice.ScriptResult up = device.runScript(NozzleDevice.UP);
             assertEquals(0, up.result());
             assertTrue(up.output().orElse("").startsWith("hello "), () -> "output=" + up.output());
-            assertEquals(NozzleDevice.SCRIPT_FAILED, device.runScript(NozzleDevice.DOWN).result());
-            assertEquals(new NozzleDevice.ScriptResult(-Errno.ENOENT, Optional.empty()),
-                device.runScript(NozzleDevice.PRE_UP));
+            assertEquals(
+                    NozzleDevice.SCRIPT_FAILED,
+                    device.runScript(NozzleDevice.DOWN).result());
+            assertEquals(
+                    new NozzleDevice.ScriptResult(-Errno.ENOENT, Optional.empty()),
+                    device.runScript(NozzleDevice.PRE_UP));
         }
     }
 

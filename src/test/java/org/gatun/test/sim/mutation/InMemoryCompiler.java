@@ -18,8 +18,7 @@ import javax.tools.ToolProvider;
 
 /** Compiles one source file against the class path, in memory. */
 final class InMemoryCompiler {
-    private InMemoryCompiler() {
-    }
+    private InMemoryCompiler() {}
 
     /**
      * Compiles a source file and returns its class files by binary name.
@@ -32,9 +31,14 @@ final class InMemoryCompiler {
         final StringWriter messages = new StringWriter();
         final boolean done;
         try (JavaFileManager files = new InMemory(compiler.getStandardFileManager(null, null, null), written)) {
-            done = compiler.getTask(messages, files, null,
-                List.of("-proc:none", "-classpath", System.getProperty("java.class.path")), null,
-                List.of(new Source(className, source))).call();
+            done = compiler.getTask(
+                            messages,
+                            files,
+                            null,
+                            List.of("-proc:none", "-classpath", System.getProperty("java.class.path")),
+                            null,
+                            List.of(new Source(className, source)))
+                    .call();
         } catch (final IOException e) {
             throw new AssertionError(className, e);
         }
@@ -73,8 +77,11 @@ final class InMemoryCompiler {
         }
 
         @Override
-        public JavaFileObject getJavaFileForOutput(final Location location, final String className,
-            final JavaFileObject.Kind kind, final FileObject sibling) {
+        public JavaFileObject getJavaFileForOutput(
+                final Location location,
+                final String className,
+                final JavaFileObject.Kind kind,
+                final FileObject sibling) {
             return new SimpleJavaFileObject(uri(className, kind), kind) {
                 @Override
                 public OutputStream openOutputStream() {

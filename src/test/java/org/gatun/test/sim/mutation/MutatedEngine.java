@@ -11,7 +11,8 @@ import java.util.function.LongFunction;
  * All other classes come from the parent.
  */
 final class MutatedEngine extends ClassLoader {
-    private static final List<String> RELOADED_PACKAGES = List.of("org.gatun.engine.", "org.gatun.test.sim.", "org.gatun.test.evs.");
+    private static final List<String> RELOADED_PACKAGES =
+            List.of("org.gatun.engine.", "org.gatun.test.sim.", "org.gatun.test.evs.");
 
     private final Map<String, byte[]> replaced;
 
@@ -28,8 +29,8 @@ final class MutatedEngine extends ClassLoader {
     /** Returns a function that simulates a seed with this engine and returns the failure found, or {@code null}. */
     @SuppressWarnings("unchecked")
     LongFunction<String> simulator(final Class<? extends LongFunction<String>> kind)
-        throws ReflectiveOperationException {
-        return (LongFunction<String>)loadClass(kind.getName()).getConstructor().newInstance();
+            throws ReflectiveOperationException {
+        return (LongFunction<String>) loadClass(kind.getName()).getConstructor().newInstance();
     }
 
     @Override

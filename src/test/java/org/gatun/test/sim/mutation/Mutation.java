@@ -54,7 +54,9 @@ record Mutation(String id, String breaks, String file, String original, String f
 
     /** Returns the binary name of the mutated class. */
     String className() {
-        return PACKAGE + '.' + file.substring(0, file.length() - ".java".length()).replace('/', '.');
+        return PACKAGE
+                + '.'
+                + file.substring(0, file.length() - ".java".length()).replace('/', '.');
     }
 
     /**
@@ -63,8 +65,10 @@ record Mutation(String id, String breaks, String file, String original, String f
      * @throws AssertionError unless the original snippet occurs exactly once
      */
     String source() {
-        final Path path =
-            Layout.root().resolve("engine/src/main/java").resolve(PACKAGE.replace('.', '/')).resolve(file);
+        final Path path = Layout.root()
+                .resolve("engine/src/main/java")
+                .resolve(PACKAGE.replace('.', '/'))
+                .resolve(file);
         final String source;
         try {
             source = Files.readString(path);
@@ -73,8 +77,8 @@ record Mutation(String id, String breaks, String file, String original, String f
         }
         final int at = source.indexOf(original);
         if (at < 0 || source.indexOf(original, at + 1) >= 0) {
-            throw new AssertionError(id + ": the snippet stands " + (at < 0 ? "not" : "more than once")
-                + " in " + file + ": " + original);
+            throw new AssertionError(id + ": the snippet stands " + (at < 0 ? "not" : "more than once") + " in " + file
+                    + ": " + original);
         }
         return source.substring(0, at) + faulty + source.substring(at + original.length());
     }

@@ -15,8 +15,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
-import org.gatun.test.sim.SafetySeedRun;
 import org.gatun.test.sim.DisableLoggingExtension;
+import org.gatun.test.sim.SafetySeedRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -38,9 +38,11 @@ class MutationTest {
     private static final int SEEDS = Integer.getInteger("gatun.mutation.seeds", 1500);
     /** Number of seeds for the unmodified engine. {@code SimulationTest} runs the full set. */
     private static final int CONTROL_SEEDS = Math.min(SEEDS, 600);
+
     private static final String CHOSEN = System.getProperty("gatun.mutations", "");
     /** Mutations whose id has this prefix are tested with safety runs. */
     private static final String SAFETY = "safety-";
+
     private static final int SAFETY_SEEDS = Math.min(SEEDS, 20);
     private static final String NONE = "(none)";
     private static final Queue<String> TABLE = new ConcurrentLinkedQueue<>();
@@ -57,9 +59,13 @@ class MutationTest {
         pool = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
         submitSearch(NONE, () -> firstFinding(NONE, Map.of(), CONTROL_SEEDS));
         submitSearch(SAFETY + NONE, () -> firstFinding(SAFETY + NONE, Map.of(), SAFETY_SEEDS));
-        mutations().forEach(mutation -> submitSearch(mutation.id(),
-            () -> firstFinding(mutation.id(), InMemoryCompiler.classes(mutation.className(), mutation.source()),
-                seedsFor(mutation))));
+        mutations()
+                .forEach(mutation -> submitSearch(
+                        mutation.id(),
+                        () -> firstFinding(
+                                mutation.id(),
+                                InMemoryCompiler.classes(mutation.className(), mutation.source()),
+                                seedsFor(mutation))));
     }
 
     private static int seedsFor(final Mutation mutation) {
@@ -81,8 +87,9 @@ class MutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void shouldDetectMutation(final Mutation mutation) throws InterruptedException {
-        assertNotNull(finding(mutation.id()), () ->
-            "nothing found in " + seedsFor(mutation) + " seeds: " + mutation.breaks());
+        assertNotNull(
+                finding(mutation.id()),
+                () -> "nothing found in " + seedsFor(mutation) + " seeds: " + mutation.breaks());
     }
 
     @Test
@@ -92,17 +99,17 @@ class MutationTest {
     }
 
     private static String firstFinding(final String what, final Map<String, byte[]> classes, final int seeds)
-        throws ReflectiveOperationException {
+            throws ReflectiveOperationException {
         final LongFunction<String> simulator =
-            new MutatedEngine(classes).simulator(what.startsWith(SAFETY) ? SafetySeedRun.class : SeedRun.class);
+                new MutatedEngine(classes).simulator(what.startsWith(SAFETY) ? SafetySeedRun.class : SeedRun.class);
         final long startNs = System.nanoTime();
         String found = null;
         long seed = 0;
         while (found == null && seed < seeds) {
             found = simulator.apply(++seed);
         }
-        TABLE.add(String.format("%-34s %5d %8.1f  %s", what, seed, (System.nanoTime() - startNs) / 1e9,
-            found == null ? "-" : found));
+        TABLE.add(String.format(
+                "%-34s %5d %8.1f  %s", what, seed, (System.nanoTime() - startNs) / 1e9, found == null ? "-" : found));
         return found;
     }
 

@@ -20,14 +20,27 @@ public final class SeedRun implements LongFunction<String> {
     @Override
     public String apply(final long seed) {
         final SimPlan plan = SimPlan.of(seed);
-        final SimResult result =
-            Simulation.run(new SimPlan(seed, Math.min(NODES_MAX, plan.nodes()), plan.steps(), plan.firstSeq(), false,
-            false, plan.load(), plan.waitForAll(), plan.autoTieBreaker() && plan.nodes() <= NODES_MAX, plan.failRecv(),
-            plan.split(), 0, plan.allCapabilities(), plan.safe()));
+        final SimResult result = Simulation.run(new SimPlan(
+                seed,
+                Math.min(NODES_MAX, plan.nodes()),
+                plan.steps(),
+                plan.firstSeq(),
+                false,
+                false,
+                plan.load(),
+                plan.waitForAll(),
+                plan.autoTieBreaker() && plan.nodes() <= NODES_MAX,
+                plan.failRecv(),
+                plan.split(),
+                0,
+                plan.allCapabilities(),
+                plan.safe()));
         if (result.failure() == null) {
             return null;
         }
         final String broken = result.report().violated().toString();
-        return result.report().violated().isEmpty() ? result.failure().lines().findFirst().orElseThrow() : broken;
+        return result.report().violated().isEmpty()
+                ? result.failure().lines().findFirst().orElseThrow()
+                : broken;
     }
 }

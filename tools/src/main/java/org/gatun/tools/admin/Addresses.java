@@ -8,8 +8,7 @@ import org.gatun.client.CsException;
 
 /** Formats node addresses. */
 final class Addresses {
-    private Addresses() {
-    }
+    private Addresses() {}
 
     static String text(final List<InetAddress> addresses) {
         return addresses.stream().map(InetAddress::getHostAddress).collect(Collectors.joining(" "));

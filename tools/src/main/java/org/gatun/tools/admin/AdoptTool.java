@@ -5,8 +5,8 @@ import java.util.List;
 import org.gatun.client.CsException;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.runtime.DaemonOptions;
-import org.gatun.tools.check.MigrationCheck;
 import org.gatun.tools.check.HostState;
+import org.gatun.tools.check.MigrationCheck;
 import org.gatun.tools.check.RunningEngine;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
@@ -17,40 +17,46 @@ import picocli.CommandLine.Parameters;
  * The {@code gatun adopt} command, which checks whether a C corosync node is ready to migrate to Gatun and prints the
  * commands to do so.
  */
-@Command(name = "adopt",
-    description =
-    {"Checks whether this node can migrate from C corosync to Gatun now. Lists the differences in behaviour and "
-        + "the commands to migrate and to roll back. Changes nothing.",
-    "The exit status is 0 if the node is ready to migrate, otherwise 1."})
+@Command(
+        name = "adopt",
+        description = {
+            "Checks whether this node can migrate from C corosync to Gatun now. Lists the differences in behaviour and "
+                    + "the commands to migrate and to roll back. Changes nothing.",
+            "The exit status is 0 if the node is ready to migrate, otherwise 1."
+        })
 public final class AdoptTool extends ToolWithHelp {
     @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
-    @Parameters(paramLabel = "<file>", arity = "0..1",
-        description = "The corosync.conf of this node. Default: this host's configuration file.")
+    @Parameters(
+            paramLabel = "<file>",
+            arity = "0..1",
+            description = "The corosync.conf of this node. Default: this host's configuration file.")
     private Path file = DaemonOptions.DEFAULT_FILE;
 
     @Override
     int run() throws CsException {
         final MigrationCheck check =
-            MigrationCheck.of(file, RunningEngine.query(endpoint()), HostResolver.ofSystem(), HostState.inspect());
-        final List<String> commands =
-            check.commands(Path.of(System.getenv().getOrDefault("GATUN_HOME", "/opt/gatun")));
+                MigrationCheck.of(file, RunningEngine.query(endpoint()), HostResolver.ofSystem(), HostState.inspect());
+        final List<String> commands = check.commands(Path.of(System.getenv().getOrDefault("GATUN_HOME", "/opt/gatun")));
         if (isJson) {
-            final Json json = new Json().object().field("ready", check.isReady()).name("findings");
+            final Json json =
+                    new Json().object().field("ready", check.isReady()).name("findings");
             FindingPrinter.print(json, check.findings());
             print(json.name("commands"), commands);
             print(json.name("back"), check.rollbackCommands());
             output().line(json.endObject().toString());
         } else {
-            final String summary = check.isGatun() ? "This node runs Gatun"
-                : check.isReady() ? "This node can migrate to Gatun" : "This node should not migrate to Gatun yet";
+            final String summary = check.isGatun()
+                    ? "This node runs Gatun"
+                    : check.isReady() ? "This node can migrate to Gatun" : "This node should not migrate to Gatun yet";
             FindingPrinter.print(output(), summary, summary + ':', check.findings());
             if (check.isReady()) {
                 if (!check.isGatun()) {
-                    print("To migrate, run these commands. Wait until this node has rejoined the ring before you "
-                        + "migrate the next:",
-                        commands);
+                    print(
+                            "To migrate, run these commands. Wait until this node has rejoined the ring before you "
+                                    + "migrate the next:",
+                            commands);
                 }
                 print("To roll back, run:", check.rollbackCommands());
             }

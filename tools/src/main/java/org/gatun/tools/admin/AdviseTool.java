@@ -10,12 +10,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** The {@code gatun advise} command, which recommends timeouts based on measured ring latency and node pauses. */
-@Command(name = "advise",
-    description =
-    {"Measures message latency and process pauses, then proposes a token timeout and shows the resulting time to "
-        + "exclude a failed node. Changes nothing.",
-    "Pauses on other nodes are detected only during the measurement. Run it while they are under load, or run it "
-        + "on each node."})
+@Command(
+        name = "advise",
+        description = {
+            "Measures message latency and process pauses, then proposes a token timeout and shows the resulting time to "
+                    + "exclude a failed node. Changes nothing.",
+            "Pauses on other nodes are detected only during the measurement. Run it while they are under load, or run it "
+                    + "on each node."
+        })
 public final class AdviseTool extends ToolWithHelp {
     private static final int MAX_SECONDS = 7 * 24 * 3600;
     private static final int MAX_TOKEN_MS = 600_000;
@@ -23,14 +25,19 @@ public final class AdviseTool extends ToolWithHelp {
     private long seconds = 10;
     private long minTokenMs = TimerAdvice.MIN_TOKEN_MS;
 
-    @Option(names = {"-s", "--seconds"}, paramLabel = "<seconds>", description = "Duration of the measurement. Default: 10.")
+    @Option(
+            names = {"-s", "--seconds"},
+            paramLabel = "<seconds>",
+            description = "Duration of the measurement. Default: 10.")
     private void seconds(final String text) {
         seconds = number(text, 1, MAX_SECONDS, name() + ": --seconds must be between 1 and " + MAX_SECONDS);
     }
 
-    @Option(names = {"-l", "--least"}, paramLabel = "<ms>",
-        description = "Lower bound for the proposed token timeout, as a margin for rare pauses that the "
-            + "measurement misses. Default: 1000.")
+    @Option(
+            names = {"-l", "--least"},
+            paramLabel = "<ms>",
+            description = "Lower bound for the proposed token timeout, as a margin for rare pauses that the "
+                    + "measurement misses. Default: 1000.")
     private void least(final String text) {
         minTokenMs = number(text, 1, MAX_TOKEN_MS, name() + ": --least must be between 1 and " + MAX_TOKEN_MS);
     }
@@ -45,7 +52,7 @@ public final class AdviseTool extends ToolWithHelp {
         }
         final RotationProbe.Rotations rotations = RotationProbe.measure(responsiveEndpoint(), seconds);
         final RunningEngine engine =
-            RunningEngine.query(endpoint()).orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));
+                RunningEngine.query(endpoint()).orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));
         final double pauseMs = Math.max(rotations.maxMs(), engine.longestPauseMs());
         final TimerAdvice advice = TimerAdvice.of(engine.keys(), rotations.p99Ms(), pauseMs, minTokenMs);
         if (isJson) {
@@ -57,13 +64,19 @@ public final class AdviseTool extends ToolWithHelp {
     }
 
     private void print(final RotationProbe.Rotations rotations, final RunningEngine engine, final TimerAdvice advice) {
-        output().line(String.format(Locale.ROOT,
-            "Ring:      median latency %.1f ms, p99 %.1f ms, max %.1f ms (%d messages, %d nodes)",
-            rotations.medianMs(), rotations.p99Ms(), rotations.maxMs(),
-            rotations.messages(), engine.memberCount()));
-        output().line(String.format(Locale.ROOT,
-            "This node: longest pause %.1f ms, %d tokens lost since startup",
-            engine.longestPauseMs(), engine.lostTokens()));
+        output().line(String.format(
+                Locale.ROOT,
+                "Ring:      median latency %.1f ms, p99 %.1f ms, max %.1f ms (%d messages, %d nodes)",
+                rotations.medianMs(),
+                rotations.p99Ms(),
+                rotations.maxMs(),
+                rotations.messages(),
+                engine.memberCount()));
+        output().line(String.format(
+                Locale.ROOT,
+                "This node: longest pause %.1f ms, %d tokens lost since startup",
+                engine.longestPauseMs(),
+                engine.lostTokens()));
         if (rotations.membershipChanged()) {
             output().line("           The membership changed during the measurement. Run it again.");
         }
@@ -74,30 +87,51 @@ public final class AdviseTool extends ToolWithHelp {
         }
         output().line("Proposed:  " + advice.after());
         output().line("           " + advice.reason());
-        output().line("totem {").line("    token: " + advice.after().token())
-            .line("    token_coefficient: 0").line("}");
+        output().line("totem {")
+                .line("    token: " + advice.after().token())
+                .line("    token_coefficient: 0")
+                .line("}");
         if (!advice.obsolete().isEmpty()) {
-            output().line("Remove " + String.join(", ", advice.obsolete()) + ": these settings are derived from the token timeout.");
+            output().line("Remove " + String.join(", ", advice.obsolete())
+                    + ": these settings are derived from the token timeout.");
         }
-        output().line(
-            "Add this to corosync.conf on all nodes and reload with corosync-cfgtool -R. Measure again after "
+        output().line("Add this to corosync.conf on all nodes and reload with corosync-cfgtool -R. Measure again after "
                 + "adding nodes.");
     }
 
-    private static String json(final RotationProbe.Rotations rotations, final RunningEngine engine,
-        final TimerAdvice advice) {
-        final Json json = new Json().object().name("measured").object().field("messages", rotations.messages())
-            .name("median_ms").plain(rotations.medianMs()).name("p99_ms").plain(rotations.p99Ms()).name("longest_ms")
-            .plain(rotations.maxMs())
-            .field("membership_changed", rotations.membershipChanged()).name("longest_pause_here_ms")
-            .plain(engine.longestPauseMs())
-            .field("lost_tokens", engine.lostTokens()).endObject();
-        json.name("in_force").object().field("token", advice.before().token()).field("consensus",
-            advice.before().consensus())
-            .field("failover_ms", advice.before().failoverMs()).endObject();
-        json.name("proposed").object().field("token", advice.after().token()).field("token_coefficient", 0)
-            .field("consensus", advice.after().consensus())
-            .field("failover_ms", advice.after().failoverMs()).field("reason", advice.reason()).name("remove").array();
+    private static String json(
+            final RotationProbe.Rotations rotations, final RunningEngine engine, final TimerAdvice advice) {
+        final Json json = new Json()
+                .object()
+                .name("measured")
+                .object()
+                .field("messages", rotations.messages())
+                .name("median_ms")
+                .plain(rotations.medianMs())
+                .name("p99_ms")
+                .plain(rotations.p99Ms())
+                .name("longest_ms")
+                .plain(rotations.maxMs())
+                .field("membership_changed", rotations.membershipChanged())
+                .name("longest_pause_here_ms")
+                .plain(engine.longestPauseMs())
+                .field("lost_tokens", engine.lostTokens())
+                .endObject();
+        json.name("in_force")
+                .object()
+                .field("token", advice.before().token())
+                .field("consensus", advice.before().consensus())
+                .field("failover_ms", advice.before().failoverMs())
+                .endObject();
+        json.name("proposed")
+                .object()
+                .field("token", advice.after().token())
+                .field("token_coefficient", 0)
+                .field("consensus", advice.after().consensus())
+                .field("failover_ms", advice.after().failoverMs())
+                .field("reason", advice.reason())
+                .name("remove")
+                .array();
         advice.obsolete().forEach(json::value);
         return json.endArray().endObject().endObject().toString();
     }

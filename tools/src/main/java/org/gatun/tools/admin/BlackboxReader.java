@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.gatun.ipc.BlackboxFormat;
 
-/** Reads the log records of a blackbox file, oldest first. {@link BlackboxFormat} defines the format. Not thread-safe. */
+/**
+ * Reads the log records of a blackbox file, oldest first. {@link BlackboxFormat} defines the format. Not thread-safe.
+ */
 final class BlackboxReader {
     private static final int WORD = 4;
 
@@ -19,8 +21,7 @@ final class BlackboxReader {
      * @param priority the log priority, 0 to 8
      * @param message the formatted message text
      */
-    record Line(int priority, String function, long line, long tags, long seconds, long nanos, String message) {
-    }
+    record Line(int priority, String function, long line, long tags, long seconds, long nanos, String message) {}
 
     private final ByteBuffer data;
     private final int end;
@@ -39,21 +40,29 @@ final class BlackboxReader {
      */
     static BlackboxReader read(final Path file) throws IOException {
         final ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());
-        if (bytes.limit() < BlackboxFormat.DATA || bytes.getInt(0) != BlackboxFormat.START
-            || bytes.getInt(4) != BlackboxFormat.MAGIC_READ
-            || bytes.getInt(8) != BlackboxFormat.MAGIC_WRITE || bytes.getInt(12) != BlackboxFormat.VERSION) {
+        if (bytes.limit() < BlackboxFormat.DATA
+                || bytes.getInt(0) != BlackboxFormat.START
+                || bytes.getInt(4) != BlackboxFormat.MAGIC_READ
+                || bytes.getInt(8) != BlackboxFormat.MAGIC_WRITE
+                || bytes.getInt(12) != BlackboxFormat.VERSION) {
             throw new IOException("not a black box file");
         }
         final int words = bytes.getInt(BlackboxFormat.RING);
         final int end = bytes.getInt(BlackboxFormat.RING + 4);
         final int start = bytes.getInt(BlackboxFormat.RING + 8);
         final int version = bytes.getInt(BlackboxFormat.RING + 12);
-        if (version != BlackboxFormat.RING_VERSION || bytes.getInt(BlackboxFormat.RING + 16) != words + end + start + version
-            || words <= 0 || words > (bytes.limit() - BlackboxFormat.DATA) / WORD || end < 0 || end >= words || start < 0
-            || start >= words) {
+        if (version != BlackboxFormat.RING_VERSION
+                || bytes.getInt(BlackboxFormat.RING + 16) != words + end + start + version
+                || words <= 0
+                || words > (bytes.limit() - BlackboxFormat.DATA) / WORD
+                || end < 0
+                || end >= words
+                || start < 0
+                || start >= words) {
             throw new IOException("corrupt file: invalid header");
         }
-        return new BlackboxReader(bytes.slice(BlackboxFormat.DATA, words * WORD).order(ByteOrder.nativeOrder()), start, end);
+        return new BlackboxReader(
+                bytes.slice(BlackboxFormat.DATA, words * WORD).order(ByteOrder.nativeOrder()), start, end);
     }
 
     /**
@@ -67,7 +76,8 @@ final class BlackboxReader {
         }
         final int length = data.getInt(next * WORD);
         if (data.getInt((next + 1) % (data.limit() / WORD) * WORD) != BlackboxFormat.CHUNK_MAGIC
-            || length < BlackboxFormat.RECORD_FIXED || length > BlackboxFormat.RECORD_MAX) {
+                || length < BlackboxFormat.RECORD_FIXED
+                || length > BlackboxFormat.RECORD_MAX) {
             throw new IOException("corrupt file: invalid chunk at word " + next);
         }
         final byte[] record = new byte[length];
@@ -92,8 +102,14 @@ final class BlackboxReader {
         final long seconds = record.getLong();
         final long nanos = record.getLong();
         record.getInt();
-        return new Line(priority, new String(function, 0, Math.max(0, function.length - 1), StandardCharsets.UTF_8),
-            line, tags, seconds, nanos, withoutNewlines(PrintfRecord.text(record)));
+        return new Line(
+                priority,
+                new String(function, 0, Math.max(0, function.length - 1), StandardCharsets.UTF_8),
+                line,
+                tags,
+                seconds,
+                nanos,
+                withoutNewlines(PrintfRecord.text(record)));
     }
 
     private static String withoutNewlines(final String text) {

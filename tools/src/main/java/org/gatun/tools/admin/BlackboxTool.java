@@ -22,18 +22,20 @@ import picocli.CommandLine.Parameters;
  * The {@code corosync-blackbox} command, which makes the engine dump its recent log records of all priorities, and
  * prints them.
  */
-@Command(name = "blackbox", aliases = "corosync-blackbox",
-    description =
-        "Dumps and prints the engine's most recent log messages, including those below the configured log "
-            + "priority. If a file is given, prints that file without contacting the engine.")
+@Command(
+        name = "blackbox",
+        aliases = "corosync-blackbox",
+        description =
+                "Dumps and prints the engine's most recent log messages, including those below the configured log "
+                        + "priority. If a file is given, prints that file without contacting the engine.")
 public final class BlackboxTool extends Tool {
     private static final List<String> TRIGGERS =
-        List.of("runtime.blackbox.dump_state", "runtime.blackbox.dump_flight_data");
+            List.of("runtime.blackbox.dump_state", "runtime.blackbox.dump_flight_data");
     private static final String STATE_DIRECTORY = "system.state_dir";
     private static final String STATE_DIRECTORY_DEFAULT = "/var/lib/corosync";
     private static final String NEWEST = "fdata";
     private static final List<String> PRIORITIES =
-        List.of("emerg", "alert", "crit", "error", "warning", "notice", "info", "debug", "trace");
+            List.of("emerg", "alert", "crit", "error", "warning", "notice", "info", "debug", "trace");
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("MMM dd HH:mm:ss.SSS", Locale.ENGLISH);
 
     @Option(names = "-h", description = "Show this help.")
@@ -94,17 +96,22 @@ public final class BlackboxTool extends Tool {
     private void printJson(final BlackboxReader records) throws IOException {
         final Json json = new Json().array();
         for (BlackboxReader.Line line = records.next(); line != null; line = records.next()) {
-            json.object().field("time", time(line).toString()).field("priority", priority(line))
-                .field("function", line.function())
-                .field("line", line.line()).field("message", line.message()).endObject();
+            json.object()
+                    .field("time", time(line).toString())
+                    .field("priority", priority(line))
+                    .field("function", line.function())
+                    .field("line", line.line())
+                    .field("message", line.message())
+                    .endObject();
         }
         output().line(json.endArray().toString());
     }
 
     private void print(final BlackboxReader.Line line) {
-        output().line(String.format("%-7s ", priority(line)) + TIME.format(time(line).atZone(ZoneId.systemDefault()))
-            + ' ' + line.function()
-            + '(' + line.line() + "):" + line.tags() + ": " + line.message());
+        output().line(String.format("%-7s ", priority(line))
+                + TIME.format(time(line).atZone(ZoneId.systemDefault()))
+                + ' ' + line.function()
+                + '(' + line.line() + "):" + line.tags() + ": " + line.message());
     }
 
     private static Instant time(final BlackboxReader.Line line) {
@@ -113,6 +120,7 @@ public final class BlackboxTool extends Tool {
 
     private static String priority(final BlackboxReader.Line line) {
         return line.priority() < 0 || line.priority() >= PRIORITIES.size()
-            ? "unknown" : PRIORITIES.get(line.priority());
+                ? "unknown"
+                : PRIORITIES.get(line.priority());
     }
 }

@@ -15,9 +15,11 @@ import picocli.CommandLine.Parameters;
  * The {@code corosync-cfgtool} command, which shows links and nodes, reloads the configuration and shuts nodes down. If
  * several actions are given, the last one wins.
  */
-@Command(name = "cfgtool", aliases = "corosync-cfgtool",
-    description = "Shows the status of the engine and controls it. If several actions are given, only the last "
-        + "is performed.")
+@Command(
+        name = "cfgtool",
+        aliases = "corosync-cfgtool",
+        description = "Shows the status of the engine and controls it. If several actions are given, only the last "
+                + "is performed.")
 public final class CfgTool extends Tool {
     private static final int SHUTDOWN_ATTEMPTS = 30;
     private static final String WRONG_NODE = "The nodeid was not valid, try a positive number";
@@ -36,7 +38,9 @@ public final class CfgTool extends Tool {
     private Action action = Action.USAGE;
     private int nodeId;
 
-    @Option(names = {"-b", "--brief"}, description = "Show a brief status; with -s.")
+    @Option(
+            names = {"-b", "--brief"},
+            description = "Show a brief status; with -s.")
     private boolean isBrief;
 
     @Option(names = "--force", description = "Shut down without allowing clients to veto; with -H.")
@@ -45,7 +49,10 @@ public final class CfgTool extends Tool {
     @Option(names = "--json", description = "Print JSON; with -s, -n and -a.")
     private boolean isJson;
 
-    @Option(names = {"-i", "--if"}, paramLabel = "<link>", description = "Ignored.")
+    @Option(
+            names = {"-i", "--if"},
+            paramLabel = "<link>",
+            description = "Ignored.")
     private String link;
 
     @Option(names = "-r", hidden = true, description = "Ignored.")
@@ -63,37 +70,53 @@ public final class CfgTool extends Tool {
         }
     }
 
-    @Option(names = {"-s", "--status"}, description = "Show the local links and the nodes connected over each.")
+    @Option(
+            names = {"-s", "--status"},
+            description = "Show the local links and the nodes connected over each.")
     private void status(final boolean isGiven) {
         selectAction(isGiven, Action.STATUS);
     }
 
-    @Option(names = {"-n", "--nodes"}, description = "Show the nodes that are reachable and the links to them.")
+    @Option(
+            names = {"-n", "--nodes"},
+            description = "Show the nodes that are reachable and the links to them.")
     private void nodes(final boolean isGiven) {
         selectAction(isGiven, Action.NODES);
     }
 
-    @Option(names = {"-R", "--reload"}, description = "Reload the configuration on all nodes.")
+    @Option(
+            names = {"-R", "--reload"},
+            description = "Reload the configuration on all nodes.")
     private void reload(final boolean isGiven) {
         selectAction(isGiven, Action.RELOAD);
     }
 
-    @Option(names = {"-L", "--reopen"}, description = "Reopen the engine's log files.")
+    @Option(
+            names = {"-L", "--reopen"},
+            description = "Reopen the engine's log files.")
     private void reopen(final boolean isGiven) {
         selectAction(isGiven, Action.REOPEN);
     }
 
-    @Option(names = {"-k", "--kill"}, paramLabel = "<nodeid>", description = "Terminate a node's engine immediately.")
+    @Option(
+            names = {"-k", "--kill"},
+            paramLabel = "<nodeid>",
+            description = "Terminate a node's engine immediately.")
     private void kill(final String node) {
         node(node, Action.KILL);
     }
 
-    @Option(names = {"-a", "--address"}, paramLabel = "<nodeid>", description = "Show a node's addresses.")
+    @Option(
+            names = {"-a", "--address"},
+            paramLabel = "<nodeid>",
+            description = "Show a node's addresses.")
     private void addresses(final String node) {
         node(node, Action.ADDRESSES);
     }
 
-    @Option(names = {"-H", "--shutdown"}, description = "Shut down the local engine.")
+    @Option(
+            names = {"-H", "--shutdown"},
+            description = "Shut down the local engine.")
     private void shutdown(final boolean isGiven) {
         selectAction(isGiven, Action.SHUTDOWN);
     }
@@ -101,7 +124,7 @@ public final class CfgTool extends Tool {
     private void node(final String node, final Action next) {
         if (node != null) {
             selectAction(true, next);
-            nodeId = (int)number(node, 1, 0xffff_ffffL, WRONG_NODE);
+            nodeId = (int) number(node, 1, 0xffff_ffffL, WRONG_NODE);
         }
     }
 
@@ -122,11 +145,13 @@ public final class CfgTool extends Tool {
 
     private Cfg open(final boolean symbolicErrors) {
         try {
-            return Cfg.open(endpoint(), (kind, error) -> { });
+            return Cfg.open(endpoint(), (kind, error) -> {});
         } catch (final CsException e) {
             final CsError error = ToolFailure.connectionError(e);
-            throw new ToolFailure("Could not initialize corosync configuration API error "
-                + (symbolicErrors ? error.symbol() : error.code()), e);
+            throw new ToolFailure(
+                    "Could not initialize corosync configuration API error "
+                            + (symbolicErrors ? error.symbol() : error.code()),
+                    e);
         }
     }
 

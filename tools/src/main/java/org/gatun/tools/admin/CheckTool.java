@@ -17,19 +17,22 @@ import picocli.CommandLine.Parameters;
  * The {@code gatun check} command, which compares the configuration files of several nodes with each other and with the
  * running engine.
  */
-@Command(name = "check",
-    description =
-    {"Compares the configuration files and authentication keys of several nodes. Shows what reloading the first "
-        + "file would change in the local engine, and what that would disrupt. Changes nothing.",
-    "The exit status is 0 if there are no errors or warnings, otherwise 1."})
+@Command(
+        name = "check",
+        description = {
+            "Compares the configuration files and authentication keys of several nodes. Shows what reloading the first "
+                    + "file would change in the local engine, and what that would disrupt. Changes nothing.",
+            "The exit status is 0 if there are no errors or warnings, otherwise 1."
+        })
 public final class CheckTool extends ToolWithHelp {
     @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
-    @Parameters(paramLabel = "<file>",
-        description =
-        "A node's corosync.conf, or the directory that contains it. The key file is looked up by name in the "
-            + "same directory. Default: this host's configuration file.")
+    @Parameters(
+            paramLabel = "<file>",
+            description =
+                    "A node's corosync.conf, or the directory that contains it. The key file is looked up by name in the "
+                            + "same directory. Default: this host's configuration file.")
     private List<Path> files = List.of(DaemonOptions.DEFAULT_FILE);
 
     @Override
@@ -49,11 +52,17 @@ public final class CheckTool extends ToolWithHelp {
 
     private void print(final ConfigurationCheck check) {
         final String subject = files.size() == 1 ? files.getFirst().toString() : files.size() + " files";
-        FindingPrinter.print(output(), subject + (files.size() == 1 ? " is valid" : " are valid and consistent"),
-            subject + ':', check.files());
+        FindingPrinter.print(
+                output(),
+                subject + (files.size() == 1 ? " is valid" : " are valid and consistent"),
+                subject + ':',
+                check.files());
         if (check.reload().isPresent()) {
-            FindingPrinter.print(output(), "A reload of " + files.getFirst() + " would change nothing on this node",
-                "A reload of " + files.getFirst() + " on this node:", check.reload().get());
+            FindingPrinter.print(
+                    output(),
+                    "A reload of " + files.getFirst() + " would change nothing on this node",
+                    "A reload of " + files.getFirst() + " on this node:",
+                    check.reload().get());
         } else {
             output().line("No engine is running on this host; skipping the reload preview");
         }

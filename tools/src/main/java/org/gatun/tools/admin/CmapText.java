@@ -16,15 +16,19 @@ import org.gatun.client.CmapValue;
 final class CmapText {
     private static final Pattern INTEGER = Pattern.compile("\\s*([+-]?[0-9]+).*", Pattern.DOTALL);
     private static final Pattern REAL = Pattern.compile(
-        "\\s*([+-]?(?:0[xX][0-9a-fA-F]*\\.?[0-9a-fA-F]+(?:[pP][+-]?[0-9]+)?|(?:[0-9]+\\.?[0-9]*|\\.[0-9]+)(?:[eE][+-]?[0-9]+)?"
-            + "|[iI][nN][fF]|[nN][aA][nN])).*", Pattern.DOTALL);
+            "\\s*([+-]?(?:0[xX][0-9a-fA-F]*\\.?[0-9a-fA-F]+(?:[pP][+-]?[0-9]+)?|(?:[0-9]+\\.?[0-9]*|\\.[0-9]+)(?:[eE][+-]?[0-9]+)?"
+                    + "|[iI][nN][fF]|[nN][aA][nN])).*",
+            Pattern.DOTALL);
 
-    private CmapText() {
-    }
+    private CmapText() {}
 
     /** Prints {@code key (type) = value} and a newline. Omits the key and type if {@code isQuiet} is set. */
-    static void print(final Output output, final String key, final CmapValue value, final boolean isQuiet,
-        final boolean isBinary) {
+    static void print(
+            final Output output,
+            final String key,
+            final CmapValue value,
+            final boolean isQuiet,
+            final boolean isBinary) {
         if (!isQuiet) {
             output.print(key).print(" (");
         }
@@ -83,7 +87,7 @@ final class CmapText {
         return switch (type) {
             case STRING -> CmapValue.ofString(text);
             case BINARY -> CmapValue.ofBinary(file(text));
-            case FLOAT -> CmapValue.ofFloat((float)real(type, text));
+            case FLOAT -> CmapValue.ofFloat((float) real(type, text));
             case DOUBLE -> CmapValue.ofDouble(real(type, text));
             default -> CmapValue.ofInteger(type, integer(type, text));
         };
@@ -128,7 +132,8 @@ final class CmapText {
             // A negative value wraps around, as with strtoull.
             return number.abs().bitLength() > bits ? -1 : number.longValue();
         }
-        final BigInteger max = BigInteger.ONE.shiftLeft(type.isSigned() ? bits - 1 : bits).subtract(BigInteger.ONE);
+        final BigInteger max =
+                BigInteger.ONE.shiftLeft(type.isSigned() ? bits - 1 : bits).subtract(BigInteger.ONE);
         final BigInteger min = type.isSigned() ? max.not() : BigInteger.ZERO;
         if (type == CmapType.INT64) {
             return number.min(max).max(min).longValue();

@@ -12,10 +12,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code corosync-cmapctl} command, which reads, writes and tracks cmap keys. */
-@Command(name = "cmapctl", aliases = "corosync-cmapctl",
-    description =
-        "Reads, writes and tracks the configuration map. Without an action, lists the keys with the given "
-            + "prefixes, or all keys. If several actions are given, only the last is performed.")
+@Command(
+        name = "cmapctl",
+        aliases = "corosync-cmapctl",
+        description =
+                "Reads, writes and tracks the configuration map. Without an action, lists the keys with the given "
+                        + "prefixes, or all keys. If several actions are given, only the last is performed.")
 public final class CmapTool extends Tool {
     private static final List<String> COUNTERS = List.of("knet", "ipc", "totem", "schedmiss", "all");
     private static final int SET_PARAMETERS = 3;
@@ -62,9 +64,10 @@ public final class CmapTool extends Tool {
         }
     }
 
-    @Option(names = "-s",
-        description = "Set a key. Arguments: key, type (i8, u8, ... u64, flt, dbl, str, bin) and value. For bin, "
-            + "the value is a file name.")
+    @Option(
+            names = "-s",
+            description = "Set a key. Arguments: key, type (i8, u8, ... u64, flt, dbl, str, bin) and value. For bin, "
+                    + "the value is a file name.")
     private void set(final boolean isGiven) {
         selectAction(isGiven, Action.SET);
     }
@@ -94,10 +97,12 @@ public final class CmapTool extends Tool {
         selectAction(isGiven, Action.TRACK_PREFIX);
     }
 
-    @Option(names = "-p", paramLabel = "<file>",
-        description =
-            "Load keys from a file with lines of key, type and value. ^key deletes a key, ^^prefix deletes all "
-                + "keys with that prefix, # starts a comment.")
+    @Option(
+            names = "-p",
+            paramLabel = "<file>",
+            description =
+                    "Load keys from a file with lines of key, type and value. ^key deletes a key, ^^prefix deletes all "
+                            + "keys with that prefix, # starts a comment.")
     private void load(final String name) {
         if (name != null) {
             action = Action.LOAD;
@@ -143,7 +148,10 @@ public final class CmapTool extends Tool {
         try {
             return retry(() -> Cmap.open(endpoint(), map));
         } catch (final CsException e) {
-            throw new ToolFailure("Failed to initialize the cmap API. Error " + ToolFailure.connectionError(e).symbol(), e);
+            throw new ToolFailure(
+                    "Failed to initialize the cmap API. Error "
+                            + ToolFailure.connectionError(e).symbol(),
+                    e);
         }
     }
 
@@ -190,7 +198,8 @@ public final class CmapTool extends Tool {
             try {
                 value = retry(() -> cmap.get(key));
             } catch (final CsException e) {
-                throw new ToolFailure("Can't get key " + key + ". Error " + e.error().symbol());
+                throw new ToolFailure(
+                        "Can't get key " + key + ". Error " + e.error().symbol());
             }
             show(key, value, json);
         }

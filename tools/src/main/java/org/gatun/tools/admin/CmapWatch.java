@@ -36,7 +36,8 @@ final class CmapWatch {
                     cmap.track(key, EnumSet.allOf(Cmap.Event.class), this::show);
                 }
             } catch (final CsException e) {
-                throw new ToolFailure("Failed to add tracking function. Error " + e.error().symbol());
+                throw new ToolFailure(
+                        "Failed to add tracking function. Error " + e.error().symbol());
             }
         }
         output.line("Type \"q\" to finish");

@@ -60,9 +60,12 @@ public final class CpgTool extends Tool {
 
     private static Cpg open() {
         try {
-            return Cpg.open(endpoint(), (nodeId, pid, message, offset, length) -> { }, false);
+            return Cpg.open(endpoint(), (nodeId, pid, message, offset, length) -> {}, false);
         } catch (final CsException e) {
-            throw new ToolFailure("Could not initialize corosync cpg API error " + ToolFailure.connectionError(e).code(), e);
+            throw new ToolFailure(
+                    "Could not initialize corosync cpg API error "
+                            + ToolFailure.connectionError(e).code(),
+                    e);
         }
     }
 
@@ -98,7 +101,7 @@ public final class CpgTool extends Tool {
             return;
         }
         byte[] group = null;
-        try (Cfg cfg = Cfg.open(endpoint(), (kind, error) -> { })) {
+        try (Cfg cfg = Cfg.open(endpoint(), (kind, error) -> {})) {
             for (final CpgProcess process : processes) {
                 if (!Arrays.equals(group, process.group())) {
                     group = process.group();
@@ -106,8 +109,8 @@ public final class CpgTool extends Tool {
                     output().print("\n");
                 }
                 output().line("\t\t" + Output.right(process.pid(), WIDTH) + "\t"
-                    + Output.right(Output.unsigned(process.nodeId()), WIDTH) + " ("
-                    + Addresses.text(cfg, process.nodeId()) + ")");
+                        + Output.right(Output.unsigned(process.nodeId()), WIDTH) + " ("
+                        + Addresses.text(cfg, process.nodeId()) + ")");
             }
         }
     }

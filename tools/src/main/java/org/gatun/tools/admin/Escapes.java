@@ -7,8 +7,7 @@ final class Escapes {
     private static final int FIRST_PRINTABLE = 0x20;
     private static final int DELETE = 0x7f;
 
-    private Escapes() {
-    }
+    private Escapes() {}
 
     /**
      * Returns printable ASCII unchanged, backslashes doubled, and other bytes as {@code \xHH}. Like the C tools, it
@@ -21,7 +20,7 @@ final class Escapes {
             if (b == '\\') {
                 text.append("\\\\");
             } else if (b >= FIRST_PRINTABLE && b < DELETE) {
-                text.append((char)b);
+                text.append((char) b);
             } else {
                 final String digits = Integer.toHexString(b).toUpperCase(Locale.ROOT);
                 text.append(digits.length() == 1 ? "\\x0" : "\\x").append(digits);

@@ -6,16 +6,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** The {@code gatun explain} command, which explains a line of the engine's log. */
-@Command(name = "explain",
-    description =
-    {"Explains a Gatun or corosync log message and what to do about it. Without an argument, prints all messages "
-        + "as Markdown."})
+@Command(
+        name = "explain",
+        description = {
+            "Explains a Gatun or corosync log message and what to do about it. Without an argument, prints all messages "
+                    + "as Markdown."
+        })
 public final class ExplainTool extends ToolWithHelp {
     /** Matches the prefix of a log line, up to and including the subsystem name. */
     private static final String LINE_PREFIX = "^.*?\\[[A-Z]+ *] ";
 
-    @Parameters(paramLabel = "<line>", arity = "0..*",
-        description = "A log line, with or without its prefix, or a message id.")
+    @Parameters(
+            paramLabel = "<line>",
+            arity = "0..*",
+            description = "A log line, with or without its prefix, or a message id.")
     private List<String> words = List.of();
 
     /** Returns the catalog of all log messages, in the Markdown of {@code docs/MESSAGES.md}. */
@@ -28,7 +32,10 @@ public final class ExplainTool extends ToolWithHelp {
                 text.append("\n## ").append(part).append('\n');
             }
             text.append("\n### ").append(message.id()).append("\n\n");
-            message.templates().forEach(form -> text.append("    ").append(form.text().replace("#", "")).append('\n'));
+            message.templates()
+                    .forEach(form -> text.append("    ")
+                            .append(form.text().replace("#", ""))
+                            .append('\n'));
             text.append('\n').append(message.help()).append('\n');
         }
         return text.substring(1);
@@ -51,8 +58,13 @@ public final class ExplainTool extends ToolWithHelp {
 
     /** Returns the message that matches a log line or a message id, or {@code null} if there is none. */
     static LogMessage find(final String line) {
-        final LogMessage.Match found = LogMessage.find(line.replaceFirst(LINE_PREFIX, "").strip());
-        return found != null ? found.message()
-            : LogMessage.all().stream().filter(message -> message.id().equals(line)).findFirst().orElse(null);
+        final LogMessage.Match found =
+                LogMessage.find(line.replaceFirst(LINE_PREFIX, "").strip());
+        return found != null
+                ? found.message()
+                : LogMessage.all().stream()
+                        .filter(message -> message.id().equals(line))
+                        .findFirst()
+                        .orElse(null);
     }
 }

@@ -131,8 +131,9 @@ final class Getopt {
             error = "unrecognized option '" + name + "'";
         } else {
             final StringBuilder text =
-                new StringBuilder("option '").append(name).append("' is ambiguous; possibilities:");
-            found.forEach(option -> text.append(" '").append(option.longestName()).append('\''));
+                    new StringBuilder("option '").append(name).append("' is ambiguous; possibilities:");
+            found.forEach(
+                    option -> text.append(" '").append(option.longestName()).append('\''));
             error = text.toString();
         }
         return null;

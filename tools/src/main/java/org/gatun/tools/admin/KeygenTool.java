@@ -24,25 +24,37 @@ public final class KeygenTool extends ToolWithHelp {
 
     private int size = SIZE_DEFAULT;
 
-    @Option(names = {"-k", "--key-file"}, paramLabel = "<file>",
-        description = "File to write, default ${DEFAULT-VALUE}.", defaultValue = "/etc/corosync/authkey")
+    @Option(
+            names = {"-k", "--key-file"},
+            paramLabel = "<file>",
+            description = "File to write, default ${DEFAULT-VALUE}.",
+            defaultValue = "/etc/corosync/authkey")
     private String keyFile;
 
-    @Option(names = {"-r", "--random-file"}, paramLabel = "<file>",
-        description = "Source of random bytes, default ${DEFAULT-VALUE}.",
-        defaultValue = "/dev/urandom")
+    @Option(
+            names = {"-r", "--random-file"},
+            paramLabel = "<file>",
+            description = "Source of random bytes, default ${DEFAULT-VALUE}.",
+            defaultValue = "/dev/urandom")
     private String randomFile;
 
-    @Option(names = {"-s", "--size"}, paramLabel = "<bytes>",
-        description = "Key length in bytes, 128 to 4096, default 256.")
+    @Option(
+            names = {"-s", "--size"},
+            paramLabel = "<bytes>",
+            description = "Key length in bytes, 128 to 4096, default 256.")
     private void size(final String bytes) {
         if (bytes != null) {
-            size = (int)number(bytes, SIZE_MIN, SIZE_MAX,
-                name() + ": Unsupported key size (supported <" + SIZE_MIN + "," + SIZE_MAX + ">)\n");
+            size = (int) number(
+                    bytes,
+                    SIZE_MIN,
+                    SIZE_MAX,
+                    name() + ": Unsupported key size (supported <" + SIZE_MIN + "," + SIZE_MAX + ">)\n");
         }
     }
 
-    @Option(names = {"-l", "--less-secure"}, description = "Ignored.")
+    @Option(
+            names = {"-l", "--less-secure"},
+            description = "Ignored.")
     private boolean isLessSecure;
 
     @Parameters(hidden = true, description = "Ignored.")
@@ -82,9 +94,10 @@ public final class KeygenTool extends ToolWithHelp {
             if (Files.isDirectory(file)) {
                 throw new FileSystemException(keyFile, null, "Is a directory");
             }
-            channel = FileChannel.open(file,
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            channel = FileChannel.open(
+                    file,
+                    Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         } catch (final IOException e) {
             throw new ToolFailure(2, name() + ": Could not create " + keyFile + ": " + ToolFailure.reason(e));
         }
@@ -92,8 +105,8 @@ public final class KeygenTool extends ToolWithHelp {
             try {
                 Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--------"));
             } catch (final IOException e) {
-                throw new ToolFailure(3,
-                    name() + ": Failed to set key file permissions to 0400: " + ToolFailure.reason(e));
+                throw new ToolFailure(
+                        3, name() + ": Failed to set key file permissions to 0400: " + ToolFailure.reason(e));
             }
             output().line("Writing corosync key to " + keyFile + ".");
             final ByteBuffer bytes = ByteBuffer.wrap(key);
@@ -101,8 +114,8 @@ public final class KeygenTool extends ToolWithHelp {
                 channel.write(bytes);
             }
         } catch (final IOException e) {
-            throw new ToolFailure(4, name() + ": Could not write key to file " + keyFile
-                + ": " + ToolFailure.reason(e));
+            throw new ToolFailure(
+                    4, name() + ": Could not write key to file " + keyFile + ": " + ToolFailure.reason(e));
         }
     }
 }

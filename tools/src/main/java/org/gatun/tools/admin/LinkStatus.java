@@ -24,8 +24,10 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
     private static final int CONNECTED_BIT = 2;
 
     static LinkStatus read(final IpcEndpoint endpoint) {
-        try (Cmap cmap = open(endpoint); Cfg cfg = Cfg.open(endpoint, (kind, error) -> { })) {
-            final String transport = cmap.find("totem.transport").map(CmapValue::toString).orElse("knet");
+        try (Cmap cmap = open(endpoint);
+                Cfg cfg = Cfg.open(endpoint, (kind, error) -> {})) {
+            final String transport =
+                    cmap.find("totem.transport").map(CmapValue::toString).orElse("knet");
             final int local = cfg.localNodeId();
             final List<CfgNodeStatus> nodes = new ArrayList<>();
             for (final int nodeId : nodeIds(cmap)) {
@@ -38,8 +40,10 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
             }
             return new LinkStatus(local, transport, linkTransports, nodes);
         } catch (final CsException e) {
-            throw new ToolFailure("Could not initialize corosync configuration API error "
-                + ToolFailure.connectionError(e).code(), e);
+            throw new ToolFailure(
+                    "Could not initialize corosync configuration API error "
+                            + ToolFailure.connectionError(e).code(),
+                    e);
         }
     }
 
@@ -51,7 +55,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
         final List<Integer> ids = new ArrayList<>();
         for (final String key : cmap.keys("nodelist.node.")) {
             if (key.endsWith(".nodeid")) {
-                ids.add((int)cmap.get(key).asLong());
+                ids.add((int) cmap.get(key).asLong());
             }
         }
         ids.sort(Integer::compareUnsigned);
@@ -82,7 +86,8 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
             return;
         }
         output.line("Local node ID " + Output.unsigned(localNodeId) + ", transport " + transport);
-        final List<CfgNodeStatus.Link> links = nodes.isEmpty() ? List.of() : referenceNode().links();
+        final List<CfgNodeStatus.Link> links =
+                nodes.isEmpty() ? List.of() : referenceNode().links();
         for (int i = 0; i < links.size(); i++) {
             if (links.get(i).isEnabled()) {
                 output.line("LINK ID " + i + " " + linkTransports.get(i));
@@ -96,8 +101,10 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
         final StringBuilder text = new StringBuilder("\tstatus\t= ");
         for (final CfgNodeStatus node : nodes) {
             final CfgNodeStatus.Link on = node.links().get(link);
-            text.append(isLocal(node) ? "n"
-                : String.valueOf((on.isEnabled() ? 1 : 0) + (on.isConnected() ? CONNECTED_BIT : 0)));
+            text.append(
+                    isLocal(node)
+                            ? "n"
+                            : String.valueOf((on.isEnabled() ? 1 : 0) + (on.isConnected() ? CONNECTED_BIT : 0)));
         }
         return text.append('\n').toString();
     }
@@ -105,8 +112,11 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
     private String full(final int link) {
         final StringBuilder text = new StringBuilder("\tstatus:\n");
         for (final CfgNodeStatus node : nodes) {
-            text.append("\t\tnodeid: ").append(Output.right(Output.unsigned(node.nodeId()), ID_WIDTH)).append(":\t")
-                .append(state(node, link)).append('\n');
+            text.append("\t\tnodeid: ")
+                    .append(Output.right(Output.unsigned(node.nodeId()), ID_WIDTH))
+                    .append(":\t")
+                    .append(state(node, link))
+                    .append('\n');
         }
         return text.toString();
     }
@@ -133,33 +143,42 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
 
     private void printNode(final Output output, final CfgNodeStatus node) {
         output.print("nodeid: " + Output.unsigned(node.nodeId()) + " reachable" + (node.isRemote() ? " remote" : "")
-            + (node.isExternal() ? " external" : ""));
+                + (node.isExternal() ? " external" : ""));
         if (node.onwireVersion() > 0) {
-            output.print("   onwire (min/max/cur): " + node.onwireMin() + ", " + node.onwireMax()
-                + ", " + node.onwireVersion());
+            output.print("   onwire (min/max/cur): " + node.onwireMin() + ", " + node.onwireMax() + ", "
+                    + node.onwireVersion());
         }
         output.print("\n");
         for (int i = 0; i < node.links().size(); i++) {
             final CfgNodeStatus.Link link = node.links().get(i);
             if (link.isEnabled()) {
                 output.line("   LINK: " + i + " " + linkTransports.get(i) + " (" + link.source()
-                    + (link.destination().isEmpty() ? "" : "->" + link.destination()) + ") enabled"
-                    + (link.isConnected() ? " connected" : "") + (link.isDynamicallyConnected() ? " dynconnected" : "")
-                    + " mtu: " + Output.unsigned(link.mtu()));
+                        + (link.destination().isEmpty() ? "" : "->" + link.destination()) + ") enabled"
+                        + (link.isConnected() ? " connected" : "")
+                        + (link.isDynamicallyConnected() ? " dynconnected" : "")
+                        + " mtu: " + Output.unsigned(link.mtu()));
             }
         }
         output.print("\n");
     }
 
     private String json(final boolean isReachableOnly) {
-        final Json json = new Json().object().field("localNodeId", Integer.toUnsignedLong(localNodeId))
-            .field("transport", transport).name("nodes").array();
+        final Json json = new Json()
+                .object()
+                .field("localNodeId", Integer.toUnsignedLong(localNodeId))
+                .field("transport", transport)
+                .name("nodes")
+                .array();
         for (final CfgNodeStatus node : nodes) {
             if (isReachableOnly && (isLocal(node) || !node.isReachable())) {
                 continue;
             }
-            json.object().field("nodeId", Integer.toUnsignedLong(node.nodeId())).field("local", isLocal(node))
-                .field("reachable", node.isReachable()).name("links").array();
+            json.object()
+                    .field("nodeId", Integer.toUnsignedLong(node.nodeId()))
+                    .field("local", isLocal(node))
+                    .field("reachable", node.isReachable())
+                    .name("links")
+                    .array();
             for (int i = 0; i < node.links().size(); i++) {
                 link(json, i, node.links().get(i));
             }
@@ -170,9 +189,14 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
 
     private void link(final Json json, final int number, final CfgNodeStatus.Link link) {
         if (link.isEnabled()) {
-            json.object().field("link", number).field("transport", linkTransports.get(number))
-                .field("connected", link.isConnected()).field("mtu", Integer.toUnsignedLong(link.mtu()))
-                .field("source", link.source()).field("destination", link.destination()).endObject();
+            json.object()
+                    .field("link", number)
+                    .field("transport", linkTransports.get(number))
+                    .field("connected", link.isConnected())
+                    .field("mtu", Integer.toUnsignedLong(link.mtu()))
+                    .field("source", link.source())
+                    .field("destination", link.destination())
+                    .endObject();
         }
     }
 }

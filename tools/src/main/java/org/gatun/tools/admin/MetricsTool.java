@@ -17,38 +17,44 @@ import picocli.CommandLine.Option;
  * The {@code gatun metrics} command, which serves the local engine's metrics to Prometheus, and a status page for its
  * ring.
  */
-@Command(name = "metrics",
-    description =
-    {"Exports the metrics of the local Gatun or corosync engine for Prometheus at http://ADDRESS:PORT/metrics, "
-        + "and serves a status page at http://ADDRESS:PORT/. Runs until it is stopped, and reconnects when the "
-        + "engine restarts."})
+@Command(
+        name = "metrics",
+        description = {
+            "Exports the metrics of the local Gatun or corosync engine for Prometheus at http://ADDRESS:PORT/metrics, "
+                    + "and serves a status page at http://ADDRESS:PORT/. Runs until it is stopped, and reconnects when the "
+                    + "engine restarts."
+        })
 public final class MetricsTool extends ToolWithHelp {
     /** The default port. It is unregistered, and its last digits are those of corosync's port 5405. */
     private static final int PORT = 19405;
+
     private static final int PORT_MAX = 65_535;
     /** Timeout for reading the engine, below Prometheus's default scrape timeout of ten seconds. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), PORT);
 
-    @Option(names = {"-l", "--listen"}, paramLabel = "<address:port>",
-        description = "Listen address. Default: 127.0.0.1:19405. Use [::]:19405 for all addresses. There is no "
-            + "authentication, so restrict access with a firewall.")
+    @Option(
+            names = {"-l", "--listen"},
+            paramLabel = "<address:port>",
+            description = "Listen address. Default: 127.0.0.1:19405. Use [::]:19405 for all addresses. There is no "
+                    + "authentication, so restrict access with a firewall.")
     private void listen(final String text) {
         final int colon = text.lastIndexOf(':');
-        final long port = number(text.substring(colon + 1), 0, PORT_MAX,
-            name() + ": --listen expects ADDRESS:PORT: " + text);
+        final long port =
+                number(text.substring(colon + 1), 0, PORT_MAX, name() + ": --listen expects ADDRESS:PORT: " + text);
         try {
-            address = new InetSocketAddress(InetAddress.ofLiteral(text.substring(0, Math.max(0, colon))
-                .replaceAll("[\\[\\]]", "")), (int)port);
+            address = new InetSocketAddress(
+                    InetAddress.ofLiteral(text.substring(0, Math.max(0, colon)).replaceAll("[\\[\\]]", "")),
+                    (int) port);
         } catch (final IllegalArgumentException e) {
             exitEarly(name() + ": --listen expects ADDRESS:PORT: " + text);
         }
     }
 
-    @Option(names = "--list",
-        description =
-        "Print all metrics and their source cmap keys as a Markdown table, and exit.")
+    @Option(
+            names = "--list",
+            description = "Print all metrics and their source cmap keys as a Markdown table, and exit.")
     private boolean isList;
 
     @Override
@@ -61,8 +67,8 @@ public final class MetricsTool extends ToolWithHelp {
         for (final String signal : new String[] {"TERM", "INT"}) {
             Signals.handle(signal, number -> stopRequested.countDown());
         }
-        try (MetricsServer server = new MetricsServer(address, new EngineReader(endpoint(), TIMEOUT, false),
-            this::log)) {
+        try (MetricsServer server =
+                new MetricsServer(address, new EngineReader(endpoint(), TIMEOUT, false), this::log)) {
             log("serving http:/" + server.address() + "/");
             SystemdNotify.fromEnvironment().ready();
             stopRequested.await();

@@ -13,28 +13,30 @@ import org.gatun.client.CsException;
 import org.gatun.client.Quorum;
 import org.gatun.client.QuorumModel;
 import org.gatun.client.Tracking;
-import org.gatun.ipc.message.CsError;
 import org.gatun.natives.linux.Signals;
-import org.gatun.natives.linux.SystemdNotify;
 import org.gatun.natives.linux.Syslog;
+import org.gatun.natives.linux.SystemdNotify;
 import org.gatun.tools.notify.ClusterEvent;
-import org.gatun.tools.notify.DbusSignals;
 import org.gatun.tools.notify.ClusterEventMonitor;
-import org.gatun.tools.notify.NodeNames;
+import org.gatun.tools.notify.DbusSignals;
 import org.gatun.tools.notify.ExternalPrograms;
+import org.gatun.tools.notify.NodeNames;
 import org.gatun.tools.notify.SnmpTraps;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code corosync-notifyd} command, which reports cluster events until the engine or this process exits. */
-@Command(name = "notifyd", aliases = "corosync-notifyd",
-    description =
-        "Reports membership, quorum, client connection and link events to syslog, as SNMP traps or as D-Bus "
-            + "signals.")
+@Command(
+        name = "notifyd",
+        aliases = "corosync-notifyd",
+        description =
+                "Reports membership, quorum, client connection and link events to syslog, as SNMP traps or as D-Bus "
+                        + "signals.")
 public final class NotifyTool extends Tool {
     /** The environment variable that holds the installation directory. */
     private static final String HOME_VARIABLE = "GATUN_HOME";
+
     private static final String C_PREFIX = "corosync-";
 
     private final List<Function<ClusterEvent, Optional<List<String>>>> programs = new ArrayList<>();
@@ -48,8 +50,9 @@ public final class NotifyTool extends Tool {
     @Option(names = "-o", description = "Also print all events to standard output. Implies -l, requires -f.")
     private boolean isPrinted;
 
-    @Option(names = "-s", description = "Send an SNMP trap for each event except client connections. Requires "
-        + "snmptrap.")
+    @Option(
+            names = "-s",
+            description = "Send an SNMP trap for each event except client connections. Requires " + "snmptrap.")
     private boolean hasTraps;
 
     @Option(names = "-d", description = "Send a D-Bus signal for each event. Requires dbus-send.")
@@ -58,8 +61,11 @@ public final class NotifyTool extends Tool {
     @Option(names = "-n", description = "Do not resolve node addresses to names.")
     private boolean isNumeric;
 
-    @Option(names = "-m", paramLabel = "<host>", description = "SNMP manager that receives the traps. Default: ${DEFAULT-VALUE}.",
-        defaultValue = "localhost")
+    @Option(
+            names = "-m",
+            paramLabel = "<host>",
+            description = "SNMP manager that receives the traps. Default: ${DEFAULT-VALUE}.",
+            defaultValue = "localhost")
     private String manager;
 
     @Option(names = "-c", paramLabel = "<name>", description = "SNMP community.", defaultValue = "")
@@ -118,8 +124,8 @@ public final class NotifyTool extends Tool {
     private static void require(final String program, final String option, final String debianPackage) {
         if (!ExternalPrograms.isInstalled(program)) {
             throw new ToolFailure(option + " needs the program " + program
-                + ", which is not installed (Debian: package "
-                + debianPackage + "), exiting");
+                    + ", which is not installed (Debian: package "
+                    + debianPackage + "), exiting");
         }
     }
 
@@ -127,8 +133,8 @@ public final class NotifyTool extends Tool {
     private int startInBackground() {
         final String home = System.getenv(HOME_VARIABLE);
         if (home == null) {
-            throw new ToolFailure("running in the background requires the corosync-notifyd launcher script, use "
-                + "-f");
+            throw new ToolFailure(
+                    "running in the background requires the corosync-notifyd launcher script, use " + "-f");
         }
         final List<String> command = new ArrayList<>(List.of("setsid"));
         if (name().startsWith(C_PREFIX)) {
@@ -142,9 +148,13 @@ public final class NotifyTool extends Tool {
         command.addAll(hasSignals ? List.of("-d") : List.of());
         command.addAll(isNumeric ? List.of("-n") : List.of());
         try {
-            new ProcessBuilder(command).directory(Path.of("/").toFile())
-                .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+            new ProcessBuilder(command)
+                    .directory(Path.of("/").toFile())
+                    .redirectInput(
+                            ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
         } catch (final IOException e) {
             throw new ToolFailure("cannot start " + command + ": " + ToolFailure.reason(e));
         }
@@ -155,19 +165,21 @@ public final class NotifyTool extends Tool {
         for (final String signal : List.of("TERM", "INT")) {
             Signals.handle(signal, number -> Runtime.getRuntime().halt(0));
         }
-        try (Cmap settings = connect("Failed to initialize the cmap API. Error ",
-            () -> Cmap.open(endpoint(), CmapMap.ICMAP));
-            Cmap statistics = connect("Failed to initialize the cmap stats API. Error ",
-                () -> Cmap.open(endpoint(), CmapMap.STATS))) {
+        try (Cmap settings = connect(
+                        "Failed to initialize the cmap API. Error ", () -> Cmap.open(endpoint(), CmapMap.ICMAP));
+                Cmap statistics = connect(
+                        "Failed to initialize the cmap stats API. Error ",
+                        () -> Cmap.open(endpoint(), CmapMap.STATS))) {
             final ClusterEventMonitor watch =
-                new ClusterEventMonitor(settings, statistics, hostName(), localNodeId(), !isNumeric, this::report);
+                    new ClusterEventMonitor(settings, statistics, hostName(), localNodeId(), !isNumeric, this::report);
             try {
                 watch.track();
             } catch (final CsException e) {
                 throw new ToolFailure("Could not start tracking: " + e.getMessage());
             }
-            try (Quorum quorum = connect("Could not connect to corosync(quorum), error ",
-                () -> Quorum.open(endpoint(), QuorumModel.V0, watch))) {
+            try (Quorum quorum = connect(
+                    "Could not connect to corosync(quorum), error ",
+                    () -> Quorum.open(endpoint(), QuorumModel.V0, watch))) {
                 quorum.trackStart(Tracking.CHANGES);
                 SystemdNotify.fromEnvironment().ready();
                 throw new ToolFailure(watch.run(quorum));
@@ -185,7 +197,7 @@ public final class NotifyTool extends Tool {
 
     private static int localNodeId() {
         return connect("Failed to initialize the cfg API. Error ", () -> {
-            try (Cfg cfg = Cfg.open(endpoint(), (kind, error) -> { })) {
+            try (Cfg cfg = Cfg.open(endpoint(), (kind, error) -> {})) {
                 return cfg.localNodeId();
             }
         });

@@ -9,11 +9,10 @@ import java.util.regex.Pattern;
 /** Formats a {@code printf} format string and its arguments, as serialized by libqb in a blackbox record. Stateless. */
 final class PrintfRecord {
     private static final Pattern CONVERSION =
-        Pattern.compile("%([-+ #0'I]*)([0-9]*|\\*)(?:\\.([0-9]*|\\*))?(ll|l|z|t|j|hh|h)?([a-zA-Z%])");
+            Pattern.compile("%([-+ #0'I]*)([0-9]*|\\*)(?:\\.([0-9]*|\\*))?(ll|l|z|t|j|hh|h)?([a-zA-Z%])");
     private static final int WIDTH_MAX = 512;
 
-    private PrintfRecord() {
-    }
+    private PrintfRecord() {}
 
     /**
      * Returns the formatted text. Advances {@code record} from the start of the format to the end of the last argument.
@@ -41,7 +40,7 @@ final class PrintfRecord {
             case 'X' -> Long.toHexString(unsigned(isLong, record)).toUpperCase(Locale.ROOT);
             case 'o' -> Long.toOctalString(unsigned(isLong, record));
             case 'p' -> pointer(record.getLong());
-            case 'c' -> String.valueOf((char)(record.get() & 0xff));
+            case 'c' -> String.valueOf((char) (record.get() & 0xff));
             case 's' -> cut(string(record), precision);
             case 'e', 'E', 'f', 'F', 'g', 'G', 'a', 'A' -> real(type, precision, record.getDouble());
             case '%' -> "%";
@@ -59,15 +58,17 @@ final class PrintfRecord {
     }
 
     private static String signed(final String flags, final long number) {
-        return number < 0 ? Long.toString(number) : (flags.contains("+") ? "+" : flags.contains(" ") ? " " : "")
-            + number;
+        return number < 0
+                ? Long.toString(number)
+                : (flags.contains("+") ? "+" : flags.contains(" ") ? " " : "") + number;
     }
 
     private static String real(final char type, final String precision, final double number) {
         final int digits = precision == null ? 6 : number(precision);
         // Java has no %F, and the precision is not applied to %a.
-        return type == 'a' || type == 'A' ? Double.toHexString(number)
-            : String.format(Locale.ROOT, "%." + digits + (type == 'F' ? 'f' : type), number);
+        return type == 'a' || type == 'A'
+                ? Double.toHexString(number)
+                : String.format(Locale.ROOT, "%." + digits + (type == 'F' ? 'f' : type), number);
     }
 
     private static String cut(final String text, final String precision) {

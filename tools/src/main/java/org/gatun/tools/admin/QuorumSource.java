@@ -39,16 +39,17 @@ final class QuorumSource implements AutoCloseable, QuorumListener {
         this.cmap = cmap;
         provider = cmap.find("quorum.provider").map(CmapValue::toString).orElse(null);
         quorum = open("Cannot initialize QUORUM service", () -> Quorum.open(endpoint, QuorumModel.V1, this));
-        cfg = open("Cannot initialize CFG service", () -> Cfg.open(endpoint, (kind, error) -> { }));
+        cfg = open("Cannot initialize CFG service", () -> Cfg.open(endpoint, (kind, error) -> {}));
         if (VOTEQUORUM.equals(provider)) {
-            votes = open("Cannot initialize VOTEQUORUM service",
-                () -> VoteQuorum.open(endpoint, new VoteQuorumListener() { }));
+            votes = open(
+                    "Cannot initialize VOTEQUORUM service",
+                    () -> VoteQuorum.open(endpoint, new VoteQuorumListener() {}));
         }
     }
 
     static QuorumSource open(final IpcEndpoint endpoint) throws CsException {
-        return new QuorumSource(open("Cannot initialize CMAP service", () -> Cmap.open(endpoint, CmapMap.ICMAP)),
-            endpoint);
+        return new QuorumSource(
+                open("Cannot initialize CMAP service", () -> Cmap.open(endpoint, CmapMap.ICMAP)), endpoint);
     }
 
     private static <T> T open(final String failure, final Tool.Attempt<T> attempt) {
@@ -94,7 +95,7 @@ final class QuorumSource implements AutoCloseable, QuorumListener {
         for (final String key : cmap.keys("nodelist.node.")) {
             if (key.endsWith(".nodeid")) {
                 final String name = key.substring(0, key.length() - "nodeid".length()) + "name";
-                final int nodeId = (int)cmap.get(key).asLong();
+                final int nodeId = (int) cmap.get(key).asLong();
                 cmap.find(name).ifPresent(value -> names.put(nodeId, value.toString()));
             }
         }

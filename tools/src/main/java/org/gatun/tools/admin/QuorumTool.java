@@ -9,15 +9,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code corosync-quorumtool} command, which shows quorum, votes and members, and changes votes. */
-@Command(name = "quorumtool", aliases = "corosync-quorumtool",
-    description = "Shows quorum, votes and members, and changes votes. If several actions are given, only the "
-        + "last is performed.")
+@Command(
+        name = "quorumtool",
+        aliases = "corosync-quorumtool",
+        description = "Shows quorum, votes and members, and changes votes. If several actions are given, only the "
+                + "last is performed.")
 public final class QuorumTool extends Tool {
     private static final String WRONG_VOTES = "New votes value was not valid, try a positive number or zero";
     private static final String WRONG_EXPECTED = "New expected votes value was not valid, try a positive number";
     private static final String WRONG_NODE = "The nodeid was not valid, try a positive number";
     private static final String WRONG_ORDER =
-        "Invalid ordering option. valid orders are a(address), i(node ID) or n(name)";
+            "Invalid ordering option. valid orders are a(address), i(node ID) or n(name)";
 
     private enum Action {
         STATUS,
@@ -95,23 +97,22 @@ public final class QuorumTool extends Tool {
     private void votes(final String number) {
         if (number != null) {
             selectAction(true, Action.VOTES);
-            votes = (int)number(number, 0, Integer.MAX_VALUE, WRONG_VOTES);
+            votes = (int) number(number, 0, Integer.MAX_VALUE, WRONG_VOTES);
         }
     }
 
-    @Option(names = "-e", paramLabel = "<votes>",
-        description = "Set the expected votes (needs votequorum).")
+    @Option(names = "-e", paramLabel = "<votes>", description = "Set the expected votes (needs votequorum).")
     private void expected(final String number) {
         if (number != null) {
             selectAction(true, Action.EXPECTED);
-            votes = (int)number(number, 1, Integer.MAX_VALUE, WRONG_EXPECTED);
+            votes = (int) number(number, 1, Integer.MAX_VALUE, WRONG_EXPECTED);
         }
     }
 
     @Option(names = "-n", paramLabel = "<nodeid>", description = "The node to change; with -v.")
     private void node(final String number) {
         if (number != null) {
-            nodeId = (int)number(number, 1, 0xffff_ffffL, WRONG_NODE);
+            nodeId = (int) number(number, 1, 0xffff_ffffL, WRONG_NODE);
         }
     }
 
@@ -151,8 +152,8 @@ public final class QuorumTool extends Tool {
     }
 
     private QuorumView view(final QuorumSource source) throws CsException {
-        return new QuorumView(source, output(), order,
-            new QuorumView.Style(isHexadecimal, isParsable, isJson, isNumeric, isAll));
+        return new QuorumView(
+                source, output(), order, new QuorumView.Style(isHexadecimal, isParsable, isJson, isNumeric, isAll));
     }
 
     private static VoteQuorum votes(final QuorumSource source, final String what) {
@@ -167,8 +168,8 @@ public final class QuorumTool extends Tool {
         final int node = nodeId == 0 ? source.localNodeId() : nodeId;
         final CsError error = service.setVotes(node, votes);
         if (error != CsError.OK) {
-            throw new ToolFailure("Unable to set votes " + votes + " for nodeid: "
-                + Output.unsigned(node) + ": " + error.symbol());
+            throw new ToolFailure(
+                    "Unable to set votes " + votes + " for nodeid: " + Output.unsigned(node) + ": " + error.symbol());
         }
     }
 

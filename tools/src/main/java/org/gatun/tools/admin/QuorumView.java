@@ -26,11 +26,9 @@ final class QuorumView {
     }
 
     /** The output options. */
-    record Style(boolean isHexadecimal, boolean isParsable, boolean isJson, boolean isNumeric, boolean isAll) {
-    }
+    record Style(boolean isHexadecimal, boolean isParsable, boolean isJson, boolean isNumeric, boolean isAll) {}
 
-    private record Member(int nodeId, VoteQuorumInfo info, List<InetAddress> addresses, String name) {
-    }
+    private record Member(int nodeId, VoteQuorumInfo info, List<InetAddress> addresses, String name) {}
 
     private static final int LABEL_WIDTH = 18;
     private static final int COLUMN_WIDTH = 10;
@@ -44,7 +42,7 @@ final class QuorumView {
     private final VoteQuorumInfo local;
 
     QuorumView(final QuorumSource source, final Output output, final Order order, final Style style)
-        throws CsException {
+            throws CsException {
         this.source = source;
         this.output = output;
         this.style = style;
@@ -55,12 +53,17 @@ final class QuorumView {
         for (final int nodeId : source.members()) {
             members.add(member(nodeId, names));
         }
-        members.sort(switch (order) {
-            case ADDRESS -> Comparator.comparing(m -> m.addresses().isEmpty()
-                ? new byte[0] : m.addresses().getFirst().getAddress(), Arrays::compareUnsigned);
-            case NAME -> Comparator.comparing(Member::name);
-            case NODE_ID -> (a, b) -> Integer.compareUnsigned(a.nodeId(), b.nodeId());
-        });
+        members.sort(
+                switch (order) {
+                    case ADDRESS ->
+                        Comparator.comparing(
+                                m -> m.addresses().isEmpty()
+                                        ? new byte[0]
+                                        : m.addresses().getFirst().getAddress(),
+                                Arrays::compareUnsigned);
+                    case NAME -> Comparator.comparing(Member::name);
+                    case NODE_ID -> (a, b) -> Integer.compareUnsigned(a.nodeId(), b.nodeId());
+                });
     }
 
     private Member member(final int nodeId, final Map<Integer, String> names) throws CsException {
@@ -73,8 +76,11 @@ final class QuorumView {
             }
             addresses = List.of();
         }
-        return new Member(nodeId, source.votes() == null ? null : source.votes().info(nodeId), addresses,
-            name(names.get(nodeId), addresses));
+        return new Member(
+                nodeId,
+                source.votes() == null ? null : source.votes().info(nodeId),
+                addresses,
+                name(names.get(nodeId), addresses));
     }
 
     private String name(final String listed, final List<InetAddress> addresses) {
@@ -82,8 +88,9 @@ final class QuorumView {
             return listed;
         }
         final List<InetAddress> shown = style.isAll() || addresses.isEmpty() ? addresses : addresses.subList(0, 1);
-        return shown.stream().map(a -> style.isNumeric() ? a.getHostAddress() : a.getCanonicalHostName())
-            .collect(Collectors.joining(", "));
+        return shown.stream()
+                .map(a -> style.isNumeric() ? a.getHostAddress() : a.getCanonicalHostName())
+                .collect(Collectors.joining(", "));
     }
 
     /**
@@ -97,13 +104,18 @@ final class QuorumView {
             return source.isQuorate();
         }
         output.line("Quorum information").line("------------------");
-        label("Date:", DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.ROOT)
-            .format(ZonedDateTime.now()));
+        label(
+                "Date:",
+                DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.ROOT)
+                        .format(ZonedDateTime.now()));
         label("Quorum provider:", source.hasProvider() ? source.provider() : "Not configured");
         label("Nodes:", String.valueOf(members.size()));
         label("Node ID:", style.isHexadecimal() ? hexadecimal(localNodeId) : Output.unsigned(localNodeId));
-        label("Ring ID:", source.votes() == null ? Long.toHexString(source.ringId().sequence())
-            : source.ringId().toString());
+        label(
+                "Ring ID:",
+                source.votes() == null
+                        ? Long.toHexString(source.ringId().sequence())
+                        : source.ringId().toString());
         label("Quorate:", source.isQuorate() ? "Yes" : "No");
         if (local != null) {
             printVotes();
@@ -126,9 +138,13 @@ final class QuorumView {
     }
 
     private String flags() {
-        return flag(Flag.TWO_NODE, "2Node ") + flag(Flag.QUORATE, "Quorate ") + flag(Flag.WAIT_FOR_ALL, "WaitForAll ")
-            + flag(Flag.LAST_MAN_STANDING, "LastManStanding ") + flag(Flag.AUTO_TIE_BREAKER, "AutoTieBreaker ")
-            + flag(Flag.ALLOW_DOWNSCALE, "AllowDownscale ") + flag(Flag.QDEVICE_REGISTERED, "Qdevice ");
+        return flag(Flag.TWO_NODE, "2Node ")
+                + flag(Flag.QUORATE, "Quorate ")
+                + flag(Flag.WAIT_FOR_ALL, "WaitForAll ")
+                + flag(Flag.LAST_MAN_STANDING, "LastManStanding ")
+                + flag(Flag.AUTO_TIE_BREAKER, "AutoTieBreaker ")
+                + flag(Flag.ALLOW_DOWNSCALE, "AllowDownscale ")
+                + flag(Flag.QDEVICE_REGISTERED, "Qdevice ");
     }
 
     private String flag(final Flag flag, final String word) {
@@ -145,21 +161,24 @@ final class QuorumView {
         final boolean hasDeviceColumn = local != null && (style.isParsable() || hasDevice);
         output.print("\n").line("Membership information").line("----------------------");
         output.line(column("Nodeid") + (local == null ? "" : column("Votes"))
-            + (hasDeviceColumn ? column("Qdevice") : "")
-            + "Name");
+                + (hasDeviceColumn ? column("Qdevice") : "")
+                + "Name");
         for (final Member member : members) {
-            output.line((style.isHexadecimal() ? hexadecimal(member.nodeId()) + " "
-                : column(Output.unsigned(member.nodeId())))
-                + (local == null ? "" : column(Output.unsigned(member.info().votes())))
-                + (hasDeviceColumn ? column(device(member.info())) : "") + member.name()
-                + (member.nodeId() == localNodeId ? " (local)" : ""));
+            output.line((style.isHexadecimal()
+                            ? hexadecimal(member.nodeId()) + " "
+                            : column(Output.unsigned(member.nodeId())))
+                    + (local == null ? "" : column(Output.unsigned(member.info().votes())))
+                    + (hasDeviceColumn ? column(device(member.info())) : "")
+                    + member.name()
+                    + (member.nodeId() == localNodeId ? " (local)" : ""));
         }
         if (hasDevice) {
             final boolean isCast = local.has(Flag.QDEVICE_CAST_VOTE);
             output.line((style.isHexadecimal() ? hexadecimal(0) + " " : column("0"))
-                + column(isCast ? Output.unsigned(local.qdeviceVotes()) : "0")
-                + DEVICE_NAME_INDENT + local.qdeviceName()
-                + (isCast ? "" : " (votes " + Output.unsigned(local.qdeviceVotes()) + ")"));
+                    + column(isCast ? Output.unsigned(local.qdeviceVotes()) : "0")
+                    + DEVICE_NAME_INDENT
+                    + local.qdeviceName()
+                    + (isCast ? "" : " (votes " + Output.unsigned(local.qdeviceVotes()) + ")"));
         }
     }
 
@@ -171,8 +190,9 @@ final class QuorumView {
         if (!info.has(Flag.QDEVICE_REGISTERED)) {
             return "NR";
         }
-        return (info.has(Flag.QDEVICE_ALIVE) ? "A" : "NA") + (info.has(Flag.QDEVICE_CAST_VOTE) ? ",V" : ",NV")
-            + (info.has(Flag.QDEVICE_MASTER_WINS) ? ",MW" : ",NMW");
+        return (info.has(Flag.QDEVICE_ALIVE) ? "A" : "NA")
+                + (info.has(Flag.QDEVICE_CAST_VOTE) ? ",V" : ",NV")
+                + (info.has(Flag.QDEVICE_MASTER_WINS) ? ",MW" : ",NMW");
     }
 
     private static String hexadecimal(final int nodeId) {
@@ -181,12 +201,19 @@ final class QuorumView {
     }
 
     private String json() {
-        final Json json = new Json().object().field("provider", source.hasProvider() ? source.provider() : "")
-            .field("localNodeId", Integer.toUnsignedLong(localNodeId)).field("ringId", source.ringId().toString())
-            .field("quorate", source.isQuorate());
+        final Json json = new Json()
+                .object()
+                .field("provider", source.hasProvider() ? source.provider() : "")
+                .field("localNodeId", Integer.toUnsignedLong(localNodeId))
+                .field("ringId", source.ringId().toString())
+                .field("quorate", source.isQuorate());
         if (local != null) {
-            json.field("expectedVotes", local.expectedVotes()).field("highestExpected", local.highestExpected())
-                .field("totalVotes", local.totalVotes()).field("quorum", local.quorum()).name("flags").array();
+            json.field("expectedVotes", local.expectedVotes())
+                    .field("highestExpected", local.highestExpected())
+                    .field("totalVotes", local.totalVotes())
+                    .field("quorum", local.quorum())
+                    .name("flags")
+                    .array();
             for (final Flag flag : Flag.values()) {
                 if (local.has(flag)) {
                     json.value(flag.name());
@@ -196,8 +223,10 @@ final class QuorumView {
         }
         json.name("members").array();
         for (final Member member : members) {
-            json.object().field("nodeId", Integer.toUnsignedLong(member.nodeId())).field("name", member.name())
-                .field("local", member.nodeId() == localNodeId);
+            json.object()
+                    .field("nodeId", Integer.toUnsignedLong(member.nodeId()))
+                    .field("name", member.name())
+                    .field("local", member.nodeId() == localNodeId);
             if (member.info() != null) {
                 json.field("votes", member.info().votes());
             }

@@ -87,7 +87,7 @@ public abstract class Tool implements Callable<Integer> {
 
     /** Runs a call, retrying up to ten times at one-second intervals while it fails with TRY_AGAIN. */
     static <T> T retry(final Attempt<T> attempt) throws CsException {
-        for (int i = 0;; i++) {
+        for (int i = 0; ; i++) {
             try {
                 return attempt.run();
             } catch (final CsException e) {

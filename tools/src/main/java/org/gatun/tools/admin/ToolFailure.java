@@ -12,8 +12,8 @@ import org.gatun.ipc.message.CsError;
 final class ToolFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
     /** The advice that is printed when {@link #isEngineDown} is true. */
-    static final String NO_ENGINE_ADVICE = "cannot connect to the engine on this host. Check its log: journalctl "
-        + "-u corosync";
+    static final String NO_ENGINE_ADVICE =
+            "cannot connect to the engine on this host. Check its log: journalctl " + "-u corosync";
 
     private final int status;
 

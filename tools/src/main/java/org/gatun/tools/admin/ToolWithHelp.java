@@ -11,10 +11,12 @@ import picocli.CommandLine.Option;
  * advice when the engine is down or hung.
  */
 abstract class ToolWithHelp extends Tool {
-    private static final String HUNG_MESSAGE = "the local engine is not responding: its process exists, but is hung "
-        + "or suspended";
+    private static final String HUNG_MESSAGE =
+            "the local engine is not responding: its process exists, but is hung " + "or suspended";
 
-    @Option(names = {"-h", "--help"}, description = "Show this help.")
+    @Option(
+            names = {"-h", "--help"},
+            description = "Show this help.")
     private void help(final boolean isGiven) {
         if (isGiven) {
             exitEarly(this::usage, 0);
@@ -34,7 +36,8 @@ abstract class ToolWithHelp extends Tool {
 
     @Override
     final String errorMessage(final CsException e) {
-        return ToolFailure.isEngineDown(e) ? ToolFailure.NO_ENGINE_ADVICE
-            : e.error() == CsError.TIMEOUT ? HUNG_MESSAGE : super.errorMessage(e);
+        return ToolFailure.isEngineDown(e)
+                ? ToolFailure.NO_ENGINE_ADVICE
+                : e.error() == CsError.TIMEOUT ? HUNG_MESSAGE : super.errorMessage(e);
     }
 }

@@ -11,18 +11,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** The {@code gatun top} command, which shows a live view of the local engine and its ring in the terminal. */
-@Command(name = "top",
-    description =
-    "Shows a live view of the local engine and its ring: members, link latency and loss, token rotation, "
-        + "traffic, pauses and process groups. Press q to quit.")
+@Command(
+        name = "top",
+        description =
+                "Shows a live view of the local engine and its ring: members, link latency and loss, token rotation, "
+                        + "traffic, pauses and process groups. Press q to quit.")
 public final class TopTool extends ToolWithHelp {
     private static final int MAX_SECONDS = 3600;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private long seconds = 2;
 
-    @Option(names = {"-s", "--seconds"}, paramLabel = "<seconds>",
-        description = "Refresh interval. Default: 2.")
+    @Option(
+            names = {"-s", "--seconds"},
+            paramLabel = "<seconds>",
+            description = "Refresh interval. Default: 2.")
     private void seconds(final String text) {
         seconds = number(text, 1, MAX_SECONDS, name() + ": --seconds must be between 1 and " + MAX_SECONDS);
     }

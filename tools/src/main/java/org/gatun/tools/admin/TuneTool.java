@@ -11,24 +11,29 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** The {@code gatun tune} command, which applies low-latency kernel settings to the host and measures their effect. */
-@Command(name = "tune",
-    description =
-    {"Shows the host settings that affect latency. With --apply, changes them one at a time and measures message "
-        + "latency after each change.",
-    "Changes last until the next reboot. They may increase power consumption and CPU usage. Use --undo to "
-        + "restore the previous values."})
+@Command(
+        name = "tune",
+        description = {
+            "Shows the host settings that affect latency. With --apply, changes them one at a time and measures message "
+                    + "latency after each change.",
+            "Changes last until the next reboot. They may increase power consumption and CPU usage. Use --undo to "
+                    + "restore the previous values."
+        })
 public final class TuneTool extends ToolWithHelp {
     private static final int MEASURED_S = 2;
 
     @Option(names = "--apply", description = "Apply the settings that are not yet set.")
     private boolean isApplied;
 
-    @Option(names = "--undo",
-        description = "Restore the values from before --apply, except those that have been modified since.")
+    @Option(
+            names = "--undo",
+            description = "Restore the values from before --apply, except those that have been modified since.")
     private boolean isUndone;
 
-    @Option(names = {"-r", "--root"}, paramLabel = "<directory>",
-        description = "Directory that contains the host's /proc, /sys and /run, for use in a container.")
+    @Option(
+            names = {"-r", "--root"},
+            paramLabel = "<directory>",
+            description = "Directory that contains the host's /proc, /sys and /run, for use in a container.")
     private Path root = Path.of("/");
 
     @Override
@@ -49,8 +54,11 @@ public final class TuneTool extends ToolWithHelp {
     }
 
     private void show(final Tunable tunable) {
-        output().line(String.format("%-8s %-10s  %s", tunable.manualSteps() != null ? "manual" : tunable.isSet() ? "set"
-            : "not set", tunable.name(), tunable.benefit()));
+        output().line(String.format(
+                "%-8s %-10s  %s",
+                tunable.manualSteps() != null ? "manual" : tunable.isSet() ? "set" : "not set",
+                tunable.name(),
+                tunable.benefit()));
         if (tunable.manualSteps() != null) {
             output().line(" ".repeat(21) + "To enable this, " + tunable.manualSteps() + '.');
         }
@@ -64,16 +72,23 @@ public final class TuneTool extends ToolWithHelp {
             final int wanted = tunable.missing().size();
             if (wanted > 0) {
                 final int set = files.set(tunable.missing());
-                output().line(tunable.name() + ": " + (set == 0 ? "rejected by the kernel."
-                    : latency() + ' ' + tunable.benefit()
-                        + (set == wanted ? "" : " The kernel accepted " + set + " of " + wanted + " files."))).flush();
+                output().line(tunable.name() + ": "
+                                + (set == 0
+                                        ? "rejected by the kernel."
+                                        : latency()
+                                                + ' '
+                                                + tunable.benefit()
+                                                + (set == wanted
+                                                        ? ""
+                                                        : " The kernel accepted " + set + " of " + wanted + " files.")))
+                        .flush();
                 missing += wanted;
                 changed += set;
             }
         }
         if (missing > 0 && changed == 0) {
             throw new ToolFailure(name() + ": no setting could be applied. In a container, mount the host's "
-                + "/proc and /sys writable and use --root");
+                    + "/proc and /sys writable and use --root");
         }
     }
 
@@ -82,16 +97,15 @@ public final class TuneTool extends ToolWithHelp {
         output().line("Settings restored: " + undone.restored().size());
         undone.modifiedSince().forEach(file -> output().line("Not restored, modified since --apply: " + file));
         if (!undone.refused().isEmpty()) {
-            throw new ToolFailure(name() + ": the kernel rejected the previous value of "
-                + String.join(", ", undone.refused()));
+            throw new ToolFailure(
+                    name() + ": the kernel rejected the previous value of " + String.join(", ", undone.refused()));
         }
     }
 
     private String latency() throws CsException {
         try {
             final RotationProbe.Rotations ring = RotationProbe.measure(responsiveEndpoint(), MEASURED_S);
-            return String.format(Locale.ROOT, "median latency %.3f ms, p99 %.3f ms.", ring.medianMs(),
-                ring.p99Ms());
+            return String.format(Locale.ROOT, "median latency %.3f ms, p99 %.3f ms.", ring.medianMs(), ring.p99Ms());
         } catch (final CsException e) {
             if (ToolFailure.isEngineDown(e)) {
                 return "not measured, no engine is running.";

@@ -47,8 +47,9 @@ final class XmlConfiguration extends DefaultHandler {
         } catch (final ParserConfigurationException e) {
             throw new SAXException(e);
         }
-        return configuration.hasValidRoot ? configuration.text.append('\n').toString().getBytes(StandardCharsets.UTF_8)
-            : new byte[0];
+        return configuration.hasValidRoot
+                ? configuration.text.append('\n').toString().getBytes(StandardCharsets.UTF_8)
+                : new byte[0];
     }
 
     @Override
@@ -67,7 +68,11 @@ final class XmlConfiguration extends DefaultHandler {
         for (int i = 0; i < attributes.getLength(); i++) {
             final String key = attributes.getQName(i);
             if (!NAMESPACE.equals(key) && !key.startsWith(NAMESPACE_PREFIX)) {
-                text.append('\n').append(INDENT.repeat(depth)).append(key).append(": ").append(attributes.getValue(i));
+                text.append('\n')
+                        .append(INDENT.repeat(depth))
+                        .append(key)
+                        .append(": ")
+                        .append(attributes.getValue(i));
             }
         }
         depth++;

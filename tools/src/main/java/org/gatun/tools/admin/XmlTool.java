@@ -14,10 +14,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code corosync-xmlproc} command, which converts {@code corosync.xml} to {@code corosync.conf}. */
-@Command(name = "xmlproc", aliases = "corosync-xmlproc",
-    description =
-        "Converts corosync.xml to corosync.conf. Elements become sections and attributes become keys. External "
-            + "entities are rejected.")
+@Command(
+        name = "xmlproc",
+        aliases = "corosync-xmlproc",
+        description =
+                "Converts corosync.xml to corosync.conf. Elements become sections and attributes become keys. External "
+                        + "entities are rejected.")
 public final class XmlTool extends Tool {
     private static final int STATUS_NOT_PARSED = 6;
     private static final String STANDARD_OUTPUT = "-";
@@ -29,16 +31,17 @@ public final class XmlTool extends Tool {
         }
     }
 
-    @Parameters(paramLabel = "<file>",
-        description = "The XML input file and the output file. Writes to standard output if the output file is "
-            + "omitted or -.")
+    @Parameters(
+            paramLabel = "<file>",
+            description = "The XML input file and the output file. Writes to standard output if the output file is "
+                    + "omitted or -.")
     private List<String> files = List.of();
 
     @Override
     int run() {
         if (files.isEmpty() || files.getFirst().isEmpty()) {
             output().line(name() + " input_config [output]")
-                .line("\twhere input_config is valid XML configuration file");
+                    .line("\twhere input_config is valid XML configuration file");
             return 1;
         }
         write(convert(files.getFirst()), files.size() > 1 && !files.get(1).isEmpty() ? files.get(1) : STANDARD_OUTPUT);
@@ -47,18 +50,17 @@ public final class XmlTool extends Tool {
 
     private byte[] convert(final String input) {
         final String time = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ssXXX", Locale.ROOT)
-            .format(ZonedDateTime.now());
+                .format(ZonedDateTime.now());
         try {
-            final byte[] text =
-                XmlConfiguration.convert(Path.of(input),
-                "# Corosync configuration file generated from " + input + " at " + time);
+            final byte[] text = XmlConfiguration.convert(
+                    Path.of(input), "# Corosync configuration file generated from " + input + " at " + time);
             if (text.length == 0) {
                 output().error(input + ": invalid configuration: the root element is not corosync");
             }
             return text;
         } catch (final SAXParseException e) {
-            throw new ToolFailure(STATUS_NOT_PARSED, input + ":" + e.getLineNumber()
-                + ": parser error : " + e.getMessage());
+            throw new ToolFailure(
+                    STATUS_NOT_PARSED, input + ":" + e.getLineNumber() + ": parser error : " + e.getMessage());
         } catch (final SAXException e) {
             throw new ToolFailure(STATUS_NOT_PARSED, input + ": " + e.getMessage());
         } catch (final IOException e) {

@@ -25,8 +25,7 @@ final class ComparableSettings {
         }
     }
 
-    private ComparableSettings() {
-    }
+    private ComparableSettings() {}
 
     /** Returns the settings for the keys that match {@code isWanted}, by name. */
     static SortedMap<String, Setting> of(final ConfigMap keys, final Predicate<String> isWanted) {
@@ -42,9 +41,13 @@ final class ComparableSettings {
                 continue;
             }
             final String idKey = key.substring(0, dot) + ".nodeid";
-            final String text = key.equals(idKey) ? "" : key.substring(dot + 1) + ' ' + keys.get(key).plain();
-            settings.merge("node " + Integer.toUnsignedString((int)keys.getU32(idKey, 0)),
-                new Setting(idKey, text), Setting::and);
+            final String text = key.equals(idKey)
+                    ? ""
+                    : key.substring(dot + 1) + ' ' + keys.get(key).plain();
+            settings.merge(
+                    "node " + Integer.toUnsignedString((int) keys.getU32(idKey, 0)),
+                    new Setting(idKey, text),
+                    Setting::and);
         }
         return settings;
     }

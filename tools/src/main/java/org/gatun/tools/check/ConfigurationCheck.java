@@ -22,8 +22,8 @@ public record ConfigurationCheck(List<Finding> files, Optional<List<Finding>> re
      *
      * @param paths at least one path, each a configuration file or a directory that contains {@code corosync.conf}
      */
-    public static ConfigurationCheck of(final List<Path> paths, final Optional<RunningEngine> engine,
-        final HostResolver host) {
+    public static ConfigurationCheck of(
+            final List<Path> paths, final Optional<RunningEngine> engine, final HostResolver host) {
         final List<Finding> findings = new ArrayList<>();
         final List<NodeFile> valid = new ArrayList<>();
         final NodeHostNames names = NodeHostNames.unnamed(host);
@@ -36,8 +36,8 @@ public record ConfigurationCheck(List<Finding> files, Optional<List<Finding>> re
                     findings.addAll(file.loopbackWarnings());
                 }
                 if (file.missingKey() != null) {
-                    findings.add(Finding.warning(file.name(),
-                        "authentication key not compared, file not found: " + file.missingKey()));
+                    findings.add(Finding.warning(
+                            file.name(), "authentication key not compared, file not found: " + file.missingKey()));
                 }
             } catch (final ConfigurationException e) {
                 findings.add(Finding.error(path.toString(), e.getMessage()));
@@ -62,6 +62,6 @@ public record ConfigurationCheck(List<Finding> files, Optional<List<Finding>> re
     /** Returns true if there are no errors or warnings. */
     public boolean isGood() {
         return files.stream().allMatch(Finding::isNote)
-            && reload.stream().flatMap(List::stream).allMatch(Finding::isNote);
+                && reload.stream().flatMap(List::stream).allMatch(Finding::isNote);
     }
 }

@@ -14,8 +14,7 @@ final class FileComparison {
     /** Maximum number of locations listed for a value. Further ones are only counted. */
     private static final int MAX_LOCATIONS = 3;
 
-    private FileComparison() {
-    }
+    private FileComparison() {}
 
     /** Returns one finding for each setting that differs. {@link KeyRule} determines its severity. */
     static List<Finding> compare(final List<NodeFile> files) {
@@ -34,8 +33,9 @@ final class FileComparison {
                 }
                 isSet |= setting != null && file.sets(setting);
                 any = setting == null ? any : setting;
-                locations.computeIfAbsent(setting == null ? "unset" : setting.text(), text -> new ArrayList<>())
-                    .add(setting == null ? file.name() : file.where(setting));
+                locations
+                        .computeIfAbsent(setting == null ? "unset" : setting.text(), text -> new ArrayList<>())
+                        .add(setting == null ? file.name() : file.where(setting));
             }
             if (isSet && locations.size() > 1) {
                 findings.add(difference(name, KeyRule.of(any.key()), locations));
@@ -44,9 +44,11 @@ final class FileComparison {
         return findings;
     }
 
-    private static Finding difference(final String name, final KeyRule rule, final Map<String, List<String>> locations) {
-        final String values = locations.entrySet().stream().map(entry -> entry.getKey() + " in " + shown(entry.getValue()))
-            .collect(Collectors.joining("; "));
+    private static Finding difference(
+            final String name, final KeyRule rule, final Map<String, List<String>> locations) {
+        final String values = locations.entrySet().stream()
+                .map(entry -> entry.getKey() + " in " + shown(entry.getValue()))
+                .collect(Collectors.joining("; "));
         return switch (rule.agreement()) {
             case NEEDED -> Finding.error(name, values + ": " + rule.whenNodesDiffer());
             case WANTED -> Finding.warning(name, values + ": " + rule.whenNodesDiffer());
@@ -56,6 +58,8 @@ final class FileComparison {
 
     private static String shown(final List<String> locations) {
         final String first = locations.stream().limit(MAX_LOCATIONS).collect(Collectors.joining(", "));
-        return locations.size() <= MAX_LOCATIONS ? first : first + " and " + (locations.size() - MAX_LOCATIONS) + " more";
+        return locations.size() <= MAX_LOCATIONS
+                ? first
+                : first + " and " + (locations.size() - MAX_LOCATIONS) + " more";
     }
 }

@@ -21,8 +21,13 @@ import java.util.stream.Stream;
  * @param udpPorts the UDP ports in use
  * @param isDebian whether the host uses Debian packages
  */
-public record HostState(String unit, boolean isEnabled, List<String> dependentUnits, Optional<PacemakerState> pacemaker,
-    Set<Integer> udpPorts, boolean isDebian) {
+public record HostState(
+        String unit,
+        boolean isEnabled,
+        List<String> dependentUnits,
+        Optional<PacemakerState> pacemaker,
+        Set<Integer> udpPorts,
+        boolean isDebian) {
     private static final int HEXADECIMAL = 16;
 
     /** Inspects the local host. */
@@ -30,17 +35,24 @@ public record HostState(String unit, boolean isEnabled, List<String> dependentUn
         final Set<Integer> ports = new HashSet<>();
         for (final String table : List.of("/proc/net/udp", "/proc/net/udp6")) {
             // "sl local_address:port …"
-            lines(table).stream().skip(1).map(line -> line.strip().split("\\s+")[1])
-                .forEach(local -> ports.add(Integer.parseInt(local, local.indexOf(':') + 1, local.length(),
-                HEXADECIMAL)));
+            lines(table).stream()
+                    .skip(1)
+                    .map(line -> line.strip().split("\\s+")[1])
+                    .forEach(local ->
+                            ports.add(Integer.parseInt(local, local.indexOf(':') + 1, local.length(), HEXADECIMAL)));
         }
-        return new HostState(output("systemctl", "is-active", "corosync.service"),
-            output("systemctl", "is-enabled", "corosync.service").equals("enabled"),
-            Stream.of(output("systemctl", "show", "--property=RequiredBy", "--value", "corosync.service").split(" "))
-            .filter(unit -> !unit.isEmpty() && output("systemctl", "is-active", unit).equals("active")).sorted()
-            .toList(),
-            PacemakerState.parse(output("crm_mon", "--output-as=xml", "-1")), ports,
-            Files.exists(Path.of("/etc/debian_version")));
+        return new HostState(
+                output("systemctl", "is-active", "corosync.service"),
+                output("systemctl", "is-enabled", "corosync.service").equals("enabled"),
+                Stream.of(output("systemctl", "show", "--property=RequiredBy", "--value", "corosync.service")
+                                .split(" "))
+                        .filter(unit -> !unit.isEmpty()
+                                && output("systemctl", "is-active", unit).equals("active"))
+                        .sorted()
+                        .toList(),
+                PacemakerState.parse(output("crm_mon", "--output-as=xml", "-1")),
+                ports,
+                Files.exists(Path.of("/etc/debian_version")));
     }
 
     /** Returns the lines of a /proc file, or an empty list if it is missing, as on a kernel without IPv6. */
@@ -59,7 +71,9 @@ public record HostState(String unit, boolean isEnabled, List<String> dependentUn
         final List<String> all = new ArrayList<>(List.of("timeout", "10"));
         all.addAll(List.of(command));
         try {
-            final Process process = new ProcessBuilder(all).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+            final Process process = new ProcessBuilder(all)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
             return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         } catch (final IOException e) {
             return "";

@@ -7,21 +7,23 @@ enum KeyDifference {
     /** The {@code gatun} section. */
     GATUN_SECTION("gatun\\..*", "ignored by C corosync, but takes effect in Gatun"),
     /** Packets from nodes that are not in the nodelist. */
-    UNLISTED_IPS("totem\\.block_unlisted_ips",
-        "over udp and udpu, Gatun always drops packets from nodes that are not in the nodelist, regardless of "
-            + "this setting"),
+    UNLISTED_IPS(
+            "totem\\.block_unlisted_ips",
+            "over udp and udpu, Gatun always drops packets from nodes that are not in the nodelist, regardless of "
+                    + "this setting"),
     /** SCTP links, which Gatun's Java knet does not support. */
     SCTP("totem\\.interface\\.\\d\\.knet_transport", "Gatun needs libknet for sctp"),
     /** The MAC address of the nozzle device. */
-    NOZZLE("nozzle\\.macaddr",
-        "if it is invalid, Gatun logs this and continues without the device; C corosync exits"),
+    NOZZLE("nozzle\\.macaddr", "if it is invalid, Gatun logs this and continues without the device; C corosync exits"),
     /** Persistent tracking of expected votes. */
-    VOTES("quorum\\.expected_votes_tracking",
-        "Gatun persists the expected votes when they increase; C corosync writes 0 once, and does not start "
-            + "without that file"),
+    VOTES(
+            "quorum\\.expected_votes_tracking",
+            "Gatun persists the expected votes when they increase; C corosync writes 0 once, and does not start "
+                    + "without that file"),
     /** The flow control limits for one token visit. */
-    FLOW_CONTROL("totem\\.(max_messages|window_size)",
-        "over knet, Gatun also limits how many bytes a node sends per token visit");
+    FLOW_CONTROL(
+            "totem\\.(max_messages|window_size)",
+            "over knet, Gatun also limits how many bytes a node sends per token visit");
 
     private final Pattern keys;
     private final String text;

@@ -48,14 +48,15 @@ public final class MigrationCheck {
      *
      * @param path the configuration file of this host
      */
-    public static MigrationCheck of(final Path path, final Optional<RunningEngine> engine, final HostResolver names,
-        final HostState host) {
+    public static MigrationCheck of(
+            final Path path, final Optional<RunningEngine> engine, final HostResolver names, final HostState host) {
         final ConfigurationCheck check = ConfigurationCheck.of(List.of(path), engine, names);
         final MigrationCheck migration = new MigrationCheck(host, engine, new ArrayList<>(check.files()));
         if (check.reload().stream().flatMap(List::stream).findAny().isPresent()) {
-            migration.findings.add(Finding.warning(path.toString(),
-                "differs from the running configuration and takes effect on restart: gatun check shows the "
-                    + "differences"));
+            migration.findings.add(Finding.warning(
+                    path.toString(),
+                    "differs from the running configuration and takes effect on restart: gatun check shows the "
+                            + "differences"));
         }
         if (migration.isReady()) {
             try {
@@ -85,9 +86,12 @@ public final class MigrationCheck {
         }
         final RunningEngine running = engine.get();
         if (gatunSettings.failureDetection() == GatunSettings.FailureDetection.FAST && !running.isGatun()) {
-            findings.add(Finding.note("failover", "once all nodes run Gatun, a node whose engine has exited is "
-                + "excluded in 0.1 s instead of " + Timers.of(running.keys()).failoverMs() / 1000.0
-                + " s"));
+            findings.add(Finding.note(
+                    "failover",
+                    "once all nodes run Gatun, a node whose engine has exited is "
+                            + "excluded in 0.1 s instead of "
+                            + Timers.of(running.keys()).failoverMs() / 1000.0
+                            + " s"));
         }
         peers(totem, running);
         quorum(totem.localNode().nodeId(), running);
@@ -115,9 +119,12 @@ public final class MigrationCheck {
         }
         try {
             final Set<PosixFilePermission> keyPermissions = Files.getPosixFilePermissions(key);
-            if (keyPermissions.contains(PosixFilePermission.OTHERS_READ) || keyPermissions.contains(PosixFilePermission.GROUP_READ)) {
-                findings.add(Finding.warning(key.toString(), "is readable by users other than its owner ("
-                    + PosixFilePermissions.toString(keyPermissions) + "): chmod 400 " + key));
+            if (keyPermissions.contains(PosixFilePermission.OTHERS_READ)
+                    || keyPermissions.contains(PosixFilePermission.GROUP_READ)) {
+                findings.add(Finding.warning(
+                        key.toString(),
+                        "is readable by users other than its owner (" + PosixFilePermissions.toString(keyPermissions)
+                                + "): chmod 400 " + key));
             }
         } catch (final IOException e) {
             findings.add(Finding.error(key.toString(), "cannot read its permissions: " + e.getMessage()));
@@ -127,8 +134,9 @@ public final class MigrationCheck {
     private void ports(final TotemSettings totem) {
         for (final LinkSettings link : totem.links()) {
             if (host.udpPorts().contains(link.port())) {
-                findings.add(Finding.error("port " + link.port(),
-                    "is in use by another process: ss -ulpn sport = :" + link.port() + " shows which"));
+                findings.add(Finding.error(
+                        "port " + link.port(),
+                        "is in use by another process: ss -ulpn sport = :" + link.port() + " shows which"));
             }
         }
     }
@@ -142,8 +150,10 @@ public final class MigrationCheck {
             if (!members.contains(id)) {
                 findings.add(Finding.warning(name, "is not in the ring: only one node should be down at a time"));
             } else if (version != totem.configVersion()) {
-                findings.add(Finding.warning(name, "has configuration version " + version + ", but this file has version "
-                    + totem.configVersion()));
+                findings.add(Finding.warning(
+                        name,
+                        "has configuration version " + version + ", but this file has version "
+                                + totem.configVersion()));
             }
         }
     }
@@ -153,21 +163,22 @@ public final class MigrationCheck {
         final Set<Integer> others = new HashSet<>(running.members());
         others.remove(ownId);
         if (others.isEmpty()) {
-            findings.add(Finding.warning("quorum", "no other node is in the ring: the cluster is briefly "
-                + "unavailable during the migration"));
+            findings.add(Finding.warning(
+                    "quorum",
+                    "no other node is in the ring: the cluster is briefly " + "unavailable during the migration"));
         } else if (running.keys().getString("quorum.provider") != null) {
             final VoteForecast votes =
-                VoteForecast.of(running.keys().copy(), others.iterator().next(), others, running.deviceVotes());
-            final String text = "while this node is down, the others need " + votes.quorum() + " votes and have "
-                + votes.votes();
+                    VoteForecast.of(running.keys().copy(), others.iterator().next(), others, running.deviceVotes());
+            final String text =
+                    "while this node is down, the others need " + votes.quorum() + " votes and have " + votes.votes();
             findings.add(votes.votes() < votes.quorum() ? Finding.error("quorum", text) : Finding.note("quorum", text));
         }
     }
 
     private void unit() {
         if (engine.isEmpty()) {
-            findings.add(Finding.warning(UNIT, "no engine is running on this host, so the cluster state cannot "
-                + "be checked"));
+            findings.add(Finding.warning(
+                    UNIT, "no engine is running on this host, so the cluster state cannot " + "be checked"));
         } else if (isGatun()) {
             findings.add(Finding.note(UNIT, "Gatun is already running on this host"));
         } else if (!host.unit().equals("active")) {
@@ -177,8 +188,10 @@ public final class MigrationCheck {
             findings.add(Finding.note(UNIT, "is not enabled at boot, and the migration does not enable it"));
         }
         if (host.isDebian()) {
-            findings.add(Finding.note("package corosync", "configuration management that requires this package "
-                + "reinstalls C corosync, unless Gatun's empty package of the same name is installed"));
+            findings.add(Finding.note(
+                    "package corosync",
+                    "configuration management that requires this package "
+                            + "reinstalls C corosync, unless Gatun's empty package of the same name is installed"));
         }
     }
 
@@ -192,17 +205,23 @@ public final class MigrationCheck {
             return;
         }
         final PacemakerState state = host.pacemaker().get();
-        final String id = engine.map(running -> Integer.toUnsignedString(running.localNodeId())).orElse("");
+        final String id = engine.map(running -> Integer.toUnsignedString(running.localNodeId()))
+                .orElse("");
         for (final PacemakerState.Node node : state.nodes()) {
             if (!node.isClean()) {
-                findings.add(Finding.error("pacemaker", "does not know the resource state of " + node.name()
-                    + " and must fence it first"));
+                findings.add(Finding.error(
+                        "pacemaker",
+                        "does not know the resource state of " + node.name() + " and must fence it first"));
             } else if (!node.isOnline()) {
                 findings.add(Finding.warning("pacemaker", "is not running on " + node.name()));
             } else if (node.id().equals(id)) {
-                findings.add(Finding.note("pacemaker", "has " + node.resources() + " of its resources on this node: they "
-                    + (state.isInMaintenance() ? "stay here, because maintenance mode is on"
-                    : "move to other nodes, unless you run crm_attribute -n maintenance-mode -v true")));
+                findings.add(
+                        Finding.note(
+                                "pacemaker",
+                                "has " + node.resources() + " of its resources on this node: they "
+                                        + (state.isInMaintenance()
+                                                ? "stay here, because maintenance mode is on"
+                                                : "move to other nodes, unless you run crm_attribute -n maintenance-mode -v true")));
             }
         }
     }
@@ -223,9 +242,12 @@ public final class MigrationCheck {
      * @param home Gatun's installation directory, used on hosts without Debian packages
      */
     public List<String> commands(final Path home) {
-        return steps("apt install ./gatun_*.deb", List.of("mkdir -p " + DROP_IN.getParent(),
-            "printf '[Service]\\nExecStart=\\nExecStart=" + home
-            + "/sbin/gatund -f $COROSYNC_OPTIONS\\n' >" + DROP_IN));
+        return steps(
+                "apt install ./gatun_*.deb",
+                List.of(
+                        "mkdir -p " + DROP_IN.getParent(),
+                        "printf '[Service]\\nExecStart=\\nExecStart=" + home + "/sbin/gatund -f $COROSYNC_OPTIONS\\n' >"
+                                + DROP_IN));
     }
 
     /** Returns the shell commands that roll this node back to C corosync. */

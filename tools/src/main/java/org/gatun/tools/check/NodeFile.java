@@ -41,8 +41,12 @@ final class NodeFile {
     private final SortedMap<String, Setting> settings;
     private final List<NodeEntry> nodes;
 
-    private NodeFile(final ConfigFile file, final Path keyFile, final boolean lacksKey,
-        final SortedMap<String, Setting> settings, final List<NodeEntry> nodes) {
+    private NodeFile(
+            final ConfigFile file,
+            final Path keyFile,
+            final boolean lacksKey,
+            final SortedMap<String, Setting> settings,
+            final List<NodeEntry> nodes) {
         this.file = file;
         this.keyFile = keyFile;
         this.lacksKey = lacksKey;
@@ -57,7 +61,8 @@ final class NodeFile {
      * @param isLocal true for this host's own file, whose authkey may also be at the configured path
      * @throws ConfigurationException if the file is invalid; the message names the key, file and line
      */
-    static NodeFile read(final Path path, final boolean isLocal, final NodeHostNames names) throws ConfigurationException {
+    static NodeFile read(final Path path, final boolean isLocal, final NodeHostNames names)
+            throws ConfigurationException {
         final ConfigFile file = ConfigFile.read(path);
         LoggingReader.read(file);
         GatunSettings.read(file);
@@ -79,10 +84,15 @@ final class NodeFile {
             }
         }
         final TotemSettings totem = new TotemReader(file, names.at(keys, 0)).read();
-        final boolean isEncrypted = totem.knet() != null && totem.knet().crypto().isEnabled();
+        final boolean isEncrypted =
+                totem.knet() != null && totem.knet().crypto().isEnabled();
         putEffectiveValues(totem, keys, isEncrypted && !lacksKey);
-        return new NodeFile(file, keyFile, isEncrypted && lacksKey,
-            ComparableSettings.of(keys, key -> !key.startsWith(TotemTunables.EFFECTIVE_PREFIX)), totem.nodes());
+        return new NodeFile(
+                file,
+                keyFile,
+                isEncrypted && lacksKey,
+                ComparableSettings.of(keys, key -> !key.startsWith(TotemTunables.EFFECTIVE_PREFIX)),
+                totem.nodes());
     }
 
     private static void putEffectiveValues(final TotemSettings totem, final ConfigMap keys, final boolean hasKey) {
@@ -147,12 +157,16 @@ final class NodeFile {
             for (int link = 0; link < node.addresses().size(); link++) {
                 final int number = link;
                 final InetAddress address = node.addresses().get(link);
-                if (isLoopback(address) && nodes.stream().map(other -> other.addresses().get(number))
-                    .anyMatch(other -> other != null && !isLoopback(other))) {
+                if (isLoopback(address)
+                        && nodes.stream()
+                                .map(other -> other.addresses().get(number))
+                                .anyMatch(other -> other != null && !isLoopback(other))) {
                     final String key = "nodelist.node." + node.position() + ".ring" + link + "_addr";
-                    findings.add(Finding.warning(key, node.ringAddresses().get(link) + " resolves to " + AddressText.of(address)
-                        + " on this host (" + file.where(key)
-                        + "), which other nodes cannot reach"));
+                    findings.add(Finding.warning(
+                            key,
+                            node.ringAddresses().get(link) + " resolves to " + AddressText.of(address)
+                                    + " on this host (" + file.where(key)
+                                    + "), which other nodes cannot reach"));
                 }
             }
         }

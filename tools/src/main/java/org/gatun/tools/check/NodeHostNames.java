@@ -16,7 +16,8 @@ final class NodeHostNames implements HostResolver {
     private final Map<String, List<InetAddress>> resolved;
     private final String nodeName;
 
-    private NodeHostNames(final HostResolver names, final Map<String, List<InetAddress>> resolved, final String nodeName) {
+    private NodeHostNames(
+            final HostResolver names, final Map<String, List<InetAddress>> resolved, final String nodeName) {
         this.names = names;
         this.resolved = resolved;
         this.nodeName = nodeName;

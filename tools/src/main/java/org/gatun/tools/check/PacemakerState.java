@@ -27,8 +27,7 @@ record PacemakerState(boolean isInMaintenance, List<Node> nodes) {
      * @param isClean whether pacemaker knows what is running on the node
      * @param resources the number of resources running on the node
      */
-    record Node(String id, String name, boolean isOnline, boolean isClean, int resources) {
-    }
+    record Node(String id, String name, boolean isOnline, boolean isClean, int resources) {}
 
     /**
      * Parses the output of {@code crm_mon --output-as=xml}. Returns an empty Optional if it is not a cluster status.
@@ -42,8 +41,9 @@ record PacemakerState(boolean isInMaintenance, List<Node> nodes) {
         } catch (final ParserConfigurationException | SAXException | IOException e) {
             return Optional.empty();
         }
-        return reader.nodes.isEmpty() ? Optional.empty()
-            : Optional.of(new PacemakerState(reader.isInMaintenance, List.copyOf(reader.nodes)));
+        return reader.nodes.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new PacemakerState(reader.isInMaintenance, List.copyOf(reader.nodes)));
     }
 
     private static final class Reader extends DefaultHandler {
@@ -51,14 +51,17 @@ record PacemakerState(boolean isInMaintenance, List<Node> nodes) {
         private boolean isInMaintenance;
 
         @Override
-        public void startElement(final String uri, final String localName, final String name,
-            final Attributes attributes) {
+        public void startElement(
+                final String uri, final String localName, final String name, final Attributes attributes) {
             if (name.equals("cluster_options")) {
                 isInMaintenance = "true".equals(attributes.getValue("maintenance-mode"));
             } else if (name.equals("node") && attributes.getValue("resources_running") != null) {
-                nodes.add(new Node(attributes.getValue("id"), attributes.getValue("name"),
-                    "true".equals(attributes.getValue("online")), "false".equals(attributes.getValue("unclean")),
-                    Integer.parseInt(attributes.getValue("resources_running"))));
+                nodes.add(new Node(
+                        attributes.getValue("id"),
+                        attributes.getValue("name"),
+                        "true".equals(attributes.getValue("online")),
+                        "false".equals(attributes.getValue("unclean")),
+                        Integer.parseInt(attributes.getValue("resources_running"))));
             }
         }
     }

@@ -12,11 +12,11 @@ import org.gatun.engine.config.ConfigFile;
 import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.ConfigReload;
 import org.gatun.engine.config.ConfigurationException;
+import org.gatun.engine.config.EffectiveConfig;
 import org.gatun.engine.config.KeyCursor;
 import org.gatun.engine.config.KeyRule;
 import org.gatun.engine.config.KnetSettings;
 import org.gatun.engine.config.NodeEntry;
-import org.gatun.engine.config.EffectiveConfig;
 import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.config.TotemTunables;
@@ -41,10 +41,11 @@ final class ReloadPreview {
     private final List<Finding> findings = new ArrayList<>();
 
     private ReloadPreview(final RunningEngine engine, final Path path, final NodeHostNames names)
-        throws ConfigurationException {
+            throws ConfigurationException {
         this.engine = engine;
         file = ConfigFile.read(path);
-        final ConfigFile running = ConfigFile.of("the running engine", engine.keys().copy());
+        final ConfigFile running =
+                ConfigFile.of("the running engine", engine.keys().copy());
         before = new TotemReader(running, names.at(running.keys(), engine.localPosition())).read();
         reload = ConfigReload.prepare(ConfigFile.read(path), new EffectiveConfig(engine.keys(), before), names);
         keys = engine.keys().copy();
@@ -58,7 +59,7 @@ final class ReloadPreview {
      * @throws ConfigurationException if the engine would reject the file
      */
     static List<Finding> of(final RunningEngine engine, final Path path, final NodeHostNames names)
-        throws ConfigurationException {
+            throws ConfigurationException {
         final ReloadPreview preview = new ReloadPreview(engine, path, names);
         preview.changes();
         preview.key();
@@ -74,7 +75,8 @@ final class ReloadPreview {
 
     private void changes() {
         final Predicate<String> isConfigured = key -> !key.startsWith("runtime.")
-            && !key.equals(RunningEngine.LOCAL_POSITION) && !key.endsWith(".bindnetaddr");
+                && !key.equals(RunningEngine.LOCAL_POSITION)
+                && !key.endsWith(".bindnetaddr");
         final SortedMap<String, Setting> old = ComparableSettings.of(engine.keys(), isConfigured);
         final SortedMap<String, Setting> now = ComparableSettings.of(keys, isConfigured);
         final Set<String> names = new TreeSet<>(old.keySet());
@@ -99,10 +101,15 @@ final class ReloadPreview {
     private void key() {
         final KnetSettings knet = reload.effective().totem().knet();
         final String old = engine.keyFingerprint();
-        if (knet != null && old != null && !old.equals(knet.crypto().fingerprint()) && !old.isEmpty()
-            && knet.crypto().isEnabled()) {
-            findings.add(Finding.warning(NodeFile.KEY, "sha256 " + old + " -> " + knet.crypto().fingerprint() + ": "
-                + KeyRule.of(NodeFile.KEY).whenChanged()));
+        if (knet != null
+                && old != null
+                && !old.equals(knet.crypto().fingerprint())
+                && !old.isEmpty()
+                && knet.crypto().isEnabled()) {
+            findings.add(Finding.warning(
+                    NodeFile.KEY,
+                    "sha256 " + old + " -> " + knet.crypto().fingerprint() + ": "
+                            + KeyRule.of(NodeFile.KEY).whenChanged()));
         }
     }
 
@@ -114,15 +121,17 @@ final class ReloadPreview {
             final Value old = engine.keys().get(key);
             if (!Objects.equals(old, keys.get(key))) {
                 changes.add(key.substring(TotemTunables.EFFECTIVE_PREFIX.length()) + ' '
-                    + (old == null ? "unset" : old.plain()) + " -> " + keys.get(key).plain());
+                        + (old == null ? "unset" : old.plain()) + " -> "
+                        + keys.get(key).plain());
             }
         }
         if (!changes.isEmpty()) {
             findings.add(Finding.note("effective values", String.join(", ", changes)));
             final Timers timers = Timers.of(keys);
             if (!timers.equals(Timers.of(engine.keys()))) {
-                findings.add(Finding.note("failover", timers + ", instead of " + Timers.of(engine.keys())
-                    .failoverMs() / 1000.0 + " s"));
+                findings.add(Finding.note(
+                        "failover",
+                        timers + ", instead of " + Timers.of(engine.keys()).failoverMs() / 1000.0 + " s"));
             }
         }
     }
@@ -134,21 +143,26 @@ final class ReloadPreview {
             final Value wanted = file.keys().get(key);
             final KeyRule rule = KeyRule.of(key);
             final String text = "remains " + (old == null ? "unset" : old.plain())
-                + " until the engine restarts, then becomes "
-                + (wanted == null ? "unset" : wanted.plain()) + " (" + file.where(key) + ')';
-            findings.add(rule.agreement() == KeyRule.Agreement.NEEDED
-                ? Finding.warning(key,
-                text + "; stop all engines before starting any with the new value: " + rule.whenNodesDiffer())
-                : Finding.note(key, text));
+                    + " until the engine restarts, then becomes "
+                    + (wanted == null ? "unset" : wanted.plain()) + " (" + file.where(key) + ')';
+            findings.add(
+                    rule.agreement() == KeyRule.Agreement.NEEDED
+                            ? Finding.warning(
+                                    key,
+                                    text + "; stop all engines before starting any with the new value: "
+                                            + rule.whenNodesDiffer())
+                            : Finding.note(key, text));
         }
     }
 
     private void version() {
         final long old = engine.keys().getU64(VERSION, 0);
         if (old != 0 && Long.compareUnsigned(file.keys().getU64(VERSION, 0), old) <= 0) {
-            findings.add(Finding.warning(VERSION, "should increase with each change; the running version is "
-                + Long.toUnsignedString(old) + " ("
-                + file.where(VERSION) + ')'));
+            findings.add(Finding.warning(
+                    VERSION,
+                    "should increase with each change; the running version is "
+                            + Long.toUnsignedString(old) + " ("
+                            + file.where(VERSION) + ')'));
         }
     }
 
@@ -157,16 +171,20 @@ final class ReloadPreview {
         final TotemSettings after = reload.effective().totem();
         for (final int id : engine.members()) {
             final String name = "node " + Integer.toUnsignedString(id);
-            final NodeEntry node =
-                after.nodes().stream().filter(entry -> entry.nodeId() == id).findFirst().orElse(null);
+            final NodeEntry node = after.nodes().stream()
+                    .filter(entry -> entry.nodeId() == id)
+                    .findFirst()
+                    .orElse(null);
             if (node == null) {
-                findings.add(Finding.error(name,
-                    "is in the ring but no longer in the file: stop its engine first, or it is excluded like a "
-                        + "failed node"));
-            } else if (after.transport() == TransportKind.KNET && id != after.localNode().nodeId()
-                && isCutOff(id, node, after.localNode())) {
-                findings.add(Finding.error(name, "is unreachable over the remaining links and would be excluded "
-                    + "from the ring"));
+                findings.add(Finding.error(
+                        name,
+                        "is in the ring but no longer in the file: stop its engine first, or it is excluded like a "
+                                + "failed node"));
+            } else if (after.transport() == TransportKind.KNET
+                    && id != after.localNode().nodeId()
+                    && isCutOff(id, node, after.localNode())) {
+                findings.add(Finding.error(
+                        name, "is unreachable over the remaining links and would be excluded " + "from the ring"));
             }
         }
     }
@@ -192,12 +210,16 @@ final class ReloadPreview {
         final VoteForecast now = VoteForecast.of(engine.keys().copy(), id, engine.members(), engine.deviceVotes());
         final VoteForecast then = VoteForecast.of(keys, id, engine.members(), engine.deviceVotes());
         if (then.votes() < then.quorum()) {
-            findings.add(Finding.error("quorum", "would be lost: it needs " + then.quorum()
-                + " votes, and the members of the ring have " + then.votes()));
+            findings.add(Finding.error(
+                    "quorum",
+                    "would be lost: it needs " + then.quorum() + " votes, and the members of the ring have "
+                            + then.votes()));
         } else if (!then.equals(now)) {
-            findings.add(Finding.note("quorum", "needs " + then.quorum() + " votes instead of " + now.quorum()
-                + "; the members of the ring have "
-                + then.votes()));
+            findings.add(Finding.note(
+                    "quorum",
+                    "needs " + then.quorum() + " votes instead of " + now.quorum()
+                            + "; the members of the ring have "
+                            + then.votes()));
         }
     }
 }

@@ -21,6 +21,7 @@ public final class RotationProbe implements CpgListener {
     private static final long INTERVAL_NS = 10_000_000;
     /** Delivery timeout, longer than any realistic token timeout. */
     private static final int DELIVERY_TIMEOUT_MS = 60_000;
+
     private static final int DIGITS = 3;
 
     private final Histogram histogram = new Histogram(DIGITS);
@@ -28,8 +29,7 @@ public final class RotationProbe implements CpgListener {
     private long delivered;
     private int rings;
 
-    private RotationProbe() {
-    }
+    private RotationProbe() {}
 
     /**
      * The result of a measurement.
@@ -38,8 +38,7 @@ public final class RotationProbe implements CpgListener {
      * @param p99Ms the 99th percentile of the latency
      * @param membershipChanged whether the membership changed during the measurement
      */
-    public record Rotations(long messages, double medianMs, double p99Ms, double maxMs, boolean membershipChanged) {
-    }
+    public record Rotations(long messages, double medianMs, double p99Ms, double maxMs, boolean membershipChanged) {}
 
     /**
      * Measures for the given number of seconds.
@@ -48,15 +47,20 @@ public final class RotationProbe implements CpgListener {
      */
     public static Rotations measure(final IpcEndpoint endpoint, final long seconds) throws CsException {
         final RotationProbe probe = new RotationProbe();
-        try (Arena arena = Arena.ofConfined(); Cpg cpg = Cpg.open(endpoint, probe, true)) {
+        try (Arena arena = Arena.ofConfined();
+                Cpg cpg = Cpg.open(endpoint, probe, true)) {
             probe.ownId = cpg.localNodeId();
             probe.join(cpg);
             probe.run(cpg, arena.allocate(ValueLayout.JAVA_LONG), seconds);
         }
         final Histogram found = probe.histogram;
         // The first ring notification only reports the existing ring.
-        return new Rotations(found.getTotalCount(), found.getValueAtPercentile(50) / 1e6,
-            found.getValueAtPercentile(99) / 1e6, found.getMaxValue() / 1e6, probe.rings > 1);
+        return new Rotations(
+                found.getTotalCount(),
+                found.getValueAtPercentile(50) / 1e6,
+                found.getValueAtPercentile(99) / 1e6,
+                found.getMaxValue() / 1e6,
+                probe.rings > 1);
     }
 
     private void join(final Cpg cpg) throws CsException {
@@ -100,9 +104,9 @@ public final class RotationProbe implements CpgListener {
     }
 
     @Override
-    public void deliver(final int nodeId, final int pid, final MemorySegment message, final long offset,
-        final int length) {
-        if (nodeId == ownId && pid == (int)ProcessHandle.current().pid() && length == Long.BYTES) {
+    public void deliver(
+            final int nodeId, final int pid, final MemorySegment message, final long offset, final int length) {
+        if (nodeId == ownId && pid == (int) ProcessHandle.current().pid() && length == Long.BYTES) {
             delivered = message.get(ValueLayout.JAVA_LONG_UNALIGNED, offset);
         }
     }

@@ -48,10 +48,12 @@ public record RunningEngine(ConfigMap keys, ConfigMap statistics, boolean device
     }
 
     private static Optional<RunningEngine> queryBlocking(final IpcEndpoint endpoint) throws CsException {
-        try (Cmap config = Cmap.open(endpoint, CmapMap.ICMAP); Cmap statistics = Cmap.open(endpoint, CmapMap.STATS)) {
-            return Optional.of(new RunningEngine(read(config, ""),
-                read(statistics, "stats.knet.", "stats.engine.", "stats.srp.", "stats.schedmiss."),
-                hasDeviceVotes(endpoint)));
+        try (Cmap config = Cmap.open(endpoint, CmapMap.ICMAP);
+                Cmap statistics = Cmap.open(endpoint, CmapMap.STATS)) {
+            return Optional.of(new RunningEngine(
+                    read(config, ""),
+                    read(statistics, "stats.knet.", "stats.engine.", "stats.srp.", "stats.schedmiss."),
+                    hasDeviceVotes(endpoint)));
         } catch (final CsException e) {
             if (e.error() == CsError.NOT_EXIST || e.error() == CsError.LIBRARY) {
                 return Optional.empty();
@@ -66,7 +68,11 @@ public record RunningEngine(ConfigMap keys, ConfigMap statistics, boolean device
             for (final String key : map.keys(prefix)) {
                 final Optional<CmapValue> value = map.find(key);
                 if (value.isPresent()) {
-                    copy.put(key, Value.fromBytes(ValueType.of(value.get().type().number()), value.get().bytes()));
+                    copy.put(
+                            key,
+                            Value.fromBytes(
+                                    ValueType.of(value.get().type().number()),
+                                    value.get().bytes()));
                 }
             }
         }
@@ -74,7 +80,7 @@ public record RunningEngine(ConfigMap keys, ConfigMap statistics, boolean device
     }
 
     private static boolean hasDeviceVotes(final IpcEndpoint endpoint) throws CsException {
-        try (VoteQuorum votes = VoteQuorum.open(endpoint, new VoteQuorumListener() { })) {
+        try (VoteQuorum votes = VoteQuorum.open(endpoint, new VoteQuorumListener() {})) {
             return votes.info(0).has(VoteQuorumInfo.Flag.QDEVICE_CAST_VOTE);
         } catch (final CsException e) {
             if (e.error() == CsError.NOT_EXIST || e.error() == CsError.LIBRARY) {
@@ -97,7 +103,7 @@ public record RunningEngine(ConfigMap keys, ConfigMap statistics, boolean device
 
     /** Returns the local node id, or 0 if there is no nodelist. */
     int localNodeId() {
-        return (int)keys.getU32("nodelist.node." + localPosition() + ".nodeid", 0);
+        return (int) keys.getU32("nodelist.node." + localPosition() + ".nodeid", 0);
     }
 
     /** Returns the node ids of the ring's members. */
@@ -148,7 +154,7 @@ public record RunningEngine(ConfigMap keys, ConfigMap statistics, boolean device
 
     /** Returns true if knet is connected to a node over the given link. */
     boolean isConnected(final int nodeId, final int link) {
-        return statistics.getU8("stats.knet.node" + Integer.toUnsignedString(nodeId) + ".link" + link + ".connected",
-            0) != 0;
+        return statistics.getU8("stats.knet.node" + Integer.toUnsignedString(nodeId) + ".link" + link + ".connected", 0)
+                != 0;
     }
 }

@@ -32,22 +32,27 @@ public record TimerAdvice(Timers before, Timers after, String reason, List<Strin
      * @param pauseMs the longest observed pause of a node
      * @param minTokenMs the lower bound of the recommended token timeout
      */
-    public static TimerAdvice of(final ConfigMap keys, final double p99Ms, final double pauseMs, final long minTokenMs) {
+    public static TimerAdvice of(
+            final ConfigMap keys, final double p99Ms, final double pauseMs, final long minTokenMs) {
         // The retransmit timeout is a fraction of the token timeout, and should exceed a normal rotation.
         final double forRotations =
-            p99Ms * (keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "token_retransmits_before_loss_const", 0) + 1);
+                p99Ms * (keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "token_retransmits_before_loss_const", 0) + 1);
         // Two nodes may pause during one rotation.
         final double forPauses = 2 * pauseMs;
         final double needed = Math.max(minTokenMs, Math.max(forRotations, forPauses));
         final ConfigMap changed = keys.copy();
-        changed.put("totem.token", Value.ofU32((long)Math.ceil(needed / STEP_MS) * STEP_MS));
+        changed.put("totem.token", Value.ofU32((long) Math.ceil(needed / STEP_MS) * STEP_MS));
         changed.put("totem.token_coefficient", Value.ofU32(0));
-        final List<String> obsolete = DERIVED.stream().filter(name -> changed.getU32("totem." + name, 0) != 0).toList();
+        final List<String> obsolete = DERIVED.stream()
+                .filter(name -> changed.getU32("totem." + name, 0) != 0)
+                .toList();
         obsolete.forEach(name -> changed.delete("totem." + name));
         TotemTunables.of(changed, 1).publish(changed);
-        final String reason = needed == forPauses ? "tolerates twice the longest measured pause in one token rotation"
-            : needed == forRotations ? "avoids token retransmits at the measured p99 latency"
-            : "a shorter timeout would cover the measurements, but leave no margin for rare pauses";
+        final String reason = needed == forPauses
+                ? "tolerates twice the longest measured pause in one token rotation"
+                : needed == forRotations
+                        ? "avoids token retransmits at the measured p99 latency"
+                        : "a shorter timeout would cover the measurements, but leave no margin for rare pauses";
         return new TimerAdvice(Timers.of(keys), Timers.of(changed), reason, obsolete);
     }
 }

@@ -13,8 +13,9 @@ import org.gatun.engine.config.TotemTunables;
 public record Timers(long token, long consensus) {
     /** Returns the effective timeouts from an engine's keys. */
     static Timers of(final ConfigMap keys) {
-        return new Timers(keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "token", 0),
-            keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "consensus", 0));
+        return new Timers(
+                keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "token", 0),
+                keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "consensus", 0));
     }
 
     /**
@@ -28,8 +29,11 @@ public record Timers(long token, long consensus) {
     /** Returns the timeouts and the resulting failover time as text. */
     @Override
     public String toString() {
-        return String.format(Locale.ROOT,
-            "token %d ms, consensus %d ms: a failed node is excluded after %.1f s", token,
-            consensus, failoverMs() / 1000.0);
+        return String.format(
+                Locale.ROOT,
+                "token %d ms, consensus %d ms: a failed node is excluded after %.1f s",
+                token,
+                consensus,
+                failoverMs() / 1000.0);
     }
 }

@@ -26,8 +26,10 @@ import picocli.CommandLine.Option;
  * in one order. One node is then killed and restarted, and latency is measured. Needs no privileges. Exits with status
  * 0 only if every step succeeded.
  */
-@Command(name = "demo", mixinStandardHelpOptions = true,
-    description = "Runs a three-node cluster on this machine, kills and restarts a node, then exits.")
+@Command(
+        name = "demo",
+        mixinStandardHelpOptions = true,
+        description = "Runs a three-node cluster on this machine, kills and restarts a node, then exits.")
 public final class Demo implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int VICTIM = 3;
@@ -35,8 +37,10 @@ public final class Demo implements Callable<Integer> {
     private static final Duration FORMATION = Duration.ofSeconds(20);
     private static final Duration DELIVERY = Duration.ofSeconds(10);
 
-    @Option(names = "--latency-seconds", defaultValue = "2",
-        description = "Duration of each latency measurement. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--latency-seconds",
+            defaultValue = "2",
+            description = "Duration of each latency measurement. Default: ${DEFAULT-VALUE}.")
     private double latencySeconds;
 
     private final DemoConsole console = new DemoConsole();
@@ -73,7 +77,7 @@ public final class Demo implements Callable<Integer> {
     }
 
     private void play(final Path gatund, final Path directory)
-        throws IOException, InterruptedException, DemoConsole.FailedException, CsException {
+            throws IOException, InterruptedException, DemoConsole.FailedException, CsException {
         final int port = freePort();
         console.print("three nodes on %s to %s, udpu, port %d", DemoNode.address(1), DemoNode.address(NODES), port);
         for (int id = 1; id <= NODES; id++) {
@@ -144,8 +148,11 @@ public final class Demo implements Callable<Integer> {
 
     private void awaitGroup() throws DemoConsole.FailedException, InterruptedException {
         final List<Integer> expected = List.copyOf(members.keySet());
-        DemoConsole.await("the group is " + expected + " on each of them", FORMATION,
-            () -> members.values().stream().allMatch(member -> member.sees(expected)), () -> "some nodes have a different membership");
+        DemoConsole.await(
+                "the group is " + expected + " on each of them",
+                FORMATION,
+                () -> members.values().stream().allMatch(member -> member.sees(expected)),
+                () -> "some nodes have a different membership");
     }
 
     /** Sends from all members concurrently, and checks that all deliver the same sequence in per-sender FIFO order. */
@@ -154,22 +161,28 @@ public final class Demo implements Callable<Integer> {
         final List<Thread> senders = new ArrayList<>();
         final Map<Integer, CsError> errors = new ConcurrentHashMap<>();
         for (final GroupMember member : members.values()) {
-            senders.add(Thread.ofPlatform().daemon()
-                .start(() -> errors.put(member.nodeId(), member.send(round, MESSAGES))));
+            senders.add(Thread.ofPlatform()
+                    .daemon()
+                    .start(() -> errors.put(member.nodeId(), member.send(round, MESSAGES))));
         }
         for (final Thread sender : senders) {
             sender.join();
         }
         for (final Map.Entry<Integer, CsError> entry : errors.entrySet()) {
             if (entry.getValue() != CsError.OK) {
-                throw new DemoConsole.FailedException("node " + entry.getKey() + " failed to send: " + entry.getValue());
+                throw new DemoConsole.FailedException(
+                        "node " + entry.getKey() + " failed to send: " + entry.getValue());
             }
         }
         final int total = MESSAGES * members.size();
-        DemoConsole.await("all " + total + " messages are delivered everywhere", DELIVERY,
-            () -> members.values().stream().allMatch(member -> member.delivered(round) == total),
-            () -> members.values().stream().map(m -> "node " + m.nodeId() + " has " + m.delivered(round)).toList()
-            .toString());
+        DemoConsole.await(
+                "all " + total + " messages are delivered everywhere",
+                DELIVERY,
+                () -> members.values().stream().allMatch(member -> member.delivered(round) == total),
+                () -> members.values().stream()
+                        .map(m -> "node " + m.nodeId() + " has " + m.delivered(round))
+                        .toList()
+                        .toString());
         final double seconds = DemoConsole.seconds(startNs);
         List<GroupMember.Delivery> first = null;
         for (final GroupMember member : members.values()) {
@@ -185,14 +198,14 @@ public final class Demo implements Callable<Integer> {
     }
 
     private void checkSenders(final GroupMember member, final List<GroupMember.Delivery> order)
-        throws DemoConsole.FailedException {
+            throws DemoConsole.FailedException {
         final Map<Integer, Integer> next = new TreeMap<>();
         for (final GroupMember.Delivery delivery : order) {
             final int expected = next.merge(delivery.fromNode(), 1, Integer::sum);
             if (delivery.number() != expected) {
                 throw new DemoConsole.FailedException("node " + member.nodeId() + " delivered message "
-                    + delivery + " where " + expected
-                    + " was expected");
+                        + delivery + " where " + expected
+                        + " was expected");
             }
         }
     }

@@ -21,8 +21,8 @@ final class DemoConsole {
     }
 
     synchronized void print(final String format, final Object... arguments) {
-        System.out.printf(Locale.ROOT, "%6.2f s  %s%n", seconds(startNs),
-            String.format(Locale.ROOT, format, arguments));
+        System.out.printf(
+                Locale.ROOT, "%6.2f s  %s%n", seconds(startNs), String.format(Locale.ROOT, format, arguments));
     }
 
     static double seconds(final long sinceNs) {
@@ -39,13 +39,17 @@ final class DemoConsole {
      *
      * @throws FailedException on timeout, with the condition's description and the current state
      */
-    static void await(final String what, final Duration timeout, final BooleanSupplier condition,
-        final Supplier<String> currentState)
-        throws FailedException, InterruptedException {
+    static void await(
+            final String what,
+            final Duration timeout,
+            final BooleanSupplier condition,
+            final Supplier<String> currentState)
+            throws FailedException, InterruptedException {
         final long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNs > 0) {
-                throw new FailedException("timed out after " + timeout.toSeconds() + " s waiting until " + what + "; " + currentState.get());
+                throw new FailedException("timed out after " + timeout.toSeconds() + " s waiting until " + what + "; "
+                        + currentState.get());
             }
             Thread.sleep(INTERVAL_MS);
         }

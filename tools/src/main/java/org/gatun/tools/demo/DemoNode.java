@@ -49,9 +49,13 @@ final class DemoNode {
         final StringBuilder nodes = new StringBuilder();
         for (int node = 1; node <= nodeCount; node++) {
             // A daemon identifies itself in the nodelist by host name, so each file gives that name to its own node.
-            nodes.append("    node {\n        nodeid: ").append(node).append("\n        name: ")
-                .append(node == id ? hostName() : "node" + node)
-                .append("\n        ring0_addr: ").append(address(node)).append("\n    }\n");
+            nodes.append("    node {\n        nodeid: ")
+                    .append(node)
+                    .append("\n        name: ")
+                    .append(node == id ? hostName() : "node" + node)
+                    .append("\n        ring0_addr: ")
+                    .append(address(node))
+                    .append("\n    }\n");
         }
         return """
             totem {
@@ -91,7 +95,7 @@ final class DemoNode {
 
     /** Returns the current user's id, which the configuration authorizes so that root is not needed. */
     private static int uid() throws IOException {
-        return (Integer)Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+        return (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     }
 
     private static String hostName() throws IOException {
@@ -108,10 +112,12 @@ final class DemoNode {
     }
 
     void start() throws IOException {
-        process = new ProcessBuilder(List.of(gatund.toString(), "-f", "-c", configuration().toString()))
-            .redirectErrorStream(true)
-            .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile())).start();
+        process = new ProcessBuilder(
+                        List.of(gatund.toString(), "-f", "-c", configuration().toString()))
+                .redirectErrorStream(true)
+                .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
+                .start();
     }
 
     boolean isRunning() {
@@ -146,7 +152,9 @@ final class DemoNode {
         if (!Files.exists(log())) {
             return "";
         }
-        final List<String> lines = new String(Files.readAllBytes(log()), StandardCharsets.UTF_8).lines().toList();
+        final List<String> lines = new String(Files.readAllBytes(log()), StandardCharsets.UTF_8)
+                .lines()
+                .toList();
         return String.join("\n", lines.subList(Math.max(0, lines.size() - count), lines.size()));
     }
 }

@@ -56,19 +56,23 @@ final class GroupMember implements CpgListener, AutoCloseable {
 
     /** Connects to a node, retrying until it accepts clients, and joins the group. */
     static GroupMember join(final DemoNode node, final DemoConsole console, final Duration timeout)
-        throws DemoConsole.FailedException, InterruptedException {
+            throws DemoConsole.FailedException, InterruptedException {
         final IpcEndpoint endpoint = IpcEndpoint.standard().withNames("", node.serviceSuffix());
         final GroupMember[] member = new GroupMember[1];
         final String[] last = {"not tried"};
-        DemoConsole.await("node " + node.id() + " accepts clients", timeout, () -> {
-            try {
-                member[0] = new GroupMember(node.id(), endpoint, console);
-                return true;
-            } catch (final CsException e) {
-                last[0] = e.getMessage();
-                return !node.isRunning();
-            }
-        }, () -> last[0]);
+        DemoConsole.await(
+                "node " + node.id() + " accepts clients",
+                timeout,
+                () -> {
+                    try {
+                        member[0] = new GroupMember(node.id(), endpoint, console);
+                        return true;
+                    } catch (final CsException e) {
+                        last[0] = e.getMessage();
+                        return !node.isRunning();
+                    }
+                },
+                () -> last[0]);
         if (member[0] == null) {
             throw new DemoConsole.FailedException("node " + node.id() + " has exited");
         }
@@ -78,10 +82,14 @@ final class GroupMember implements CpgListener, AutoCloseable {
 
     private void joinGroup(final Duration timeout) throws DemoConsole.FailedException, InterruptedException {
         final CsError[] error = new CsError[1];
-        DemoConsole.await("node " + nodeId + " accepts the group join", timeout, () -> {
-            error[0] = cpg.join(GROUP);
-            return error[0] != CsError.TRY_AGAIN;
-        }, () -> "last result: " + error[0]);
+        DemoConsole.await(
+                "node " + nodeId + " accepts the group join",
+                timeout,
+                () -> {
+                    error[0] = cpg.join(GROUP);
+                    return error[0] != CsError.TRY_AGAIN;
+                },
+                () -> "last result: " + error[0]);
         if (error[0] != CsError.OK) {
             throw new DemoConsole.FailedException("node " + nodeId + " rejected the group join: " + error[0]);
         }
@@ -99,8 +107,8 @@ final class GroupMember implements CpgListener, AutoCloseable {
     }
 
     @Override
-    public void deliver(final int fromNode, final int pid, final MemorySegment message, final long offset,
-        final int length) {
+    public void deliver(
+            final int fromNode, final int pid, final MemorySegment message, final long offset, final int length) {
         if (length != MESSAGE_BYTES) {
             return;
         }
@@ -112,20 +120,28 @@ final class GroupMember implements CpgListener, AutoCloseable {
     }
 
     @Override
-    public void configurationChange(final List<CpgMember> members, final List<CpgMember> left,
-        final List<CpgMember> joined) {
+    public void configurationChange(
+            final List<CpgMember> members, final List<CpgMember> left, final List<CpgMember> joined) {
         final List<Integer> nodes = members.stream().map(CpgMember::nodeId).toList();
         synchronized (deliveries) {
             groupNodes = nodes;
         }
-        console.print("  node %d: group is %s%s%s", nodeId, nodes, described(", joined ", joined),
-            described(", left ", left));
+        console.print(
+                "  node %d: group is %s%s%s",
+                nodeId, nodes, described(", joined ", joined), described(", left ", left));
     }
 
     private static String described(final String prefix, final List<CpgMember> members) {
         return members.isEmpty()
-            ? "" : prefix + members.stream().map(m -> m.nodeId() + " (" + m.reason().name().toLowerCase(
-            Locale.ROOT).replace('_', ' ') + ")").collect(Collectors.joining(", "));
+                ? ""
+                : prefix
+                        + members.stream()
+                                .map(m -> m.nodeId() + " ("
+                                        + m.reason()
+                                                .name()
+                                                .toLowerCase(Locale.ROOT)
+                                                .replace('_', ' ') + ")")
+                                .collect(Collectors.joining(", "));
     }
 
     @Override

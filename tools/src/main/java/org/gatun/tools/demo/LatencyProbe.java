@@ -24,26 +24,33 @@ final class LatencyProbe {
     private static final int TIMEOUT_MS = 5000;
     private static final long HIGHEST_NS = 60_000_000_000L;
 
-    private LatencyProbe() {
-    }
+    private LatencyProbe() {}
 
     /** Runs a warm-up and both measurements, each for the given time, and returns the results as a table. */
     static String measure(final DemoNode from, final DemoNode replying, final double seconds)
-        throws CsException, DemoConsole.FailedException, InterruptedException {
+            throws CsException, DemoConsole.FailedException, InterruptedException {
         try (Arena arena = Arena.ofShared();
-            Party replier = new Party(arena, replying);
-            Party sender = new Party(arena, from)) {
+                Party replier = new Party(arena, replying);
+                Party sender = new Party(arena, from)) {
             final Thread thread = new Thread(replier::reply, "latency-reply");
             thread.setDaemon(true);
             thread.start();
             try {
                 sender.run(REQUEST, seconds);
-                final StringBuilder table =
-                    new StringBuilder(String.format(Locale.ROOT, "%-38s %8s %8s %8s %8s %8s %8s %9s%n",
-                    "latency of 64-byte messages, us", "count", "min", "p50", "p90", "p99", "p99.9", "max"));
+                final StringBuilder table = new StringBuilder(String.format(
+                        Locale.ROOT,
+                        "%-38s %8s %8s %8s %8s %8s %8s %9s%n",
+                        "latency of 64-byte messages, us",
+                        "count",
+                        "min",
+                        "p50",
+                        "p90",
+                        "p99",
+                        "p99.9",
+                        "max"));
                 table.append(row("self-delivery on node " + from.id(), sender.run(PLAIN, seconds)));
-                table.append(row("node " + from.id() + " to node " + replying.id() + " and back",
-                    sender.run(REQUEST, seconds)));
+                table.append(row(
+                        "node " + from.id() + " to node " + replying.id() + " and back", sender.run(REQUEST, seconds)));
                 return table.toString();
             } finally {
                 replier.stop();
@@ -53,9 +60,17 @@ final class LatencyProbe {
     }
 
     private static String row(final String name, final Histogram h) {
-        return String.format(Locale.ROOT, "%-38s %8d %8.1f %8.1f %8.1f %8.1f %8.1f %9.1f%n", name, h.getTotalCount(),
-            h.getMinValue() / 1e3, h.getValueAtPercentile(50) / 1e3, h.getValueAtPercentile(90) / 1e3,
-            h.getValueAtPercentile(99) / 1e3, h.getValueAtPercentile(99.9) / 1e3, h.getMaxValue() / 1e3);
+        return String.format(
+                Locale.ROOT,
+                "%-38s %8d %8.1f %8.1f %8.1f %8.1f %8.1f %9.1f%n",
+                name,
+                h.getTotalCount(),
+                h.getMinValue() / 1e3,
+                h.getValueAtPercentile(50) / 1e3,
+                h.getValueAtPercentile(90) / 1e3,
+                h.getValueAtPercentile(99) / 1e3,
+                h.getValueAtPercentile(99.9) / 1e3,
+                h.getMaxValue() / 1e3);
     }
 
     /** The sender or the replier: a CPG connection with the kind and number of the last message relevant to it. */
@@ -91,8 +106,8 @@ final class LatencyProbe {
         }
 
         @Override
-        public void deliver(final int fromNode, final int pid, final MemorySegment delivered, final long offset,
-            final int length) {
+        public void deliver(
+                final int fromNode, final int pid, final MemorySegment delivered, final long offset, final int length) {
             final int kind = delivered.get(ValueLayout.JAVA_INT_UNALIGNED, offset);
             final long number = delivered.get(ValueLayout.JAVA_LONG_UNALIGNED, offset + 8);
             if (replies) {
@@ -116,7 +131,7 @@ final class LatencyProbe {
         Histogram run(final int kind, final double seconds) throws DemoConsole.FailedException {
             final Histogram histogram = new Histogram(HIGHEST_NS, 3);
             final int awaited = kind == PLAIN ? PLAIN : REPLY;
-            final long endNs = System.nanoTime() + (long)(seconds * 1e9);
+            final long endNs = System.nanoTime() + (long) (seconds * 1e9);
             long number = 0;
             long now = System.nanoTime();
             while (now - endNs < 0) {
@@ -125,7 +140,8 @@ final class LatencyProbe {
                 multicast(kind, number);
                 while (lastKind != awaited || lastNumber != number) {
                     if (cpg.dispatch(Integer.MAX_VALUE, TIMEOUT_MS) <= 0) {
-                        throw new DemoConsole.FailedException("a message was not delivered within " + TIMEOUT_MS + " ms");
+                        throw new DemoConsole.FailedException(
+                                "a message was not delivered within " + TIMEOUT_MS + " ms");
                     }
                 }
                 now = System.nanoTime();

@@ -11,32 +11,43 @@ import org.gatun.tools.observe.DurationHistogram;
 import org.gatun.tools.observe.EngineState;
 
 /**
- * Converts an engine's state to Prometheus metrics. It exports all statistics defined in {@link MetricDefinitions}, and the ring
- * and quorum state under the names used by ClusterLabs' ha_cluster_exporter. Not thread-safe.
+ * Converts an engine's state to Prometheus metrics. It exports all statistics defined in {@link MetricDefinitions}, and
+ * the ring and quorum state under the names used by ClusterLabs' ha_cluster_exporter. Not thread-safe.
  */
 final class EngineMetrics {
-    private static final MetricFamily UP = MetricFamily.gauge("corosync_up", "", "1 if the engine on this host responds");
-    private static final MetricFamily MEMBER =
-        MetricFamily.gauge("corosync_member", "", "1 if the node is a member of this node's ring", "node_id", "node");
+    private static final MetricFamily UP =
+            MetricFamily.gauge("corosync_up", "", "1 if the engine on this host responds");
+    private static final MetricFamily MEMBER = MetricFamily.gauge(
+            "corosync_member", "", "1 if the node is a member of this node's ring", "node_id", "node");
     private static final MetricFamily TOKEN_TIMEOUT =
-        MetricFamily.gauge("corosync_token_timeout_seconds", "seconds", "Effective token timeout");
+            MetricFamily.gauge("corosync_token_timeout_seconds", "seconds", "Effective token timeout");
     private static final MetricFamily QUORATE =
-        MetricFamily.gauge("ha_cluster_corosync_quorate", "", "1 if this node's partition has quorum");
-    private static final MetricFamily VOTES = MetricFamily.gauge("ha_cluster_corosync_quorum_votes", "",
-        "Expected votes, total votes present, and votes required for quorum", "type");
-    private static final MetricFamily MEMBER_VOTES =
-        MetricFamily.gauge("ha_cluster_corosync_member_votes", "", "Votes of each member", "node_id", "node", "local");
-    private static final MetricFamily RINGS = MetricFamily.gauge("ha_cluster_corosync_rings", "",
-        "1 if all nodes are reachable over the link (formerly called a ring)", "ring_id", "node_id", "number", "address");
-    private static final MetricFamily RING_ERRORS =
-        MetricFamily.gauge("ha_cluster_corosync_ring_errors", "", "Links over which at least one node is unreachable");
+            MetricFamily.gauge("ha_cluster_corosync_quorate", "", "1 if this node's partition has quorum");
+    private static final MetricFamily VOTES = MetricFamily.gauge(
+            "ha_cluster_corosync_quorum_votes",
+            "",
+            "Expected votes, total votes present, and votes required for quorum",
+            "type");
+    private static final MetricFamily MEMBER_VOTES = MetricFamily.gauge(
+            "ha_cluster_corosync_member_votes", "", "Votes of each member", "node_id", "node", "local");
+    private static final MetricFamily RINGS = MetricFamily.gauge(
+            "ha_cluster_corosync_rings",
+            "",
+            "1 if all nodes are reachable over the link (formerly called a ring)",
+            "ring_id",
+            "node_id",
+            "number",
+            "address");
+    private static final MetricFamily RING_ERRORS = MetricFamily.gauge(
+            "ha_cluster_corosync_ring_errors", "", "Links over which at least one node is unreachable");
 
     /** The metrics that do not correspond to a single statistics key. */
     static final List<MetricFamily> DERIVED =
-        List.of(UP, MEMBER, TOKEN_TIMEOUT, QUORATE, VOTES, MEMBER_VOTES, RINGS, RING_ERRORS);
+            List.of(UP, MEMBER, TOKEN_TIMEOUT, QUORATE, VOTES, MEMBER_VOTES, RINGS, RING_ERRORS);
 
     /** The values of a minimum before its first sample: the maximum of the unsigned 32-bit or 64-bit type. */
     private static final List<Double> NO_MINIMUM = List.of(0x1p32 - 1, 0x1p64);
+
     private static final double MILLIS_PER_S = 1e3;
 
     private final ClientTotals clients = new ClientTotals();
@@ -51,25 +62,29 @@ final class EngineMetrics {
     MetricSnapshots of(final EngineState state) {
         final MetricCollector families = new MetricCollector();
         families.put(UP, 1);
-        families.put(TOKEN_TIMEOUT,
-            EngineState.number(state.settings().get("runtime.config.totem.token")) / MILLIS_PER_S);
+        families.put(
+                TOKEN_TIMEOUT, EngineState.number(state.settings().get("runtime.config.totem.token")) / MILLIS_PER_S);
         addQuorum(families, state);
         addLinks(families, state);
         state.statistics()
-            .forEach((key, value) ->
-            StatisticsSection.find(key).ifPresent(match -> addStatistic(families, state, match, key, value)));
+                .forEach((key, value) -> StatisticsSection.find(key)
+                        .ifPresent(match -> addStatistic(families, state, match, key, value)));
         clients.endScrape();
         return families.snapshots();
     }
 
     private static void addQuorum(final MetricCollector families, final EngineState state) {
         final Map<Integer, String> nodes = state.nodes();
-        nodes.forEach((id, name) -> families.put(MEMBER, state.members().contains(id) ? 1 : 0,
-            Integer.toUnsignedString(id), name));
+        nodes.forEach((id, name) ->
+                families.put(MEMBER, state.members().contains(id) ? 1 : 0, Integer.toUnsignedString(id), name));
         families.put(QUORATE, state.isQuorate() ? 1 : 0);
         state.votes()
-            .forEach((id, info) -> families.put(MEMBER_VOTES, info.votes(), Integer.toUnsignedString(id), nodes.get(id),
-            Boolean.toString(id == state.localNodeId())));
+                .forEach((id, info) -> families.put(
+                        MEMBER_VOTES,
+                        info.votes(),
+                        Integer.toUnsignedString(id),
+                        nodes.get(id),
+                        Boolean.toString(id == state.localNodeId())));
         final VoteQuorumInfo local = state.votes().get(state.localNodeId());
         if (local != null) {
             families.put(VOTES, local.expectedVotes(), "expected_votes");
@@ -84,14 +99,23 @@ final class EngineMetrics {
         int errors = 0;
         for (final EngineState.LocalLink link : state.localLinks()) {
             errors += link.isFaulty() ? 1 : 0;
-            families.put(RINGS, link.isFaulty() ? 0 : 1, ring, Integer.toUnsignedString(state.localNodeId()),
-                Integer.toString(link.number()), link.address());
+            families.put(
+                    RINGS,
+                    link.isFaulty() ? 0 : 1,
+                    ring,
+                    Integer.toUnsignedString(state.localNodeId()),
+                    Integer.toString(link.number()),
+                    link.address());
         }
         families.put(RING_ERRORS, errors);
     }
 
-    private void addStatistic(final MetricCollector families, final EngineState state, final StatisticsSection.ParsedKey match,
-        final String key, final CmapValue value) {
+    private void addStatistic(
+            final MetricCollector families,
+            final EngineState state,
+            final StatisticsSection.ParsedKey match,
+            final String key,
+            final CmapValue value) {
         final Optional<MetricDefinition> described = MetricDefinitions.find(match);
         final Optional<MetricFamily> family = described.flatMap(MetricDefinition::family);
         if (family.isEmpty()) {

@@ -42,26 +42,30 @@ final class MetricCollector {
     /** Returns the values as snapshots for the Prometheus library, which sorts them by name. */
     MetricSnapshots snapshots() {
         final List<MetricSnapshot> all = new ArrayList<>();
-        numbers.forEach((family, values) -> all.add(family.kind() == MetricFamily.Kind.COUNTER
-            ? counter(family, values) : gauge(family, values)));
-        durations.forEach((family, value) ->
-            all.add(new HistogramSnapshot(metadata(family), List.of(new HistogramSnapshot.HistogramDataPointSnapshot(
-            ClassicHistogramBuckets.of(DurationHistogram.BOUNDS_S, value.counts()),
-            value.sumSeconds(), Labels.EMPTY, null, 0)))));
+        numbers.forEach((family, values) ->
+                all.add(family.kind() == MetricFamily.Kind.COUNTER ? counter(family, values) : gauge(family, values)));
+        durations.forEach((family, value) -> all.add(new HistogramSnapshot(
+                metadata(family),
+                List.of(new HistogramSnapshot.HistogramDataPointSnapshot(
+                        ClassicHistogramBuckets.of(DurationHistogram.BOUNDS_S, value.counts()),
+                        value.sumSeconds(),
+                        Labels.EMPTY,
+                        null,
+                        0)))));
         return new MetricSnapshots(all);
     }
 
     private static MetricSnapshot counter(final MetricFamily family, final Map<List<String>, Double> values) {
         final List<CounterSnapshot.CounterDataPointSnapshot> points = new ArrayList<>();
         values.forEach((labels, value) ->
-            points.add(new CounterSnapshot.CounterDataPointSnapshot(value, labels(family, labels), null, 0)));
+                points.add(new CounterSnapshot.CounterDataPointSnapshot(value, labels(family, labels), null, 0)));
         return new CounterSnapshot(metadata(family), points);
     }
 
     private static MetricSnapshot gauge(final MetricFamily family, final Map<List<String>, Double> values) {
         final List<GaugeSnapshot.GaugeDataPointSnapshot> points = new ArrayList<>();
         values.forEach((labels, value) ->
-            points.add(new GaugeSnapshot.GaugeDataPointSnapshot(value, labels(family, labels), null)));
+                points.add(new GaugeSnapshot.GaugeDataPointSnapshot(value, labels(family, labels), null)));
         return new GaugeSnapshot(metadata(family), points);
     }
 
@@ -70,7 +74,7 @@ final class MetricCollector {
     }
 
     private static MetricMetadata metadata(final MetricFamily family) {
-        return new MetricMetadata(family.name(), family.help() + '.', family.unit().isEmpty()
-            ? null : new Unit(family.unit()));
+        return new MetricMetadata(
+                family.name(), family.help() + '.', family.unit().isEmpty() ? null : new Unit(family.unit()));
     }
 }

@@ -38,7 +38,8 @@ public final class MetricsServer implements AutoCloseable {
      * name contains markup.
      */
     private static final String POLICY =
-        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:";
+            "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:";
+
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
     private static final int NOT_ALLOWED = 405;
@@ -48,8 +49,11 @@ public final class MetricsServer implements AutoCloseable {
     private final HttpServer server;
     /** One virtual thread per request, so that a slow client does not block others. */
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final ExpositionFormatWriter openMetrics = OpenMetricsTextFormatWriter.builder().build();
-    private final ExpositionFormatWriter plain = PrometheusTextFormatWriter.builder().build();
+
+    private final ExpositionFormatWriter openMetrics =
+            OpenMetricsTextFormatWriter.builder().build();
+    private final ExpositionFormatWriter plain =
+            PrometheusTextFormatWriter.builder().build();
     private final EngineMetrics metrics = new EngineMetrics();
     private final RingDocument ring = new RingDocument();
     private volatile EngineState latest;
@@ -71,7 +75,7 @@ public final class MetricsServer implements AutoCloseable {
      * @throws IOException if the address cannot be bound
      */
     public MetricsServer(final InetSocketAddress address, final EngineReader reader, final Consumer<String> log)
-        throws IOException {
+            throws IOException {
         this.reader = reader;
         this.log = log;
         server = HttpServer.create(address, BACKLOG);
@@ -118,7 +122,7 @@ public final class MetricsServer implements AutoCloseable {
     }
 
     private static void respond(final HttpExchange exchange, final String type, final byte[] content)
-        throws IOException {
+            throws IOException {
         exchange.getResponseHeaders().set("Content-Type", type);
         exchange.getResponseHeaders().set("Content-Security-Policy", POLICY);
         exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
@@ -134,8 +138,8 @@ public final class MetricsServer implements AutoCloseable {
     }
 
     private void serveMetrics(final HttpExchange exchange) throws IOException {
-        final ExpositionFormatWriter writer = openMetrics.accepts(exchange.getRequestHeaders().getFirst("Accept"))
-            ? openMetrics : plain;
+        final ExpositionFormatWriter writer =
+                openMetrics.accepts(exchange.getRequestHeaders().getFirst("Accept")) ? openMetrics : plain;
         final ByteArrayOutputStream text = new ByteArrayOutputStream();
         writer.write(text, metrics());
         respond(exchange, writer.getContentType(), text.toByteArray());

@@ -13,8 +13,8 @@ import org.gatun.engine.service.history.RingChange;
 import org.gatun.ipc.message.RingId;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.Json;
-import org.gatun.tools.why.TimelineEntry;
 import org.gatun.tools.why.MembershipTimeline;
+import org.gatun.tools.why.TimelineEntry;
 
 /**
  * Builds the JSON document for the ring status page. The membership history comes from the engine if it records one, as
@@ -25,8 +25,7 @@ final class RingDocument {
     private static final double MICROS_PER_MS = 1e3;
 
     /** A membership change, with the time at which the new ring was formed or first observed. */
-    private record Change(String ring, Instant at, Collection<Integer> members, String text) {
-    }
+    private record Change(String ring, Instant at, Collection<Integer> members, String text) {}
 
     private final Deque<Change> seen = new ArrayDeque<>();
 
@@ -42,24 +41,40 @@ final class RingDocument {
     }
 
     String of(final EngineState state, final Instant now) {
-        final Json json =
-            new Json().object().field("now", now.toString()).field("cluster", state.text("totem.cluster_name"))
-            .field("ring", state.ring().map(RingId::toString).orElse(""))
-            .field("quorate", state.isQuorate()).name("nodes").array();
+        final Json json = new Json()
+                .object()
+                .field("now", now.toString())
+                .field("cluster", state.text("totem.cluster_name"))
+                .field("ring", state.ring().map(RingId::toString).orElse(""))
+                .field("quorate", state.isQuorate())
+                .name("nodes")
+                .array();
         state.nodes().forEach((id, name) -> {
-            json.object().field("id", Integer.toUnsignedLong(id)).field("name", name)
-                .field("local", id == state.localNodeId())
-                .field("member", state.members().contains(id)).name("links").array();
+            json.object()
+                    .field("id", Integer.toUnsignedLong(id))
+                    .field("name", name)
+                    .field("local", id == state.localNodeId())
+                    .field("member", state.members().contains(id))
+                    .name("links")
+                    .array();
             for (final EngineState.Link link : state.links(id)) {
-                json.object().field("number", link.number()).field("up", link.isConnected())
-                    .name("ping_ms").plain(link.statistic("latency_ave") / MICROS_PER_MS).endObject();
+                json.object()
+                        .field("number", link.number())
+                        .field("up", link.isConnected())
+                        .name("ping_ms")
+                        .plain(link.statistic("latency_ave") / MICROS_PER_MS)
+                        .endObject();
             }
             json.endArray().endObject();
         });
         json.endArray().name("changes").array();
         for (final Change change : changes(state)) {
-            json.object().field("at", change.at().toString()).field("ring", change.ring())
-                .field("text", change.text()).name("members").array();
+            json.object()
+                    .field("at", change.at().toString())
+                    .field("ring", change.ring())
+                    .field("text", change.text())
+                    .name("members")
+                    .array();
             change.members().forEach(id -> json.plain(Integer.toUnsignedLong(id)));
             json.endArray().endObject();
         }
@@ -73,16 +88,20 @@ final class RingDocument {
 
     private Collection<Change> changes(final EngineState state) {
         final CmapValue record =
-            state.statistics().get(HistoryKeys.KEYS + Integer.toUnsignedString(state.localNodeId()));
+                state.statistics().get(HistoryKeys.KEYS + Integer.toUnsignedString(state.localNodeId()));
         if (record == null) {
             return seen;
         }
         final List<RingChange> changes = RingChange.parseAll(record.toString());
         final Map<String, String> texts = MembershipTimeline.of(Map.of(state.localNodeId(), changes)).stream()
-            .collect(Collectors.toMap(entry -> entry.ring().toString(), TimelineEntry::text));
+                .collect(Collectors.toMap(entry -> entry.ring().toString(), TimelineEntry::text));
         return changes.stream()
-            .map(change -> new Change(change.ring().toString(), Instant.ofEpochMilli(change.atMs()), change.members(),
-            texts.getOrDefault(change.ring().toString(), "members " + ids(change.members())))).toList();
+                .map(change -> new Change(
+                        change.ring().toString(),
+                        Instant.ofEpochMilli(change.atMs()),
+                        change.members(),
+                        texts.getOrDefault(change.ring().toString(), "members " + ids(change.members()))))
+                .toList();
     }
 
     private static String ids(final Collection<Integer> nodes) {

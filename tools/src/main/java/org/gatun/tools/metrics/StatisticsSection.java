@@ -36,8 +36,7 @@ enum StatisticsSection {
     }
 
     /** A parsed key: its section, the values of the placeholders, and its last component. */
-    record ParsedKey(StatisticsSection section, List<String> parts, String name) {
-    }
+    record ParsedKey(StatisticsSection section, List<String> parts, String name) {}
 
     /** Returns the key prefix, with a placeholder in braces for each variable part. */
     String keys() {
@@ -61,8 +60,10 @@ enum StatisticsSection {
             if (matcher.matches()) {
                 final MatchResult found = matcher.toMatchResult();
                 final int count = section.labels.size();
-                return Optional.of(new ParsedKey(section, IntStream.rangeClosed(1, count).mapToObj(found::group).toList(),
-                    found.group(count + 1)));
+                return Optional.of(new ParsedKey(
+                        section,
+                        IntStream.rangeClosed(1, count).mapToObj(found::group).toList(),
+                        found.group(count + 1)));
             }
         }
         return Optional.empty();

@@ -35,8 +35,8 @@ public sealed interface ClusterEvent {
         @Override
         public String text() {
             return at(host, localNodeId) + " " + client + " is now "
-                + (isConnected ? "connected to" : "disconnected from")
-                + " corosync";
+                    + (isConnected ? "connected to" : "disconnected from")
+                    + " corosync";
         }
     }
 
@@ -45,7 +45,7 @@ public sealed interface ClusterEvent {
         @Override
         public String text() {
             return at(host, localNodeId) + " link " + link + " to node " + Integer.toUnsignedString(nodeId) + " is now "
-                + state();
+                    + state();
         }
 
         /** Returns "operational" or "disconnected". */

@@ -24,7 +24,7 @@ public final class ClusterEventMonitor implements QuorumListener {
     private static final String CONNECTIONS = "stats.ipcs.";
     private static final String LINKS = "stats.knet.";
     private static final Pattern CONNECTION_NAME =
-        Pattern.compile("stats\\.ipcs\\.service-?\\d+\\.(-?\\d+)\\.([^.]+)\\.procname");
+            Pattern.compile("stats\\.ipcs\\.service-?\\d+\\.(-?\\d+)\\.([^.]+)\\.procname");
     private static final Pattern LINK_STATE = Pattern.compile("stats\\.knet\\.node(\\d+)\\.link(\\d+)\\.connected");
 
     private final Cmap settings;
@@ -42,8 +42,13 @@ public final class ClusterEventMonitor implements QuorumListener {
      * @param host the local host name
      * @param resolvesNames whether to resolve node addresses to names
      */
-    public ClusterEventMonitor(final Cmap settings, final Cmap statistics, final String host,
-        final int localNodeId, final boolean resolvesNames, final Consumer<ClusterEvent> listener) {
+    public ClusterEventMonitor(
+            final Cmap settings,
+            final Cmap statistics,
+            final String host,
+            final int localNodeId,
+            final boolean resolvesNames,
+            final Consumer<ClusterEvent> listener) {
         this.settings = settings;
         this.statistics = statistics;
         this.host = host;
@@ -54,8 +59,10 @@ public final class ClusterEventMonitor implements QuorumListener {
 
     /** Subscribes to the cmap changes that {@link #run} reports. */
     public void track() throws CsException {
-        settings.trackPrefix(MemberKeys.PREFIX, EnumSet.of(Cmap.Event.ADD, Cmap.Event.MODIFY),
-            (change, key, now, before) -> member(key, now));
+        settings.trackPrefix(
+                MemberKeys.PREFIX,
+                EnumSet.of(Cmap.Event.ADD, Cmap.Event.MODIFY),
+                (change, key, now, before) -> member(key, now));
         statistics.trackPrefix(CONNECTIONS, EnumSet.of(Cmap.Event.ADD, Cmap.Event.DELETE), this::connection);
         statistics.trackPrefix(LINKS, EnumSet.of(Cmap.Event.ADD, Cmap.Event.DELETE), this::onLinkAddedOrRemoved);
         for (final String key : statistics.keys(LINKS)) {
@@ -98,7 +105,8 @@ public final class ClusterEventMonitor implements QuorumListener {
         }
     }
 
-    private void onLinkAddedOrRemoved(final Change change, final String key, final CmapValue now, final CmapValue before) {
+    private void onLinkAddedOrRemoved(
+            final Change change, final String key, final CmapValue now, final CmapValue before) {
         if (change == Change.DELETED) {
             final CmapTrack track = links.remove(key);
             if (track != null) {
@@ -116,16 +124,22 @@ public final class ClusterEventMonitor implements QuorumListener {
 
     private void trackLink(final String key) throws CsException {
         if (LINK_STATE.matcher(key).matches() && !links.containsKey(key)) {
-            links.put(key,
-                statistics.track(key, EnumSet.of(Cmap.Event.MODIFY), (change, name, now, before) -> link(name, now)));
+            links.put(
+                    key,
+                    statistics.track(
+                            key, EnumSet.of(Cmap.Event.MODIFY), (change, name, now, before) -> link(name, now)));
         }
     }
 
     private void link(final String key, final CmapValue state) {
         final Matcher matcher = LINK_STATE.matcher(key);
         if (matcher.matches() && state != null) {
-            listener.accept(new ClusterEvent.Link(host, localNodeId, Integer.parseUnsignedInt(matcher.group(1)),
-                Integer.parseInt(matcher.group(2)), state.asLong() != 0));
+            listener.accept(new ClusterEvent.Link(
+                    host,
+                    localNodeId,
+                    Integer.parseUnsignedInt(matcher.group(1)),
+                    Integer.parseInt(matcher.group(2)),
+                    state.asLong() != 0));
         }
     }
 

@@ -13,14 +13,13 @@ import java.util.stream.Stream;
 public final class ExternalPrograms {
     private static final int TIMEOUT_S = 10;
 
-    private ExternalPrograms() {
-    }
+    private ExternalPrograms() {}
 
     /** Returns true if a program of this name is on the {@code PATH}. */
     public static boolean isInstalled(final String name) {
         final String path = System.getenv("PATH");
         return path != null
-            && Stream.of(path.split(":")).anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
+                && Stream.of(path.split(":")).anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
     }
 
     /**
@@ -31,8 +30,11 @@ public final class ExternalPrograms {
     public static Optional<String> run(final List<String> command) {
         final String name = command.getFirst();
         try {
-            final Process process = new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile())).start();
+            final Process process = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectInput(
+                            ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+                    .start();
             // These programs print too little to fill the pipe, so their output can be read afterwards.
             if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
@@ -42,8 +44,8 @@ public final class ExternalPrograms {
                 return Optional.empty();
             }
             final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return Optional.of(name + ": exit status " + process.exitValue() + output.lines().findFirst()
-                .map(line -> ": " + line).orElse(""));
+            return Optional.of(name + ": exit status " + process.exitValue()
+                    + output.lines().findFirst().map(line -> ": " + line).orElse(""));
         } catch (final IOException e) {
             return Optional.of(name + ": " + e.getMessage());
         } catch (final InterruptedException e) {

@@ -9,8 +9,7 @@ import java.nio.file.Path;
 public final class NodeNames {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
-    private NodeNames() {
-    }
+    private NodeNames() {}
 
     /** Returns the local host name. */
     public static String local() throws IOException {

@@ -15,6 +15,7 @@ public final class SnmpTraps {
 
     /** The enterprise OID of corosync's MIB. */
     private static final String ENTERPRISE = ".1.3.6.1.4.1.35488";
+
     private static final int TRAP_NODE = 1;
     private static final int TRAP_QUORUM = 2;
     private static final int TRAP_LINK = 4;
@@ -39,15 +40,27 @@ public final class SnmpTraps {
     /** Returns the command that sends the trap for an event, or empty for connection events, which have no trap. */
     public Optional<List<String>> command(final ClusterEvent event) {
         return switch (event) {
-            case final ClusterEvent.Node node -> Optional.of(trap(TRAP_NODE, text(OBJECT_NAME, node.name()),
-                number(OBJECT_NODE_ID, node.nodeId()), text(OBJECT_NODE_ADDRESS, node.address()),
-                text(OBJECT_NODE_STATUS, node.state())));
-            case final ClusterEvent.QuorumChange change -> Optional.of(trap(TRAP_QUORUM, text(OBJECT_NAME, change.host()),
-                number(OBJECT_NODE_ID, change.localNodeId()), text(OBJECT_QUORUM_STATUS, quorumText(change))));
-            case final ClusterEvent.Link link -> Optional.of(trap(TRAP_LINK, text(OBJECT_NAME, link.host()),
-                number(OBJECT_LOCAL_NODE_ID, link.localNodeId()), number(OBJECT_NODE_ID, link.nodeId()),
-                object(OBJECT_LINK_NUMBER, "i", Integer.toString(link.link())),
-                text(OBJECT_LINK_STATUS, link.state())));
+            case final ClusterEvent.Node node ->
+                Optional.of(trap(
+                        TRAP_NODE,
+                        text(OBJECT_NAME, node.name()),
+                        number(OBJECT_NODE_ID, node.nodeId()),
+                        text(OBJECT_NODE_ADDRESS, node.address()),
+                        text(OBJECT_NODE_STATUS, node.state())));
+            case final ClusterEvent.QuorumChange change ->
+                Optional.of(trap(
+                        TRAP_QUORUM,
+                        text(OBJECT_NAME, change.host()),
+                        number(OBJECT_NODE_ID, change.localNodeId()),
+                        text(OBJECT_QUORUM_STATUS, quorumText(change))));
+            case final ClusterEvent.Link link ->
+                Optional.of(trap(
+                        TRAP_LINK,
+                        text(OBJECT_NAME, link.host()),
+                        number(OBJECT_LOCAL_NODE_ID, link.localNodeId()),
+                        number(OBJECT_NODE_ID, link.nodeId()),
+                        object(OBJECT_LINK_NUMBER, "i", Integer.toString(link.link())),
+                        text(OBJECT_LINK_STATUS, link.state())));
             case final ClusterEvent.Connection ignored -> Optional.empty();
         };
     }
@@ -60,8 +73,17 @@ public final class SnmpTraps {
     @SafeVarargs
     private List<String> trap(final int number, final List<String>... objects) {
         // Loads no MIB. As in corosync, the uptime field holds the wall-clock time in seconds.
-        final List<String> command = new ArrayList<>(List.of(PROGRAM, "-v", "2c", "-m", "", "-c", community, manager,
-            Long.toString(Instant.now().getEpochSecond()), ENTERPRISE + ".0." + number));
+        final List<String> command = new ArrayList<>(List.of(
+                PROGRAM,
+                "-v",
+                "2c",
+                "-m",
+                "",
+                "-c",
+                community,
+                manager,
+                Long.toString(Instant.now().getEpochSecond()),
+                ENTERPRISE + ".0." + number));
         for (final List<String> object : objects) {
             command.addAll(object);
         }

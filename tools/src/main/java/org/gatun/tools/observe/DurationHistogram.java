@@ -18,21 +18,25 @@ public record DurationHistogram(List<Long> counts, double sumSeconds) {
     private static final double MICROS_PER_S = 1e6;
     /** The engine's names for the buckets, which are their upper bounds in microseconds. */
     private static final List<String> BUCKET_NAMES = Stream.concat(
-        IntStream.rangeClosed(LatencyHistogram.SHORTEST_BITS, LatencyHistogram.LONGEST_BITS)
-            .mapToObj(bits -> Long.toString(1L << bits)),
-        Stream.of("longer")).toList();
+                    IntStream.rangeClosed(LatencyHistogram.SHORTEST_BITS, LatencyHistogram.LONGEST_BITS)
+                            .mapToObj(bits -> Long.toString(1L << bits)),
+                    Stream.of("longer"))
+            .toList();
+
     private static final Pattern PART = Pattern.compile("(\\w+):(\\d{1,18})");
 
     /** The upper bounds of the buckets, in seconds. */
     public static final List<Double> BOUNDS_S = BUCKET_NAMES.stream()
-        .map(name -> "longer".equals(name) ? Double.POSITIVE_INFINITY : Long.parseLong(name) / MICROS_PER_S).toList();
+            .map(name -> "longer".equals(name) ? Double.POSITIVE_INFINITY : Long.parseLong(name) / MICROS_PER_S)
+            .toList();
 
     /** Parses the text form of a {@link LatencyHistogram}. Returns an empty histogram for {@code null}. */
     public static DurationHistogram parse(final CmapValue text) {
         final Long[] counts = new Long[BUCKET_NAMES.size()];
         Arrays.fill(counts, 0L);
         double sum = 0;
-        for (final MatchResult part : PART.matcher(String.valueOf(text)).results().toList()) {
+        for (final MatchResult part :
+                PART.matcher(String.valueOf(text)).results().toList()) {
             final long value = Long.parseLong(part.group(2));
             final int range = BUCKET_NAMES.indexOf(part.group(1));
             if (range >= 0) {
@@ -49,9 +53,11 @@ public record DurationHistogram(List<Long> counts, double sumSeconds) {
         if (count() < before.count()) {
             return this;
         }
-        return new DurationHistogram(IntStream.range(0, counts.size())
-            .mapToObj(i -> Math.max(0, counts.get(i) - before.counts.get(i))).toList(),
-            Math.max(0, sumSeconds - before.sumSeconds));
+        return new DurationHistogram(
+                IntStream.range(0, counts.size())
+                        .mapToObj(i -> Math.max(0, counts.get(i) - before.counts.get(i)))
+                        .toList(),
+                Math.max(0, sumSeconds - before.sumSeconds));
     }
 
     public long count() {

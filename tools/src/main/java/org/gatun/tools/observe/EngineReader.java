@@ -39,24 +39,28 @@ import org.gatun.ipc.message.RingId;
  * engine time out. Thread-safe; concurrent callers share one read.
  */
 public final class EngineReader implements AutoCloseable {
-    private static final List<String> SETTINGS =
-        List.of("internal_configuration.service.", "nodelist.", "runtime.config.totem.",
-        "runtime.members.", "totem.cluster_name");
-    private static final List<String> STATISTICS =
-        List.of("stats.srp.", "stats.pg.", "stats.engine.", "stats.knet.", "stats.schedmiss.", "stats.ipcs.global.");
+    private static final List<String> SETTINGS = List.of(
+            "internal_configuration.service.",
+            "nodelist.",
+            "runtime.config.totem.",
+            "runtime.members.",
+            "totem.cluster_name");
+    private static final List<String> STATISTICS = List.of(
+            "stats.srp.", "stats.pg.", "stats.engine.", "stats.knet.", "stats.schedmiss.", "stats.ipcs.global.");
     private static final String CLIENTS = "stats.ipcs.service";
     /**
      * Above this many client connections, per-connection statistics are skipped, because each costs a dozen calls to
      * the engine.
      */
     private static final int CLIENTS_MAX = 250;
+
     private static final long RETRY_DELAY_NS = 20_000_000;
 
     private final IpcEndpoint endpoint;
     private final Duration timeout;
     private final boolean withGroups;
-    private final ExecutorService worker =
-        Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("engine-reader").factory());
+    private final ExecutorService worker = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("engine-reader").factory());
     private Future<EngineState> running;
     private volatile Connections connections;
 
@@ -201,12 +205,15 @@ public final class EngineReader implements AutoCloseable {
             closers.add(statistics::close);
             quorum = Quorum.open(endpoint, QuorumModel.V1, this);
             closers.add(quorum::close);
-            if ("corosync_votequorum".equals(settings.find("quorum.provider").map(CmapValue::toString).orElse(""))) {
-                votes = VoteQuorum.open(endpoint, new VoteQuorumListener() { });
+            if ("corosync_votequorum"
+                    .equals(settings.find("quorum.provider")
+                            .map(CmapValue::toString)
+                            .orElse(""))) {
+                votes = VoteQuorum.open(endpoint, new VoteQuorumListener() {});
                 closers.add(votes::close);
             }
             if (withGroups) {
-                groups = Cpg.open(endpoint, (node, pid, message, offset, length) -> { }, false);
+                groups = Cpg.open(endpoint, (node, pid, message, offset, length) -> {}, false);
                 closers.add(groups::close);
             }
         }
@@ -226,16 +233,24 @@ public final class EngineReader implements AutoCloseable {
                 nodes.addAll(EngineState.joined(state));
             }
             final Map<Integer, VoteQuorumInfo> infos = new HashMap<>();
-            int local = EngineState.nodeId(state.get("nodelist.node."
-                + state.get("nodelist.local_node_pos") + ".nodeid"));
+            int local =
+                    EngineState.nodeId(state.get("nodelist.node." + state.get("nodelist.local_node_pos") + ".nodeid"));
             if (votes != null) {
                 for (final int nodeId : nodes) {
                     infos.put(nodeId, votes.info(nodeId));
                 }
                 local = votes.info(0).nodeId();
             }
-            return new EngineState(System.nanoTime(), state, stats, ring, isQuorate, nodes, local, infos,
-                groups == null ? List.of() : groups.processes());
+            return new EngineState(
+                    System.nanoTime(),
+                    state,
+                    stats,
+                    ring,
+                    isQuorate,
+                    nodes,
+                    local,
+                    infos,
+                    groups == null ? List.of() : groups.processes());
         }
 
         private void queryQuorum() throws CsException {
@@ -248,7 +263,7 @@ public final class EngineReader implements AutoCloseable {
         }
 
         private static SortedMap<String, CmapValue> read(final Cmap map, final List<String> prefixes)
-            throws CsException {
+                throws CsException {
             final SortedMap<String, CmapValue> copy = new TreeMap<>();
             for (final String prefix : prefixes) {
                 for (final String key : map.keys(prefix)) {

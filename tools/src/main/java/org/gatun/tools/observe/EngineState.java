@@ -24,9 +24,16 @@ import org.gatun.ipc.message.RingId;
  * @param votes the votequorum state of each member; empty with another provider
  * @param processes the members of all process groups, if the reader was configured to read them
  */
-public record EngineState(long atNs, SortedMap<String, CmapValue> settings, SortedMap<String, CmapValue> statistics,
-    Optional<RingId> ring, boolean isQuorate, SortedSet<Integer> members, int localNodeId,
-    Map<Integer, VoteQuorumInfo> votes, List<CpgProcess> processes) {
+public record EngineState(
+        long atNs,
+        SortedMap<String, CmapValue> settings,
+        SortedMap<String, CmapValue> statistics,
+        Optional<RingId> ring,
+        boolean isQuorate,
+        SortedSet<Integer> members,
+        int localNodeId,
+        Map<Integer, VoteQuorumInfo> votes,
+        List<CpgProcess> processes) {
 
     private static final String NODES = "nodelist.node.";
 
@@ -56,7 +63,7 @@ public record EngineState(long atNs, SortedMap<String, CmapValue> settings, Sort
 
     /** Converts a value to an unsigned node id. Returns 0 if it is {@code null} or not numeric. */
     static int nodeId(final CmapValue value) {
-        return (int)(long)number(value);
+        return (int) (long) number(value);
     }
 
     /** Returns the names of all configured nodes and current members, by node id. A name may be empty. */
@@ -106,8 +113,7 @@ public record EngineState(long atNs, SortedMap<String, CmapValue> settings, Sort
      *
      * @param isFaulty whether the transport reports any peer as disconnected on this link
      */
-    public record LocalLink(int number, String address, boolean isFaulty) {
-    }
+    public record LocalLink(int number, String address, boolean isFaulty) {}
 
     /** Returns the links for which this node has an address in the nodelist. */
     public List<LocalLink> localLinks() {
@@ -122,8 +128,10 @@ public record EngineState(long atNs, SortedMap<String, CmapValue> settings, Sort
     }
 
     private boolean isFaulty(final int number) {
-        return nodes().keySet().stream().filter(id -> id != localNodeId).flatMap(id -> links(id).stream())
-            .anyMatch(link -> link.number() == number && !link.isConnected());
+        return nodes().keySet().stream()
+                .filter(id -> id != localNodeId)
+                .flatMap(id -> links(id).stream())
+                .anyMatch(link -> link.number() == number && !link.isConnected());
     }
 
     /** Returns a service's short name, such as {@code cpg}, or its number if it has no name. */

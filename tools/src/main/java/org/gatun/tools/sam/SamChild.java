@@ -49,7 +49,7 @@ final class SamChild {
     }
 
     int pid() {
-        return (int)process.pid();
+        return (int) process.pid();
     }
 
     /** Sends a signal, unless the process has exited. */

@@ -14,22 +14,17 @@ sealed interface SamEvent {
      *     it
      */
     record Request(SamChannel channel, MemorySegment message, CompletableFuture<MemorySegment> reply)
-        implements SamEvent {
-    }
+            implements SamEvent {}
 
     /** A channel was closed. This event follows all of the channel's requests. */
-    record HangUp(SamChannel channel) implements SamEvent {
-    }
+    record HangUp(SamChannel channel) implements SamEvent {}
 
     /** A child process exited. */
-    record Exit(SamChild child) implements SamEvent {
-    }
+    record Exit(SamChild child) implements SamEvent {}
 
     /** A quorum state reported by the engine. */
-    record QuorumUpdate(SamQuorum quorum, SamQuorum.State state) implements SamEvent {
-    }
+    record QuorumUpdate(SamQuorum quorum, SamQuorum.State state) implements SamEvent {}
 
     /** The supervisor received a termination signal. */
-    record Signal(int number) implements SamEvent {
-    }
+    record Signal(int number) implements SamEvent {}
 }

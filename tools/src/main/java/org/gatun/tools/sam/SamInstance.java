@@ -71,6 +71,7 @@ final class SamInstance {
     private boolean isWarned;
     /** True if the program must exit by the deadline, so health checks no longer extend it. */
     private boolean mustExit;
+
     private boolean isFailed;
     private boolean isShuttingDown;
     private boolean isExited;
@@ -86,8 +87,13 @@ final class SamInstance {
      * @param events receives the events from this instance's background threads
      * @param log receives messages for the user
      */
-    SamInstance(final SamChild child, final int number, final SamRestartState restartState, final IpcEndpoint endpoint,
-        final Consumer<SamEvent> events, final Consumer<String> log) {
+    SamInstance(
+            final SamChild child,
+            final int number,
+            final SamRestartState restartState,
+            final IpcEndpoint endpoint,
+            final Consumer<SamEvent> events,
+            final Consumer<String> log) {
         this.child = child;
         this.number = number;
         data = restartState.data();
@@ -201,8 +207,8 @@ final class SamInstance {
     /** Determines the outcome of the finished run and sets the final state of its cmap keys. */
     Outcome finish() {
         final boolean isFailure = isFailed || state == State.STARTED && !isShuttingDown;
-        final Outcome outcome = !isFailure ? Outcome.END : policy.isRestart() && !isFailed
-            ? Outcome.RESTART : Outcome.FAILURE;
+        final Outcome outcome =
+                !isFailure ? Outcome.END : policy.isRestart() && !isFailed ? Outcome.RESTART : Outcome.FAILURE;
         if (quorum != null) {
             quorum.close();
         }
@@ -224,7 +230,7 @@ final class SamInstance {
         final MemorySegment message = request.message();
         final int id = RequestHeader.id(message, 0);
         if (request.channel() != channel
-            && (request.channel().peerPid() != child.pid() || id != SamMessages.INITIALISE)) {
+                && (request.channel().peerPid() != child.pid() || id != SamMessages.INITIALISE)) {
             request.reply().complete(SamServer.response(id, CsError.BAD_HANDLE));
             return;
         }
@@ -364,8 +370,8 @@ final class SamInstance {
     }
 
     private CsError setWarnSignal(final MemorySegment message) {
-        final int signal = message.byteSize() < SamMessages.WARN_SIGNAL_LENGTH
-            ? 0 : Marshal.getInt(message, SamMessages.SIGNAL);
+        final int signal =
+                message.byteSize() < SamMessages.WARN_SIGNAL_LENGTH ? 0 : Marshal.getInt(message, SamMessages.SIGNAL);
         if (signal <= 0 || signal > SIGNAL_MAX) {
             return CsError.INVALID_PARAM;
         }
@@ -383,7 +389,7 @@ final class SamInstance {
 
     private void restore(final SamEvent.Request request) {
         final MemorySegment response =
-            SamServer.response(SamMessages.RESTORE, CsError.OK, SamMessages.RESTORE_DATA + data.length);
+                SamServer.response(SamMessages.RESTORE, CsError.OK, SamMessages.RESTORE_DATA + data.length);
         MemorySegment.copy(data, 0, response, ValueLayout.JAVA_BYTE, SamMessages.RESTORE_DATA, data.length);
         request.reply().complete(response);
     }

@@ -25,7 +25,7 @@ final class SamServer {
     private static final int CONNECTIONS_MAX = 4;
 
     private final String name = "gatun-sam-" + ProcessHandle.current().pid() + "-"
-        + Long.toHexString(ThreadLocalRandom.current().nextLong());
+            + Long.toHexString(ThreadLocalRandom.current().nextLong());
     private final int listener;
     private final Consumer<SamEvent> events;
     private final Semaphore permits = new Semaphore(CONNECTIONS_MAX);
@@ -69,8 +69,8 @@ final class SamServer {
     }
 
     private void receive(final SamChannel channel) {
-        final CsError error = !isChild(channel.peerPid()) ? CsError.ACCESS : permits.tryAcquire()
-            ? CsError.OK : CsError.NO_RESOURCES;
+        final CsError error =
+                !isChild(channel.peerPid()) ? CsError.ACCESS : permits.tryAcquire() ? CsError.OK : CsError.NO_RESOURCES;
         if (error == CsError.OK) {
             run("sam-program", () -> serve(channel));
         } else {

@@ -28,7 +28,7 @@ final class SamSupervisor {
      * @param log receives messages for the user
      */
     SamSupervisor(final List<String> command, final IpcEndpoint endpoint, final Consumer<String> log)
-        throws IpcException {
+            throws IpcException {
         this.command = command;
         this.endpoint = endpoint;
         this.log = log;
@@ -44,7 +44,7 @@ final class SamSupervisor {
     int run() throws IOException, InterruptedException {
         TERMINATION_SIGNALS.forEach(name -> Signals.handle(name, number -> events.add(new SamEvent.Signal(number))));
         SamRestartState restartState = SamRestartState.EMPTY;
-        for (int number = 1;; number++) {
+        for (int number = 1; ; number++) {
             final SamChild child = start(restartState);
             child.onExit(() -> events.add(new SamEvent.Exit(child)));
             final SamInstance instance = new SamInstance(child, number, restartState, endpoint, events::add, log);

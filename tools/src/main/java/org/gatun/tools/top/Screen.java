@@ -16,6 +16,7 @@ public final class Screen implements AutoCloseable {
     private static final Path TERMINAL = Path.of("/dev/tty");
     /** Switches to the alternate screen and hides the cursor. The next constant reverses this. */
     private static final String ENTER = "\u001b[?1049h\u001b[?25l";
+
     private static final String LEAVE = "\u001b[?25h\u001b[?1049l";
     private static final String HOME = "\u001b[H";
     private static final String CLEAR_TO_END_OF_LINE = "\u001b[K";
@@ -49,8 +50,10 @@ public final class Screen implements AutoCloseable {
     private static String stty(final String... arguments) throws IOException {
         final List<String> command = new ArrayList<>(List.of("stty"));
         command.addAll(List.of(arguments));
-        final Process process =
-            new ProcessBuilder(command).redirectErrorStream(true).redirectInput(TERMINAL.toFile()).start();
+        final Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectInput(TERMINAL.toFile())
+                .start();
         final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         try {
             if (process.waitFor() != 0) {
@@ -79,7 +82,9 @@ public final class Screen implements AutoCloseable {
         }
         final StringBuilder frame = new StringBuilder(HOME);
         for (int i = 0; i < Math.min(rows.size(), height); i++) {
-            frame.append(i == 0 ? "" : "\n").append(rows.get(i).onTerminal(width)).append(CLEAR_TO_END_OF_LINE);
+            frame.append(i == 0 ? "" : "\n")
+                    .append(rows.get(i).onTerminal(width))
+                    .append(CLEAR_TO_END_OF_LINE);
         }
         synchronized (this) {
             if (!isClosed.get()) {

@@ -11,8 +11,8 @@ import org.gatun.tools.observe.EngineReader;
 import org.gatun.tools.observe.EngineState;
 
 /**
- * The refresh loop of {@code gatun top}. Not thread-safe, except that any thread may call {@link #stop}, after which the
- * process exits within seconds.
+ * The refresh loop of {@code gatun top}. Not thread-safe, except that any thread may call {@link #stop}, after which
+ * the process exits within seconds.
  */
 public final class Top {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -36,7 +36,9 @@ public final class Top {
     public List<String> once() throws CsException {
         final EngineState first = reader.read();
         sleep();
-        return TopView.of(first, reader.read(), Instant.now()).stream().map(Row::text).toList();
+        return TopView.of(first, reader.read(), Instant.now()).stream()
+                .map(Row::text)
+                .toList();
     }
 
     /** Refreshes the screen until the user types q or {@link #stop} is called. Survives engine restarts. */
@@ -56,8 +58,10 @@ public final class Top {
             return rows;
         } catch (final CsException e) {
             before = null;
-            return List.of(Row.heading("cannot connect to the engine"), Row.plain("%s", e.getMessage()),
-                Row.plain("Check its log: journalctl -u corosync"));
+            return List.of(
+                    Row.heading("cannot connect to the engine"),
+                    Row.plain("%s", e.getMessage()),
+                    Row.plain("Check its log: journalctl -u corosync"));
         }
     }
 

@@ -21,10 +21,11 @@ import org.gatun.tools.observe.EngineState;
  */
 final class TopView {
     private static final DateTimeFormatter TIME =
-        DateTimeFormatter.ofPattern("HH:mm:ss").withZone(ZoneId.systemDefault());
+            DateTimeFormatter.ofPattern("HH:mm:ss").withZone(ZoneId.systemDefault());
     /** The format for times that may be weeks in the past. */
     private static final DateTimeFormatter DAY_AND_TIME =
-        DateTimeFormatter.ofPattern("d MMM HH:mm", Locale.ENGLISH).withZone(ZoneId.systemDefault());
+            DateTimeFormatter.ofPattern("d MMM HH:mm", Locale.ENGLISH).withZone(ZoneId.systemDefault());
+
     private static final double NANOS_PER_S = 1e9;
     private static final double MICROS_PER_MS = 1e3;
     private static final double MILLIS_PER_S = 1e3;
@@ -56,52 +57,85 @@ final class TopView {
 
     private void addRing(final Instant time) {
         final String cluster = now.text("totem.cluster_name");
-        rows.add(Row.heading("%s %s  node %s  ring %s", TIME.format(time),
-            printable(cluster.isEmpty() ? "cluster" : cluster), Integer.toUnsignedString(now.localNodeId()),
-            now.ring().map(RingId::toString).orElse("?")));
+        rows.add(Row.heading(
+                "%s %s  node %s  ring %s",
+                TIME.format(time),
+                printable(cluster.isEmpty() ? "cluster" : cluster),
+                Integer.toUnsignedString(now.localNodeId()),
+                now.ring().map(RingId::toString).orElse("?")));
         final VoteQuorumInfo votes = now.votes().get(now.localNodeId());
-        rows.add(Row.plain("%d of %d nodes, %s%s", now.members().size(), now.nodes().size(),
-            now.isQuorate() ? "quorate" : "NO QUORUM", votes == null ? "" : " with " + votes.totalVotes() + " votes of "
-            + votes.expectedVotes() + ", " + votes.quorum() + " needed").withStyle(!now.isQuorate()));
+        rows.add(Row.plain(
+                        "%d of %d nodes, %s%s",
+                        now.members().size(),
+                        now.nodes().size(),
+                        now.isQuorate() ? "quorate" : "NO QUORUM",
+                        votes == null
+                                ? ""
+                                : " with " + votes.totalVotes() + " votes of " + votes.expectedVotes() + ", "
+                                        + votes.quorum() + " needed")
+                .withStyle(!now.isQuorate()));
     }
 
     private void addWork() {
-        final DurationHistogram rotations = DurationHistogram.parse(now.statistics().get("stats.engine.token_rotations"))
-            .since(DurationHistogram.parse(before.statistics().get("stats.engine.token_rotations")));
-        rows.add(Row.plain("Token     %s, timeout %s ms, lost %.0f", rotations.count() == 0
-                ? text("every %.0f ms", now.number("stats.srp.mtt_rx_token"))
-                : text("every %s, 99 %% within %s", time(rotations.meanSeconds()), time(rotations.quantileSeconds(P99))),
-            now.text("runtime.config.totem.token"), now.number("stats.srp.operational_token_lost")));
-        rows.add(Row.plain("Messages  %s/s sent, %s/s received, %s/s retransmitted, %.0f queued",
-            rate("stats.srp.mcast_tx"), rate("stats.srp.mcast_rx"), rate("stats.srp.mcast_retx"),
-            now.number("stats.srp.avg_backlog_calc")));
+        final DurationHistogram rotations = DurationHistogram.parse(
+                        now.statistics().get("stats.engine.token_rotations"))
+                .since(DurationHistogram.parse(before.statistics().get("stats.engine.token_rotations")));
+        rows.add(Row.plain(
+                "Token     %s, timeout %s ms, lost %.0f",
+                rotations.count() == 0
+                        ? text("every %.0f ms", now.number("stats.srp.mtt_rx_token"))
+                        : text(
+                                "every %s, 99 %% within %s",
+                                time(rotations.meanSeconds()), time(rotations.quantileSeconds(P99))),
+                now.text("runtime.config.totem.token"),
+                now.number("stats.srp.operational_token_lost")));
+        rows.add(Row.plain(
+                "Messages  %s/s sent, %s/s received, %s/s retransmitted, %.0f queued",
+                rate("stats.srp.mcast_tx"),
+                rate("stats.srp.mcast_rx"),
+                rate("stats.srp.mcast_retx"),
+                now.number("stats.srp.avg_backlog_calc")));
         final double pauseMs = now.number("stats.schedmiss.0.delay");
-        rows.add(Row.plain("Pauses    %s%s", now.statistics().containsKey("stats.engine.max_cycle_time_us")
-                ? "longest " + time(now.number("stats.engine.max_cycle_time_us") / MICROS_PER_MS / MILLIS_PER_S) + ", "
-                    + number(now.number("stats.engine.slow_cycles")) + " above 10 ms; " : "",
-            pauseMs == 0 ? "none near the token timeout"
-                : "last " + time(pauseMs / MILLIS_PER_S) + " on "
-                + DAY_AND_TIME.format(Instant.ofEpochMilli((long)now.number("stats.schedmiss.0.timestamp")))));
+        rows.add(Row.plain(
+                "Pauses    %s%s",
+                now.statistics().containsKey("stats.engine.max_cycle_time_us")
+                        ? "longest " + time(now.number("stats.engine.max_cycle_time_us") / MICROS_PER_MS / MILLIS_PER_S)
+                                + ", " + number(now.number("stats.engine.slow_cycles")) + " above 10 ms; "
+                        : "",
+                pauseMs == 0
+                        ? "none near the token timeout"
+                        : "last " + time(pauseMs / MILLIS_PER_S) + " on "
+                                + DAY_AND_TIME.format(
+                                        Instant.ofEpochMilli((long) now.number("stats.schedmiss.0.timestamp")))));
     }
 
     private void addNodes() {
-        rows.add(Row.heading("%10s %-14s %-6s %4s %-4s %7s %7s %4s %7s %7s", "NODE", "NAME", "STATE", "LINK", "",
-            "PING ms", "MAX ms", "LOST", "OUT B/s", "IN B/s"));
+        rows.add(Row.heading(
+                "%10s %-14s %-6s %4s %-4s %7s %7s %4s %7s %7s",
+                "NODE", "NAME", "STATE", "LINK", "", "PING ms", "MAX ms", "LOST", "OUT B/s", "IN B/s"));
         now.nodes().forEach((id, name) -> {
             final boolean isMember = now.members().contains(id);
-            final String node = text("%10s %-14s %-6s", Integer.toUnsignedString(id), cut(printable(name), NAME_WIDTH),
-                id == now.localNodeId() ? "local" : isMember ? "member" : "GONE");
+            final String node = text(
+                    "%10s %-14s %-6s",
+                    Integer.toUnsignedString(id),
+                    cut(printable(name), NAME_WIDTH),
+                    id == now.localNodeId() ? "local" : isMember ? "member" : "GONE");
             final List<EngineState.Link> links = id == now.localNodeId() ? List.of() : now.links(id);
             if (links.isEmpty()) {
                 rows.add(Row.plain("%s", node).withStyle(!isMember));
             }
             for (final EngineState.Link link : links) {
-                rows.add(Row.plain("%s %4d %-4s %7.2f %7.2f %3.0f%% %7s %7s", link == links.getFirst()
-                    ? node : " ".repeat(node.length()), link.number(), link.isConnected() ? "up" : "DOWN",
-                    link.statistic("latency_ave") / MICROS_PER_MS, link.statistic("latency_max") / MICROS_PER_MS,
-                    lostPercent(link.prefix()), rate(link.prefix() + "tx_total_bytes"),
-                    rate(link.prefix() + "rx_total_bytes"))
-                    .withStyle(!isMember || !link.isConnected()));
+                rows.add(Row.plain(
+                                "%s %4d %-4s %7.2f %7.2f %3.0f%% %7s %7s",
+                                link == links.getFirst() ? node : " ".repeat(node.length()),
+                                link.number(),
+                                link.isConnected() ? "up" : "DOWN",
+                                link.statistic("latency_ave") / MICROS_PER_MS,
+                                link.statistic("latency_max") / MICROS_PER_MS,
+                                lostPercent(link.prefix()),
+                                rate(link.prefix() + "tx_total_bytes"),
+                                rate(link.prefix() + "rx_total_bytes"))
+                        .withStyle(!isMember || !link.isConnected()));
             }
         });
     }
@@ -110,11 +144,11 @@ final class TopView {
         final Map<String, TreeSet<String>> groups = new TreeMap<>();
         for (final CpgProcess process : now.processes()) {
             groups.computeIfAbsent(printable(process.groupName()), name -> new TreeSet<>())
-                .add(Integer.toUnsignedString(process.nodeId()) + ":" + Integer.toUnsignedString(process.pid()));
+                    .add(Integer.toUnsignedString(process.nodeId()) + ":" + Integer.toUnsignedString(process.pid()));
         }
         rows.add(Row.heading("%-27s %7s %s", "GROUP", "MEMBERS", "NODE:PROCESS"));
         groups.forEach((name, members) ->
-            rows.add(Row.plain("%-27s %7d %s", cut(name, GROUP_WIDTH), members.size(), String.join(" ", members))));
+                rows.add(Row.plain("%-27s %7d %s", cut(name, GROUP_WIDTH), members.size(), String.join(" ", members))));
     }
 
     private double increase(final String key) {

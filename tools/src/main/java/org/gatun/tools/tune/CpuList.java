@@ -5,8 +5,7 @@ import java.util.stream.Collectors;
 
 /** Parses and formats CPU lists in the kernel's syntax, such as {@code 0-2,5}. */
 final class CpuList {
-    private CpuList() {
-    }
+    private CpuList() {}
 
     static BitSet parse(final String list) {
         final BitSet cpus = new BitSet();
@@ -20,9 +19,12 @@ final class CpuList {
     }
 
     static String list(final BitSet cpus) {
-        return cpus.stream().filter(first -> first == 0 || !cpus.get(first - 1)).mapToObj(first -> {
-            final int last = cpus.nextClearBit(first) - 1;
-            return first == last ? Integer.toString(first) : first + "-" + last;
-        }).collect(Collectors.joining(","));
+        return cpus.stream()
+                .filter(first -> first == 0 || !cpus.get(first - 1))
+                .mapToObj(first -> {
+                    final int last = cpus.nextClearBit(first) - 1;
+                    return first == last ? Integer.toString(first) : first + "-" + last;
+                })
+                .collect(Collectors.joining(","));
     }
 }

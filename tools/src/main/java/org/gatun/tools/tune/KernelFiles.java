@@ -22,8 +22,7 @@ public final class KernelFiles {
     private final Path root;
 
     /** An undo log entry: a file's previous value and the value that was set. */
-    private record UndoEntry(String before, String value) {
-    }
+    private record UndoEntry(String before, String value) {}
 
     /**
      * The result of an undo.
@@ -32,8 +31,7 @@ public final class KernelFiles {
      * @param modifiedSince the files left alone because they were modified after this tool set them
      * @param refused the files for which the kernel rejected the old value
      */
-    public record UndoResult(List<String> restored, List<String> modifiedSince, List<String> refused) {
-    }
+    public record UndoResult(List<String> restored, List<String> modifiedSince, List<String> refused) {}
 
     /**
      * Creates an accessor for a host's settings.
@@ -47,7 +45,11 @@ public final class KernelFiles {
     /** Returns a file's first line, or {@code null} if the file is missing or unreadable. */
     String read(final String file) {
         try {
-            return Files.readString(root.resolve(file)).lines().findFirst().orElse("").strip();
+            return Files.readString(root.resolve(file))
+                    .lines()
+                    .findFirst()
+                    .orElse("")
+                    .strip();
         } catch (final IOException e) {
             return null;
         }
@@ -76,7 +78,10 @@ public final class KernelFiles {
             }
             found = next;
         }
-        return found.stream().map(file -> root.relativize(file).toString()).sorted().toList();
+        return found.stream()
+                .map(file -> root.relativize(file).toString())
+                .sorted()
+                .toList();
     }
 
     /**
@@ -166,8 +171,15 @@ public final class KernelFiles {
         }
         Files.createDirectories(file.getParent());
         final Path temporary = file.resolveSibling(file.getFileName() + ".new");
-        Files.write(temporary, undoLog.entrySet().stream().map(entry ->
-            String.join("=", entry.getKey(), entry.getValue().before(), entry.getValue().value())).toList());
+        Files.write(
+                temporary,
+                undoLog.entrySet().stream()
+                        .map(entry -> String.join(
+                                "=",
+                                entry.getKey(),
+                                entry.getValue().before(),
+                                entry.getValue().value()))
+                        .toList());
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -22,18 +22,38 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
     public static List<Tunable> of(final KernelFiles files) {
         final BitSet isolated = cpus(files, ISOLATED);
         return List.of(
-            files(files, "sleep", "Idle CPUs wake up within " + SHALLOW_US + " us: deeper idle states are disabled.",
-                "sys/devices/system/cpu/cpu*/cpuidle/state*/disable", "1",
-                file -> isDeep(files.read(file.replace("disable", "latency")))),
-            files(files, "clock", "CPUs run at their highest frequency, even under light load.",
-                "sys/devices/system/cpu/cpu*/cpufreq/scaling_governor", "performance", file -> true),
-            files(files, "polling", "A thread that waits for a packet busy-polls the network card for " + BUSY_POLL_US
-                + " us before it sleeps.", "proc/sys/net/core/busy_*", BUSY_POLL_US, file -> true),
-            files(files, "timers", "Timers do not migrate between CPUs.",
-                "proc/sys/kernel/timer_migration", "0", file -> true),
-            isolation(isolated),
-            interrupts(files, isolated),
-            lockedMemory(files));
+                files(
+                        files,
+                        "sleep",
+                        "Idle CPUs wake up within " + SHALLOW_US + " us: deeper idle states are disabled.",
+                        "sys/devices/system/cpu/cpu*/cpuidle/state*/disable",
+                        "1",
+                        file -> isDeep(files.read(file.replace("disable", "latency")))),
+                files(
+                        files,
+                        "clock",
+                        "CPUs run at their highest frequency, even under light load.",
+                        "sys/devices/system/cpu/cpu*/cpufreq/scaling_governor",
+                        "performance",
+                        file -> true),
+                files(
+                        files,
+                        "polling",
+                        "A thread that waits for a packet busy-polls the network card for " + BUSY_POLL_US
+                                + " us before it sleeps.",
+                        "proc/sys/net/core/busy_*",
+                        BUSY_POLL_US,
+                        file -> true),
+                files(
+                        files,
+                        "timers",
+                        "Timers do not migrate between CPUs.",
+                        "proc/sys/kernel/timer_migration",
+                        "0",
+                        file -> true),
+                isolation(isolated),
+                interrupts(files, isolated),
+                lockedMemory(files));
     }
 
     /** Returns true if the setting is fully applied. */
@@ -41,14 +61,24 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
         return missing.isEmpty() && manualSteps == null;
     }
 
-    private static Tunable files(final KernelFiles files, final String name, final String benefit,
-        final String pattern, final String value, final Predicate<String> filter) {
+    private static Tunable files(
+            final KernelFiles files,
+            final String name,
+            final String benefit,
+            final String pattern,
+            final String value,
+            final Predicate<String> filter) {
         final Map<String, String> missing = new LinkedHashMap<>();
         final List<String> found = files.find(pattern);
-        found.stream().filter(filter).filter(file -> !value.equals(files.read(file)))
-            .forEach(file -> missing.put(file, value));
-        return new Tunable(name, benefit, missing, found.isEmpty()
-            ? "configure the hypervisor host; there is nothing to set in this guest" : null);
+        found.stream()
+                .filter(filter)
+                .filter(file -> !value.equals(files.read(file)))
+                .forEach(file -> missing.put(file, value));
+        return new Tunable(
+                name,
+                benefit,
+                missing,
+                found.isEmpty() ? "configure the hypervisor host; there is nothing to set in this guest" : null);
     }
 
     private static boolean isDeep(final String latency) {
@@ -61,8 +91,11 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
     }
 
     private static Tunable isolation(final BitSet isolated) {
-        return new Tunable("isolation", "No other process runs on the engine's CPUs.", Map.of(),
-            isolated.isEmpty() ? "boot with isolcpus=N and set CPUAffinity=N in the engine's unit" : null);
+        return new Tunable(
+                "isolation",
+                "No other process runs on the engine's CPUs.",
+                Map.of(),
+                isolated.isEmpty() ? "boot with isolcpus=N and set CPUAffinity=N in the engine's unit" : null);
     }
 
     private static Tunable interrupts(final KernelFiles files, final BitSet isolated) {
@@ -74,8 +107,11 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
                 missing.put(file, CpuList.list(others));
             }
         }
-        return new Tunable("interrupts", "Devices do not interrupt isolated CPUs.", missing,
-            isolated.isEmpty() ? "isolate CPUs first" : null);
+        return new Tunable(
+                "interrupts",
+                "Devices do not interrupt isolated CPUs.",
+                missing,
+                isolated.isEmpty() ? "isolate CPUs first" : null);
     }
 
     private static Tunable lockedMemory(final KernelFiles files) {
@@ -85,7 +121,10 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
                 isLocked &= files.has(file.replace("comm", "status"), "VmLck:\\s+[1-9].*");
             }
         }
-        return new Tunable("memory", "The engine's memory is locked and never swapped out.", Map.of(),
-            isLocked ? null : "set LimitMEMLOCK=infinity in the engine's unit and restart it");
+        return new Tunable(
+                "memory",
+                "The engine's memory is locked and never swapped out.",
+                Map.of(),
+                isLocked ? null : "set LimitMEMLOCK=infinity in the engine's unit and restart it");
     }
 }

@@ -24,8 +24,10 @@ import org.gatun.ipc.message.CsError;
  * @param conflicts the node id conflicts that each node observed
  * @param unresponsive the members that did not respond
  */
-public record MemberHistories(SortedMap<Integer, List<RingChange>> changes,
-    SortedMap<Integer, List<ConflictRecord>> conflicts, List<Integer> unresponsive) {
+public record MemberHistories(
+        SortedMap<Integer, List<RingChange>> changes,
+        SortedMap<Integer, List<ConflictRecord>> conflicts,
+        List<Integer> unresponsive) {
     private static final int ATTEMPTS = 4;
     private static final long ATTEMPT_NS = 250_000_000;
     private static final long POLL_NS = 10_000_000;
@@ -37,7 +39,8 @@ public record MemberHistories(SortedMap<Integer, List<RingChange>> changes,
      * @throws CsException if no engine is running or it denies access
      */
     public static Optional<MemberHistories> collect(final IpcEndpoint endpoint) throws CsException {
-        try (Cmap config = Cmap.open(endpoint, CmapMap.ICMAP); Cmap statistics = Cmap.open(endpoint, CmapMap.STATS)) {
+        try (Cmap config = Cmap.open(endpoint, CmapMap.ICMAP);
+                Cmap statistics = Cmap.open(endpoint, CmapMap.STATS)) {
             if (statistics.keys(HistoryKeys.KEYS).isEmpty()) {
                 return Optional.empty();
             }

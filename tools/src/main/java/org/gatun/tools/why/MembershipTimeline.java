@@ -25,8 +25,8 @@ import org.gatun.ipc.message.RingId;
  */
 public final class MembershipTimeline {
     private static final Comparator<RingId> ORDER = (one, other) -> one.sequence() == other.sequence()
-        ? Integer.compareUnsigned(one.representative(), other.representative())
-        : Long.compareUnsigned(one.sequence(), other.sequence());
+            ? Integer.compareUnsigned(one.representative(), other.representative())
+            : Long.compareUnsigned(one.sequence(), other.sequence());
     private static final long MS_PER_S = 1000;
     /**
      * Maximum lifetime, in milliseconds, of the single-node ring that a node forms at startup before it finds the
@@ -68,13 +68,26 @@ public final class MembershipTimeline {
         }
         final RingChange first = changes.getFirst();
         final RingChange second = changes.get(1);
-        if (!first.before().equals(RingId.NONE) || first.members().size() > 1
-            || second.atMs() - first.atMs() > START_MS) {
+        if (!first.before().equals(RingId.NONE)
+                || first.members().size() > 1
+                || second.atMs() - first.atMs() > START_MS) {
             return changes;
         }
         final List<RingChange> rest = new ArrayList<>(changes.subList(1, changes.size()));
-        rest.set(0, new RingChange(second.ring(), RingId.NONE, second.atMs(), second.tookMs(), second.members(),
-            second.members(), Map.of(), 0, 0, false, ""));
+        rest.set(
+                0,
+                new RingChange(
+                        second.ring(),
+                        RingId.NONE,
+                        second.atMs(),
+                        second.tookMs(),
+                        second.members(),
+                        second.members(),
+                        Map.of(),
+                        0,
+                        0,
+                        false,
+                        ""));
         return rest;
     }
 
@@ -94,7 +107,9 @@ public final class MembershipTimeline {
     private TimelineEntry describeRing(final List<Report> reports) {
         final Report main = Collections.max(reports, Comparator.comparingInt(Report::carriedOverCount));
         final RingChange change = main.change();
-        final List<Report> peers = reports.stream().filter(report -> report.isFrom(change.before())).toList();
+        final List<Report> peers = reports.stream()
+                .filter(report -> report.isFrom(change.before()))
+                .toList();
         final Map<Integer, Departure> left = departures(peers);
         final Set<Integer> involvedNodes = nodes(change.joined());
         involvedNodes.addAll(left.keySet());
@@ -105,36 +120,50 @@ public final class MembershipTimeline {
         addClause(clauses, restarted, "rejoined from another ring", "rejoined from another ring");
         describeDepartures(clauses, change, left);
         describeArrivals(clauses, reports, change, restarted);
-        final StringBuilder text = new StringBuilder(clauses.isEmpty() ? "the same nodes formed a new ring"
-            : String.join(" and ", clauses)).append('.');
+        final StringBuilder text = new StringBuilder(
+                        clauses.isEmpty() ? "the same nodes formed a new ring" : String.join(" and ", clauses))
+                .append('.');
         causes(change, peers, left, involvedNodes)
-            .forEach((cause, nodes) -> text.append(' ').append(capitalize(NodeIdFormat.named(nodes))).append(' ').append(cause)
-            .append('.'));
+                .forEach((cause, nodes) -> text.append(' ')
+                        .append(capitalize(NodeIdFormat.named(nodes)))
+                        .append(' ')
+                        .append(cause)
+                        .append('.'));
         text.append(" Members now ").append(NodeIdFormat.ids(change.members()));
         if (!change.before().equals(RingId.NONE)) {
-            final long ms =
-                peers.stream().mapToLong(peer -> peer.change().tokenMs() + peer.change().tookMs()).max().orElseThrow();
+            final long ms = peers.stream()
+                    .mapToLong(peer -> peer.change().tokenMs() + peer.change().tookMs())
+                    .max()
+                    .orElseThrow();
             text.append(", after ").append(duration(ms));
         }
         seen.addAll(change.members());
-        return new TimelineEntry(change.ring(), Instant.ofEpochMilli(change.atMs()), involvedNodes, text.append('.').toString());
+        return new TimelineEntry(
+                change.ring(),
+                Instant.ofEpochMilli(change.atMs()),
+                involvedNodes,
+                text.append('.').toString());
     }
 
     /** Returns the nodes that left, each with the most specific reason that any peer reported. */
     private static Map<Integer, Departure> departures(final List<Report> peers) {
         final Map<Integer, Departure> left = new TreeMap<>(Integer::compareUnsigned);
-        peers.forEach(peer -> peer.change().left().forEach((departure, nodes) ->
-            nodes.forEach(node ->
-            left.merge(node, departure, (one, other) -> one.compareTo(other) < 0 ? one : other))));
+        peers.forEach(peer -> peer.change()
+                .left()
+                .forEach((departure, nodes) -> nodes.forEach(
+                        node -> left.merge(node, departure, (one, other) -> one.compareTo(other) < 0 ? one : other))));
         return left;
     }
 
-    private void describeDepartures(final List<String> clauses, final RingChange change, final Map<Integer, Departure> left) {
+    private void describeDepartures(
+            final List<String> clauses, final RingChange change, final Map<Integer, Departure> left) {
         final Set<Integer> stopped = nodes(List.of());
         final Set<Integer> lost = nodes(List.of());
         final Set<Integer> partitioned = nodes(List.of());
-        left.forEach((node, departure) ->
-            (departure == Departure.ANNOUNCED ? stopped : formedAnother(node, change) ? partitioned : lost).add(node));
+        left.forEach((node, departure) -> (departure == Departure.ANNOUNCED
+                        ? stopped
+                        : formedAnother(node, change) ? partitioned : lost)
+                .add(node));
         addClause(clauses, stopped, "left cleanly", "left cleanly");
         addClause(clauses, lost, "was lost", "were lost");
         if (!partitioned.isEmpty()) {
@@ -147,12 +176,16 @@ public final class MembershipTimeline {
     /** Returns true if a node moved from the old ring to one that has no member in common with the given change. */
     private boolean formedAnother(final int node, final RingChange change) {
         return ends.getOrDefault(change.before(), List.of()).stream()
-            .anyMatch(report -> report.change().members().contains(node) && !report.change().joined().contains(node)
-                && Collections.disjoint(report.change().members(), change.members()));
+                .anyMatch(report -> report.change().members().contains(node)
+                        && !report.change().joined().contains(node)
+                        && Collections.disjoint(report.change().members(), change.members()));
     }
 
-    private void describeArrivals(final List<String> clauses, final List<Report> reports, final RingChange change,
-        final Set<Integer> restarted) {
+    private void describeArrivals(
+            final List<String> clauses,
+            final List<Report> reports,
+            final RingChange change,
+            final Set<Integer> restarted) {
         final Set<Integer> started = nodes(List.of());
         final Set<Integer> back = nodes(List.of());
         final Set<Integer> others = nodes(change.joined());
@@ -180,8 +213,11 @@ public final class MembershipTimeline {
      * Returns the reported causes of the old ring's end, each with the nodes that reported it. Nodes that had a fault
      * themselves are added to the involved nodes.
      */
-    private Map<String, Set<Integer>> causes(final RingChange change, final List<Report> peers,
-        final Map<Integer, Departure> left, final Set<Integer> involvedNodes) {
+    private Map<String, Set<Integer>> causes(
+            final RingChange change,
+            final List<Report> peers,
+            final Map<Integer, Departure> left,
+            final Set<Integer> involvedNodes) {
         final Map<String, Set<Integer>> causes = new LinkedHashMap<>();
         for (final Report report : ends.getOrDefault(change.before(), List.of())) {
             final String fault = ownFault(report.change());
@@ -193,15 +229,17 @@ public final class MembershipTimeline {
         for (final Report peer : peers) {
             if (ownFault(peer.change()) == null) {
                 observations(peer.change(), left)
-                    .forEach(text -> causes.computeIfAbsent(text, key -> nodes(List.of())).add(peer.node()));
+                        .forEach(text -> causes.computeIfAbsent(text, key -> nodes(List.of()))
+                                .add(peer.node()));
             }
         }
         return causes;
     }
 
     private static String ownFault(final RingChange change) {
-        return change.pauseMs() > 0 ? "paused for " + duration(change.pauseMs())
-            : change.failedToReceive() ? "failed to receive messages that the other nodes received" : null;
+        return change.pauseMs() > 0
+                ? "paused for " + duration(change.pauseMs())
+                : change.failedToReceive() ? "failed to receive messages that the other nodes received" : null;
     }
 
     private static List<String> observations(final RingChange change, final Map<Integer, Departure> left) {
@@ -237,7 +275,8 @@ public final class MembershipTimeline {
         return texts;
     }
 
-    private static void addClause(final List<String> clauses, final Set<Integer> nodes, final String one, final String more) {
+    private static void addClause(
+            final List<String> clauses, final Set<Integer> nodes, final String one, final String more) {
         if (!nodes.isEmpty()) {
             clauses.add(NodeIdFormat.named(nodes) + ' ' + (nodes.size() == 1 ? one : more));
         }
@@ -250,7 +289,7 @@ public final class MembershipTimeline {
     }
 
     private static String duration(final long ms) {
-        return ms < MS_PER_S ? ms + " ms" : String.format(Locale.ROOT, "%.1f s", ms / (double)MS_PER_S);
+        return ms < MS_PER_S ? ms + " ms" : String.format(Locale.ROOT, "%.1f s", ms / (double) MS_PER_S);
     }
 
     private static String capitalize(final String text) {

@@ -11,5 +11,4 @@ import org.gatun.ipc.message.RingId;
  * @param involvedNodes the nodes that joined, left or contributed to the change
  * @param text the explanation, in complete sentences
  */
-public record TimelineEntry(RingId ring, Instant at, Set<Integer> involvedNodes, String text) {
-}
+public record TimelineEntry(RingId ring, Instant at, Set<Integer> involvedNodes, String text) {}

@@ -24,20 +24,37 @@ final class BlackboxReaderTest {
     /** Returns a file with one record that starts at the given word of the ring buffer and may wrap around. */
     private byte[] file(final int start) {
         final ByteBuffer record = ByteBuffer.allocate(100).order(ByteOrder.nativeOrder());
-        record.putInt(12).putInt(3).put((byte)4).putInt(3).put("fn\0".getBytes(StandardCharsets.UTF_8)).putLong(1)
-            .putLong(5_000_000).putInt(9)
-            .put("%d mice\0".getBytes(StandardCharsets.UTF_8)).putInt(3).flip();
+        record.putInt(12)
+                .putInt(3)
+                .put((byte) 4)
+                .putInt(3)
+                .put("fn\0".getBytes(StandardCharsets.UTF_8))
+                .putLong(1)
+                .putLong(5_000_000)
+                .putInt(9)
+                .put("%d mice\0".getBytes(StandardCharsets.UTF_8))
+                .putInt(3)
+                .flip();
         final int length = record.limit();
         final int end = (start + (BlackboxFormat.CHUNK_HEADER + length + 3) / 4) % WORDS;
-        final ByteBuffer file = ByteBuffer.allocate(BlackboxFormat.DATA + BlackboxFormat.PAGE).order(ByteOrder.nativeOrder());
-        file.putInt(BlackboxFormat.START).putInt(BlackboxFormat.MAGIC_READ).putInt(BlackboxFormat.MAGIC_WRITE)
-            .putInt(BlackboxFormat.VERSION).putInt(0)
-            .putInt(WORDS).putInt(end).putInt(start).putInt(BlackboxFormat.RING_VERSION)
-            .putInt(WORDS + end + start + BlackboxFormat.RING_VERSION);
+        final ByteBuffer file =
+                ByteBuffer.allocate(BlackboxFormat.DATA + BlackboxFormat.PAGE).order(ByteOrder.nativeOrder());
+        file.putInt(BlackboxFormat.START)
+                .putInt(BlackboxFormat.MAGIC_READ)
+                .putInt(BlackboxFormat.MAGIC_WRITE)
+                .putInt(BlackboxFormat.VERSION)
+                .putInt(0)
+                .putInt(WORDS)
+                .putInt(end)
+                .putInt(start)
+                .putInt(BlackboxFormat.RING_VERSION)
+                .putInt(WORDS + end + start + BlackboxFormat.RING_VERSION);
         file.putInt(BlackboxFormat.DATA + start * 4, length)
-            .putInt(BlackboxFormat.DATA + (start + 1) % WORDS * 4, BlackboxFormat.CHUNK_MAGIC);
+                .putInt(BlackboxFormat.DATA + (start + 1) % WORDS * 4, BlackboxFormat.CHUNK_MAGIC);
         for (int i = 0; i < length; i++) {
-            file.put(BlackboxFormat.DATA + (start * 4 + BlackboxFormat.CHUNK_HEADER + i) % BlackboxFormat.PAGE, record.get(i));
+            file.put(
+                    BlackboxFormat.DATA + (start * 4 + BlackboxFormat.CHUNK_HEADER + i) % BlackboxFormat.PAGE,
+                    record.get(i));
         }
         return file.array();
     }
@@ -71,7 +88,7 @@ final class BlackboxReaderTest {
         for (int i = 0; i < 2000; i++) {
             final byte[] bytes = file(random.nextInt(WORDS));
             final int at = i < 1000 ? random.nextInt(BlackboxFormat.DATA) : random.nextInt(bytes.length);
-            bytes[at] ^= (byte)(1 + random.nextInt(255));
+            bytes[at] ^= (byte) (1 + random.nextInt(255));
             try {
                 final BlackboxReader records = read(bytes);
                 for (int n = 0; records.next() != null; n++) {

@@ -22,9 +22,13 @@ class ExplainToolTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Dec 24 08:30:00.123 [4711] alpha corosync warning [TOTEM ] Token has not been received in 2250 ms",
-        "Dec 24 08:30:00 alpha corosync[4711]:   [TOTEM ] Token has not been received in 2250 ms",
-        "Token has not been received in 2250 ms", "token-late"})
+    @ValueSource(
+            strings = {
+                "Dec 24 08:30:00.123 [4711] alpha corosync warning [TOTEM ] Token has not been received in 2250 ms",
+                "Dec 24 08:30:00 alpha corosync[4711]:   [TOTEM ] Token has not been received in 2250 ms",
+                "Token has not been received in 2250 ms",
+                "token-late"
+            })
     void shouldFindTheMessageOfALine(final String line) {
         assertEquals("token-late", ExplainTool.find(line).id());
     }

@@ -19,7 +19,7 @@ final class PrintfRecordTest {
                 case final Long l -> record.putLong(l);
                 case final Double d -> record.putDouble(d);
                 case final Byte b -> record.put(b);
-                default -> put(record, (String)argument);
+                default -> put(record, (String) argument);
             }
         }
         record.flip();
@@ -29,7 +29,7 @@ final class PrintfRecordTest {
     }
 
     private static void put(final ByteBuffer record, final String text) {
-        record.put(text.getBytes(StandardCharsets.UTF_8)).put((byte)0);
+        record.put(text.getBytes(StandardCharsets.UTF_8)).put((byte) 0);
     }
 
     @Test
@@ -39,7 +39,7 @@ final class PrintfRecordTest {
         assertEquals("18446744073709551615 -5 ff FF 10", text("%llu %ld %x %X %o", -1L, -5L, 255, 255, 8));
         assertEquals("0x55aa (nil) 3 12", text("%p %p %zu %hu", 0x55aaL, 0L, 3L, 12));
         assertEquals("<text> gr\u00fc\u00df <te>", text("<%s> %s <%.2s>", "text", "gr\u00fc\u00df", "text"));
-        assertEquals("1.500000 2.25 x", text("%f %.2f %c", 1.5, 2.25, (byte)'x'));
+        assertEquals("1.500000 2.25 x", text("%f %.2f %c", 1.5, 2.25, (byte) 'x'));
         assertEquals("    7|7   |0007|-007|+7", text("%5d|%-4d|%04d|%04d|%+d", 7, 7, 7, -7, 7));
         assertEquals("  7", text("%*d", 3, 7));
         assertEquals("a\\$1b", text("%s", "a\\$1b"));

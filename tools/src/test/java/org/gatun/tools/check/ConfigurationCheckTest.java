@@ -36,8 +36,9 @@ class ConfigurationCheckTest {
 
         @Override
         public List<InetAddress> resolve(final String name) {
-            return name.equals("own") ? List.of(InetAddress.ofLiteral("127.0.1.1")) : name.startsWith("10.")
-                ? List.of(InetAddress.ofLiteral(name)) : List.of();
+            return name.equals("own")
+                    ? List.of(InetAddress.ofLiteral("127.0.1.1"))
+                    : name.startsWith("10.") ? List.of(InetAddress.ofLiteral(name)) : List.of();
         }
 
         @Override
@@ -53,30 +54,37 @@ class ConfigurationCheckTest {
         final StringBuilder text = new StringBuilder("nodelist {\n");
         for (final int id : ids) {
             text.append("node {\nnodeid: " + id + "\nname: n" + id + "\nring0_addr: 10.0.0." + id
-                + "\nring1_addr: 10.0.1." + id + "\n}\n");
+                    + "\nring1_addr: 10.0.1." + id + "\n}\n");
         }
         return text.append("}\n").toString();
     }
 
     private Path write(final String node, final String totem, final String rest) throws IOException {
         final Path file = Files.createDirectories(directory.resolve(node)).resolve("corosync.conf");
-        return Files.writeString(file, "totem {\nversion: 2\n" + totem.replace('/', '\n') + "\n}\n" + rest
-            + "quorum {\nprovider: corosync_votequorum\n}\n");
+        return Files.writeString(
+                file,
+                "totem {\nversion: 2\n" + totem.replace('/', '\n') + "\n}\n" + rest
+                        + "quorum {\nprovider: corosync_votequorum\n}\n");
     }
 
     private List<String> compared(final Path... files) {
-        return text(ConfigurationCheck.of(List.of(files), Optional.empty(), HOST).files());
+        return text(
+                ConfigurationCheck.of(List.of(files), Optional.empty(), HOST).files());
     }
 
     private List<String> text(final List<Finding> findings) {
-        return findings.stream().map(finding -> (finding.level() + " " + finding.key() + ": " + finding.text())
-            .replace(directory + "/", "")).toList();
+        return findings.stream()
+                .map(finding ->
+                        (finding.level() + " " + finding.key() + ": " + finding.text()).replace(directory + "/", ""))
+                .toList();
     }
 
     /** Returns a fake engine that runs with a file and has the given members. Link 1 is down. */
     private static RunningEngine running(final Path file, final int... members) throws ConfigurationException {
         final ConfigFile read = ConfigFile.read(file);
-        new TotemReader(read, NodeHostNames.unnamed(HOST).at(read.keys(), 0)).read().publish(read.keys());
+        new TotemReader(read, NodeHostNames.unnamed(HOST).at(read.keys(), 0))
+                .read()
+                .publish(read.keys());
         final ConfigMap statistics = new ConfigMap();
         for (final int id : members) {
             read.keys().put("runtime.members." + id + ".status", Value.ofString("joined"));
@@ -87,7 +95,9 @@ class ConfigurationCheckTest {
     }
 
     private List<String> reload(final RunningEngine engine, final Path file) {
-        return text(ConfigurationCheck.of(List.of(file), Optional.of(engine), HOST).reload().orElseThrow());
+        return text(ConfigurationCheck.of(List.of(file), Optional.of(engine), HOST)
+                .reload()
+                .orElseThrow());
     }
 
     @Test
@@ -100,25 +110,29 @@ class ConfigurationCheckTest {
     @Test
     void shouldReportDifferencesBetweenNodes() throws IOException {
         final Path a = write("a", "token: 4000", nodes(1, 2, 3));
-        final Path b =
-            write("b", "transport: udpu/interface {/linknumber: 0/}", nodes(1, 2).replaceAll("ring1.*\n", ""));
+        final Path b = write(
+                "b", "transport: udpu/interface {/linknumber: 0/}", nodes(1, 2).replaceAll("ring1.*\n", ""));
         final Path c = write("c", "token: 4000", nodes(1, 2, 3) + "logging {\ndebug: on\n}\n");
         final List<String> findings = compared(a, b, c);
-        assertTrue(findings.contains(
-            "ERROR node 3: name n3, ring0_addr 10.0.0.3, ring1_addr 10.0.1.3 in a/corosync.conf:19, c/corosync.conf:19; unset in b/corosync.conf: nodes ignore a peer that is missing from their nodelist or is listed differently"),
-            findings::toString);
-        assertTrue(findings.stream()
-            .anyMatch(text ->
-            text.startsWith(
-            "ERROR totem.transport: knet in a/corosync.conf, c/corosync.conf; udpu in b/corosync.conf:3:")),
-            findings::toString);
-        assertTrue(findings.stream()
-            .anyMatch(text ->
-            text.startsWith("WARNING totem.token: 4000 in a/corosync.conf:3, c/corosync.conf:3; 3000 in b/")),
-            findings::toString);
-        assertTrue(findings.contains(
-            "NOTE logging.debug: unset in a/corosync.conf, b/corosync.conf; on in c/corosync.conf:26"),
-            findings::toString);
+        assertTrue(
+                findings.contains(
+                        "ERROR node 3: name n3, ring0_addr 10.0.0.3, ring1_addr 10.0.1.3 in a/corosync.conf:19, c/corosync.conf:19; unset in b/corosync.conf: nodes ignore a peer that is missing from their nodelist or is listed differently"),
+                findings::toString);
+        assertTrue(
+                findings.stream()
+                        .anyMatch(
+                                text -> text.startsWith(
+                                        "ERROR totem.transport: knet in a/corosync.conf, c/corosync.conf; udpu in b/corosync.conf:3:")),
+                findings::toString);
+        assertTrue(
+                findings.stream()
+                        .anyMatch(text -> text.startsWith(
+                                "WARNING totem.token: 4000 in a/corosync.conf:3, c/corosync.conf:3; 3000 in b/")),
+                findings::toString);
+        assertTrue(
+                findings.contains(
+                        "NOTE logging.debug: unset in a/corosync.conf, b/corosync.conf; on in c/corosync.conf:26"),
+                findings::toString);
     }
 
     @Test
@@ -131,31 +145,44 @@ class ConfigurationCheckTest {
         assertEquals(List.of(), compared(a, b));
         final List<String> findings = compared(a, b, c);
         assertEquals(1, findings.size(), findings::toString);
-        assertTrue(findings.getFirst()
-            .matches("ERROR totem.key: sha256 \\p{XDigit}{16} in a/authkey, b/authkey; sha256 \\p{XDigit}{16} in c/corosync.conf:4: .*"), findings::toString);
-        assertTrue(compared(a, write("d", "", nodes(1, 2)))
-            .contains("ERROR totem.crypto_cipher: aes256 in a/corosync.conf:3; none in d/corosync.conf: nodes with different values cannot communicate and do not form a ring"));
-        assertTrue(compared(b, directory.resolve("d")).getFirst()
-            .startsWith("ERROR totem.crypto_cipher: aes256 in b/corosync.conf:3; none in d/"));
+        assertTrue(
+                findings.getFirst()
+                        .matches(
+                                "ERROR totem.key: sha256 \\p{XDigit}{16} in a/authkey, b/authkey; sha256 \\p{XDigit}{16} in c/corosync.conf:4: .*"),
+                findings::toString);
+        assertTrue(
+                compared(a, write("d", "", nodes(1, 2)))
+                        .contains(
+                                "ERROR totem.crypto_cipher: aes256 in a/corosync.conf:3; none in d/corosync.conf: nodes with different values cannot communicate and do not form a ring"));
+        assertTrue(compared(b, directory.resolve("d"))
+                .getFirst()
+                .startsWith("ERROR totem.crypto_cipher: aes256 in b/corosync.conf:3; none in d/"));
         Files.delete(b.resolveSibling("authkey"));
-        assertEquals(List.of("WARNING b/corosync.conf: authentication key not compared, file not found: b/authkey"),
-            compared(a, b));
+        assertEquals(
+                List.of("WARNING b/corosync.conf: authentication key not compared, file not found: b/authkey"),
+                compared(a, b));
     }
 
     @Test
     void shouldWarnWhenNodeNameResolvesToLoopback() throws IOException {
         final Path a = write("a", "", nodes(1, 2).replace("ring0_addr: 10.0.0.1", "ring0_addr: own"));
         assertEquals(
-            List.of("WARNING nodelist.node.0.ring0_addr: own resolves to 127.0.1.1 on this host (a/corosync.conf:9), which other nodes cannot reach"), compared(a));
-        assertEquals(List.of(),
-            compared(write("b", "", nodes(1).replace("10.0.0.1", "own").replaceAll("ring1.*\n", ""))));
+                List.of(
+                        "WARNING nodelist.node.0.ring0_addr: own resolves to 127.0.1.1 on this host (a/corosync.conf:9), which other nodes cannot reach"),
+                compared(a));
+        assertEquals(
+                List.of(),
+                compared(write("b", "", nodes(1).replace("10.0.0.1", "own").replaceAll("ring1.*\n", ""))));
     }
 
     @Test
     void shouldReportKeyFileAndLineOfError() throws IOException {
         final Path a = write("a", "token: 7", nodes(1, 2));
         assertEquals(
-            List.of("ERROR a/corosync.conf: parse error in config: a/corosync.conf:3: totem.token: must be at least 30 ms, but is 7 ms", "ERROR b/corosync.conf: Can't read file b/corosync.conf: No such file or directory"), compared(a, directory.resolve("b/corosync.conf")));
+                List.of(
+                        "ERROR a/corosync.conf: parse error in config: a/corosync.conf:3: totem.token: must be at least 30 ms, but is 7 ms",
+                        "ERROR b/corosync.conf: Can't read file b/corosync.conf: No such file or directory"),
+                compared(a, directory.resolve("b/corosync.conf")));
     }
 
     @Test
@@ -167,32 +194,42 @@ class ConfigurationCheckTest {
     @Test
     void shouldReportChangesOfReload() throws IOException, ConfigurationException {
         final RunningEngine engine =
-            running(write("a", "token: 4000/config_version: 3/netmtu: 1400/join: 60", nodes(1, 2)), 1, 2);
-        final List<String> findings = reload(engine,
-            write("a", "token: 5000/config_version: 3/transport: udpu", nodes(1, 2).replaceAll("ring1.*\n", "")));
+                running(write("a", "token: 4000/config_version: 3/netmtu: 1400/join: 60", nodes(1, 2)), 1, 2);
+        final List<String> findings = reload(
+                engine,
+                write(
+                        "a",
+                        "token: 5000/config_version: 3/transport: udpu",
+                        nodes(1, 2).replaceAll("ring1.*\n", "")));
         assertTrue(findings.contains("NOTE totem.token: 4000 -> 5000 (a/corosync.conf:3)"), findings::toString);
         assertTrue(findings.contains("NOTE totem.join: 60 -> unset (a/corosync.conf)"), findings::toString);
-        assertTrue(findings.contains(
-            "NOTE effective values: consensus 4800 -> 6000, hold 751 -> 942, interface.0.knet_ping_interval 1000 -> 1250,"
-            + " interface.0.knet_ping_timeout 2000 -> 2500, join 60 -> 50, token 4000 -> 5000, token_retransmit 952 -> 1190"),
-            findings::toString);
-        assertTrue(findings.contains(
-            "NOTE totem.netmtu: remains 1400 until the engine restarts, then becomes unset (a/corosync.conf)"),
-            findings::toString);
-        assertTrue(findings.stream()
-            .anyMatch(text ->
-            text.startsWith("WARNING totem.transport: remains unset until the engine restarts,"
-            + " then becomes udpu (a/corosync.conf:5); stop all engines before starting any")), findings::toString);
-        assertTrue(findings.contains(
-            "WARNING totem.config_version: should increase with each change; the running version is 3 (a/corosync.conf:4)"),
-            findings::toString);
+        assertTrue(
+                findings.contains(
+                        "NOTE effective values: consensus 4800 -> 6000, hold 751 -> 942, interface.0.knet_ping_interval 1000 -> 1250,"
+                                + " interface.0.knet_ping_timeout 2000 -> 2500, join 60 -> 50, token 4000 -> 5000, token_retransmit 952 -> 1190"),
+                findings::toString);
+        assertTrue(
+                findings.contains(
+                        "NOTE totem.netmtu: remains 1400 until the engine restarts, then becomes unset (a/corosync.conf)"),
+                findings::toString);
+        assertTrue(
+                findings.stream()
+                        .anyMatch(
+                                text -> text.startsWith(
+                                        "WARNING totem.transport: remains unset until the engine restarts,"
+                                                + " then becomes udpu (a/corosync.conf:5); stop all engines before starting any")),
+                findings::toString);
+        assertTrue(
+                findings.contains(
+                        "WARNING totem.config_version: should increase with each change; the running version is 3 (a/corosync.conf:4)"),
+                findings::toString);
     }
 
     /** Two members keep quorum in a nodelist of three, but not of five. */
     @ParameterizedTest
     @CsvSource({"3, none", "5, ERROR quorum: would be lost: it needs 3 votes", "1, ERROR node 2: is in the ring"})
     void shouldPredictLossOfQuorumOrMembers(final int count, final String expected)
-        throws IOException, ConfigurationException {
+            throws IOException, ConfigurationException {
         final RunningEngine engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final int[] ids = IntStream.rangeClosed(1, count).toArray();
         final List<String> findings = reload(engine, write("a", "", nodes(ids)));
@@ -207,8 +244,10 @@ class ConfigurationCheckTest {
     void shouldReportNodeUnreachableOverRemainingLinks() throws IOException, ConfigurationException {
         final RunningEngine engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final List<String> findings = reload(engine, write("a", "", nodes(1, 2).replaceAll("ring0.*\n", "")));
-        assertTrue(findings.contains("ERROR node 2: is unreachable over the remaining links and would be excluded from the ring"),
-            findings::toString);
+        assertTrue(
+                findings.contains(
+                        "ERROR node 2: is unreachable over the remaining links and would be excluded from the ring"),
+                findings::toString);
     }
 
     @Test

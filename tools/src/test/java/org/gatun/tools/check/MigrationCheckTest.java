@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MigrationCheckTest {
-    private static final HostResolver HOST = NodeHostNames.unnamed(ConfigurationCheckTest.HOST).at(named("n1"), 0);
+    private static final HostResolver HOST =
+            NodeHostNames.unnamed(ConfigurationCheckTest.HOST).at(named("n1"), 0);
     private static final String STATUS = """
         <pacemaker-result api-version="2.25"><summary><cluster_options maintenance-mode="%s"/></summary><nodes>
         <node name="n1" id="1" online="true" unclean="false" resources_running="2"/>
@@ -29,11 +30,12 @@ class MigrationCheckTest {
         <resources><resource id="a"><node name="n1" id="1" cached="true"/></resource></resources></pacemaker-result>
         """;
 
-    private static final List<String> DEPENDENT_UNITS = List.of("corosync-notifyd.service", "corosync-qdevice.service",
-        "pacemaker.service");
+    private static final List<String> DEPENDENT_UNITS =
+            List.of("corosync-notifyd.service", "corosync-qdevice.service", "pacemaker.service");
 
     @TempDir
     Path directory;
+
     private Path file;
 
     @BeforeEach
@@ -68,8 +70,13 @@ class MigrationCheckTest {
     }
 
     private static HostState host(final String pacemaker, final int... ports) {
-        return new HostState("active", true, DEPENDENT_UNITS, PacemakerState.parse(pacemaker),
-            ports.length == 0 ? Set.of() : Set.of(ports[0]), true);
+        return new HostState(
+                "active",
+                true,
+                DEPENDENT_UNITS,
+                PacemakerState.parse(pacemaker),
+                ports.length == 0 ? Set.of() : Set.of(ports[0]),
+                true);
     }
 
     private RunningEngine running(final int... members) throws ConfigurationException {
@@ -82,32 +89,39 @@ class MigrationCheckTest {
     }
 
     private static void assertFound(final MigrationCheck migration, final String finding) {
-        final List<String> found =
-            migration.findings().stream().map(one -> one.level() + " " + one.key() + ": " + one.text()).toList();
+        final List<String> found = migration.findings().stream()
+                .map(one -> one.level() + " " + one.key() + ": " + one.text())
+                .toList();
         assertTrue(found.stream().anyMatch(text -> text.startsWith(finding)), found::toString);
     }
 
     @Test
     void shouldReportKeysAndResourceMoves() throws ConfigurationException {
-        final MigrationCheck migration = MigrationCheck.of(file, Optional.of(running(1, 2, 3)), HOST,
-            host(STATUS.formatted("false", "false")));
+        final MigrationCheck migration =
+                MigrationCheck.of(file, Optional.of(running(1, 2, 3)), HOST, host(STATUS.formatted("false", "false")));
         assertTrue(migration.isReady());
         assertFound(migration, "WARNING totem.tokn: unknown to both Gatun and C corosync (" + file + ":3)");
         assertFound(migration, "NOTE totem.max_messages: over knet, Gatun also limits");
         assertFound(migration, "NOTE quorum: while this node is down, the others need 2 votes and have 2");
         assertFound(migration, "NOTE pacemaker: has 2 of its resources on this node: they move to other nodes");
-        assertFound(migration, "NOTE package corosync: configuration management that requires this package reinstalls C corosync");
-        assertEquals(List.of("apt install ./gatun_*.deb", "systemctl start " + String.join(" ", DEPENDENT_UNITS)),
-            migration.commands(Path.of("/opt/gatun")));
-        assertEquals("apt install corosync corosync-notifyd", migration.rollbackCommands().getFirst());
-        assertFound(MigrationCheck.of(file, Optional.of(running(1, 2, 3)), HOST, host(STATUS.formatted("true", "false"))),
-            "NOTE pacemaker: has 2 of its resources on this node: they stay");
+        assertFound(
+                migration,
+                "NOTE package corosync: configuration management that requires this package reinstalls C corosync");
+        assertEquals(
+                List.of("apt install ./gatun_*.deb", "systemctl start " + String.join(" ", DEPENDENT_UNITS)),
+                migration.commands(Path.of("/opt/gatun")));
+        assertEquals(
+                "apt install corosync corosync-notifyd",
+                migration.rollbackCommands().getFirst());
+        assertFound(
+                MigrationCheck.of(file, Optional.of(running(1, 2, 3)), HOST, host(STATUS.formatted("true", "false"))),
+                "NOTE pacemaker: has 2 of its resources on this node: they stay");
     }
 
     @Test
     void shouldNotBeReadyWhenAnotherNodeIsDown() throws ConfigurationException {
-        final MigrationCheck migration = MigrationCheck.of(file, Optional.of(running(1, 3)), HOST,
-            host(STATUS.formatted("false", "true")));
+        final MigrationCheck migration =
+                MigrationCheck.of(file, Optional.of(running(1, 3)), HOST, host(STATUS.formatted("false", "true")));
         assertFalse(migration.isReady());
         assertFound(migration, "WARNING node 2: is not in the ring");
         assertFound(migration, "ERROR quorum: while this node is down, the others need 2 votes and have 1");
@@ -119,6 +133,7 @@ class MigrationCheckTest {
         final MigrationCheck migration = MigrationCheck.of(file, Optional.empty(), HOST, host("", 5405));
         assertFalse(migration.isReady());
         assertFound(migration, "ERROR port 5405: is in use by another process");
-        assertTrue(MigrationCheck.of(file, Optional.empty(), HOST, host("", 5406)).isReady());
+        assertTrue(
+                MigrationCheck.of(file, Optional.empty(), HOST, host("", 5406)).isReady());
     }
 }

@@ -21,10 +21,15 @@ class TimerAdviceTest {
 
     /** Covers each deciding factor: the lower bound, long rotations, and node pauses. */
     @ParameterizedTest
-    @CsvSource({"0.4, 12, 1000, 1000, rare pauses", "0.4, 12, 100, 100, rare pauses",
-        "60, 70, 100, 300, avoids token retransmits", "0.4, 730, 1000, 1500, twice the longest", "0.4, 6000, 1000, 12000, twice the longest"})
-    void shouldDeriveTokenTimeoutFromMeasurements(final double p99Ms, final double pauseMs, final long minTokenMs, final long token,
-    final String reason) {
+    @CsvSource({
+        "0.4, 12, 1000, 1000, rare pauses",
+        "0.4, 12, 100, 100, rare pauses",
+        "60, 70, 100, 300, avoids token retransmits",
+        "0.4, 730, 1000, 1500, twice the longest",
+        "0.4, 6000, 1000, 12000, twice the longest"
+    })
+    void shouldDeriveTokenTimeoutFromMeasurements(
+            final double p99Ms, final double pauseMs, final long minTokenMs, final long token, final String reason) {
         final TimerAdvice advice = TimerAdvice.of(defaults(), p99Ms, pauseMs, minTokenMs);
         assertEquals(new Timers(4950, 5940), advice.before());
         assertEquals(new Timers(token, token * 12 / 10), advice.after());

@@ -18,10 +18,13 @@ import org.junit.jupiter.api.Test;
 
 class EngineMetricsTest {
     private final EngineMetrics metrics = new EngineMetrics();
-    private final SortedMap<String, CmapValue> settings =
-        new TreeMap<>(Map.of("nodelist.node.0.nodeid", CmapValue.ofU32(-2), "nodelist.node.0.name",
-        CmapValue.ofString("a\"b\\\n<c>"), "internal_configuration.service.2.name",
-        CmapValue.ofString("corosync_cpg")));
+    private final SortedMap<String, CmapValue> settings = new TreeMap<>(Map.of(
+            "nodelist.node.0.nodeid",
+            CmapValue.ofU32(-2),
+            "nodelist.node.0.name",
+            CmapValue.ofString("a\"b\\\n<c>"),
+            "internal_configuration.service.2.name",
+            CmapValue.ofString("corosync_cpg")));
     private final SortedMap<String, CmapValue> statistics = new TreeMap<>();
 
     private static String text(final MetricSnapshots snapshots) {
@@ -29,8 +32,16 @@ class EngineMetricsTest {
     }
 
     private String read() {
-        return text(metrics.of(new EngineState(0, settings, statistics, Optional.of(new RingId(1, 2)), true,
-            new TreeSet<>(List.of(-2)), -2, Map.of(), List.of())));
+        return text(metrics.of(new EngineState(
+                0,
+                settings,
+                statistics,
+                Optional.of(new RingId(1, 2)),
+                true,
+                new TreeSet<>(List.of(-2)),
+                -2,
+                Map.of(),
+                List.of())));
     }
 
     private static void assertLine(final String text, final String line) {
@@ -86,6 +97,11 @@ class EngineMetricsTest {
 
     @Test
     void shouldDescribeEachKeyOnce() {
-        assertEquals(MetricDefinitions.ALL.size(), MetricDefinitions.ALL.stream().map(MetricDefinition::key).distinct().count());
+        assertEquals(
+                MetricDefinitions.ALL.size(),
+                MetricDefinitions.ALL.stream()
+                        .map(MetricDefinition::key)
+                        .distinct()
+                        .count());
     }
 }

@@ -23,9 +23,9 @@ class MetricsServerTest {
     private static final Path DOCS = Path.of("..", "docs", "METRICS.md");
 
     private static HttpURLConnection request(final MetricsServer server, final String method, final String path)
-        throws IOException {
-        final HttpURLConnection connection =
-            (HttpURLConnection)URI.create("http:/" + server.address() + path).toURL().openConnection();
+            throws IOException {
+        final HttpURLConnection connection = (HttpURLConnection)
+                URI.create("http:/" + server.address() + path).toURL().openConnection();
         connection.setRequestMethod(method);
         connection.setRequestProperty("Accept", "application/openmetrics-text; version=1.0.0");
         return connection;
@@ -34,10 +34,13 @@ class MetricsServerTest {
     @Test
     void shouldServeWithoutAnEngine() throws IOException {
         final BlockingQueue<String> log = new LinkedBlockingQueue<>();
-        final EngineReader reader = new EngineReader(IpcEndpoint.standard()
-            .withNames("", "-nobody-" + ProcessHandle.current().pid()), Duration.ofSeconds(5), false);
-        try (MetricsServer server = new MetricsServer(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
-            reader, log::add)) {
+        final EngineReader reader = new EngineReader(
+                IpcEndpoint.standard()
+                        .withNames("", "-nobody-" + ProcessHandle.current().pid()),
+                Duration.ofSeconds(5),
+                false);
+        try (MetricsServer server =
+                new MetricsServer(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), reader, log::add)) {
             final HttpURLConnection metrics = request(server, "GET", "/metrics");
             assertTrue(metrics.getContentType().startsWith("application/openmetrics-text"), metrics::getContentType);
             final String text = new String(metrics.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

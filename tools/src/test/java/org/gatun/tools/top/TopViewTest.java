@@ -31,12 +31,17 @@ class TopViewTest {
         settings.put("runtime.config.totem.token", CmapValue.ofU32(1000));
     }
 
-    private EngineState state(final long seconds, final long sent, final long pings, final long pongs,
-        final String rotations) {
-        final SortedMap<String, CmapValue> statistics =
-            new TreeMap<>(Map.of("stats.srp.mcast_tx", CmapValue.ofU64(sent), "stats.engine.token_rotations",
-            CmapValue.ofString(rotations), "stats.schedmiss.0.delay", CmapValue.ofFloat(1234),
-            "stats.schedmiss.0.timestamp", CmapValue.ofU64(0)));
+    private EngineState state(
+            final long seconds, final long sent, final long pings, final long pongs, final String rotations) {
+        final SortedMap<String, CmapValue> statistics = new TreeMap<>(Map.of(
+                "stats.srp.mcast_tx",
+                CmapValue.ofU64(sent),
+                "stats.engine.token_rotations",
+                CmapValue.ofString(rotations),
+                "stats.schedmiss.0.delay",
+                CmapValue.ofFloat(1234),
+                "stats.schedmiss.0.timestamp",
+                CmapValue.ofU64(0)));
         for (int id = 2; id <= 3; id++) {
             final String link = "stats.knet.node" + id + ".link0.";
             statistics.put(link + "enabled", CmapValue.ofU8(1));
@@ -45,15 +50,24 @@ class TopViewTest {
             statistics.put(link + "tx_ping_packets", CmapValue.ofU64(pings));
             statistics.put(link + "rx_pong_packets", CmapValue.ofU64(pongs));
         }
-        return new EngineState(seconds * SECOND_NS, settings, statistics, Optional.of(new RingId(1, 0x2c)), true,
-            new TreeSet<>(List.of(1, 2)), 1, Map.of(),
-            List.of(new CpgProcess("g\n".getBytes(), 1, 77), new CpgProcess("g\n".getBytes(), 2, 78)));
+        return new EngineState(
+                seconds * SECOND_NS,
+                settings,
+                statistics,
+                Optional.of(new RingId(1, 0x2c)),
+                true,
+                new TreeSet<>(List.of(1, 2)),
+                1,
+                Map.of(),
+                List.of(new CpgProcess("g\n".getBytes(), 1, 77), new CpgProcess("g\n".getBytes(), 2, 78)));
     }
 
     @Test
     void shouldShowRatesBetweenTwoSnapshots() {
-        final List<Row> rows = TopView.of(state(0, 100, 0, 0, "16:1 sum:10"),
-            state(2, 400, 101, 90, "16:1 1024:99 2048:1 sum:100010"), Instant.EPOCH);
+        final List<Row> rows = TopView.of(
+                state(0, 100, 0, 0, "16:1 sum:10"),
+                state(2, 400, 101, 90, "16:1 1024:99 2048:1 sum:100010"),
+                Instant.EPOCH);
         final String text = String.join("\n", rows.stream().map(Row::text).toList());
         assertTrue(text.contains("2 of 3 nodes, quorate"), text);
         assertTrue(text.contains("every 1.00 ms, 99 % within 1.02 ms, timeout 1000 ms"), text);
@@ -64,8 +78,12 @@ class TopViewTest {
         assertTrue(text.contains("\ng?                                2 1:77 2:78"), text);
         assertTrue(text.contains(" web?[2J "), text);
         rows.forEach(row -> assertTrue(row.text().length() <= TERMINAL_WIDTH, row::text));
-        assertEquals(List.of(Row.Style.BAD),
-            rows.stream().filter(row -> row.text().contains("GONE")).map(Row::style).toList());
+        assertEquals(
+                List.of(Row.Style.BAD),
+                rows.stream()
+                        .filter(row -> row.text().contains("GONE"))
+                        .map(Row::style)
+                        .toList());
     }
 
     @Test

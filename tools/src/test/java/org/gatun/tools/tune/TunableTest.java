@@ -26,7 +26,10 @@ class TunableTest {
     }
 
     private List<String> notSet() {
-        return Tunable.of(files).stream().filter(tunable -> !tunable.isSet()).map(Tunable::name).toList();
+        return Tunable.of(files).stream()
+                .filter(tunable -> !tunable.isSet())
+                .map(Tunable::name)
+                .toList();
     }
 
     private void apply() throws IOException {

@@ -42,13 +42,13 @@ public class SeamBenchmark {
     public void setUp() {
         message = Arena.ofAuto().allocate(bytes);
         slot = Arena.ofAuto().allocate(bytes);
-        deliveries = new DeliveryQueue(Arena.ofAuto(), new Doorbell(() -> { }));
+        deliveries = new DeliveryQueue(Arena.ofAuto(), new Doorbell(() -> {}));
     }
 
     @Benchmark
     public int delivery() {
         deliveries.onPacket(1, message, 0, bytes, false);
-        deliveries.poll(sink, 1, number -> { });
+        deliveries.poll(sink, 1, number -> {});
         return sink.length;
     }
 
@@ -64,14 +64,22 @@ public class SeamBenchmark {
         private int length;
 
         @Override
-        public void onPacket(final int nodeId, final MemorySegment segment, final long offset, final int packetLength,
-            final boolean foreignOrder) {
+        public void onPacket(
+                final int nodeId,
+                final MemorySegment segment,
+                final long offset,
+                final int packetLength,
+                final boolean foreignOrder) {
             length = packetLength;
         }
 
         @Override
-        public void onConfigurationChange(final boolean transitional, final RingId ringId,
-            final int[] members, final int[] left, final int[] joined) {
+        public void onConfigurationChange(
+                final boolean transitional,
+                final RingId ringId,
+                final int[] members,
+                final int[] left,
+                final int[] joined) {
             throw new IllegalStateException("failed to enqueue the configuration change");
         }
 

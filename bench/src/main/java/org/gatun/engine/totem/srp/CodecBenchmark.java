@@ -65,7 +65,9 @@ public class CodecBenchmark {
     public int mcastWriteAndRead() {
         Mcast.write(mcast, 0, TotemHeader.NOT_ENCAPSULATED, 1, 0);
         Mcast.stamp(mcast, 0, seq++, seq, 1, 100);
-        return TotemHeader.isValid(mcast, 0, Mcast.LENGTH) ? Mcast.seq(mcast, 0, TotemHeader.isBigEndian(mcast, 0)) : -1;
+        return TotemHeader.isValid(mcast, 0, Mcast.LENGTH)
+                ? Mcast.seq(mcast, 0, TotemHeader.isBigEndian(mcast, 0))
+                : -1;
     }
 
     @Benchmark

@@ -41,8 +41,8 @@ public class SealingBenchmark {
 
     @Setup
     public void setUp() throws GeneralSecurityException {
-        crypto = new CbcHmacCipher(CryptoProviders.of(library), "aes256", "sha256", new byte[128],
-            new SecureRandom()::nextBytes);
+        crypto = new CbcHmacCipher(
+                CryptoProviders.of(library), "aes256", "sha256", new byte[128], new SecureRandom()::nextBytes);
     }
 
     @Benchmark

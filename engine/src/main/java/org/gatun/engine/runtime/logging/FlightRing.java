@@ -20,6 +20,7 @@ import org.gatun.ipc.BlackboxFormat;
 final class FlightRing {
     /** The printf format stored before each message. */
     private static final byte[] FORMAT = {'%', 's', 0};
+
     private static final int TEXT_MAX = BlackboxFormat.MESSAGE_MAX - FORMAT.length - 1;
     private static final int NAME_MAX = 64;
     private static final int WORD = 4;
@@ -28,9 +29,10 @@ final class FlightRing {
 
     private final ByteBuffer ring;
     private final ByteBuffer chunk = ByteBuffer.allocate(BlackboxFormat.CHUNK_HEADER + BlackboxFormat.RECORD_MAX)
-        .order(ByteOrder.nativeOrder());
+            .order(ByteOrder.nativeOrder());
     /** The absolute byte position of the oldest chunk, followed by that just after the newest. */
     private long oldest;
+
     private long end;
 
     /**
@@ -57,19 +59,28 @@ final class FlightRing {
         } while (from < bytes.length);
     }
 
-    private void write(final long timeMs, final LogPriority priority, final byte[] name, final byte[] text,
-        final int from, final int to) {
+    private void write(
+            final long timeMs,
+            final LogPriority priority,
+            final byte[] name,
+            final byte[] text,
+            final int from,
+            final int to) {
         final int nameLength = Math.min(name.length, NAME_MAX);
         final int messageLength = FORMAT.length + to - from + 1;
         final int record = BlackboxFormat.RECORD_FIXED + nameLength + 1 + messageLength;
         chunk.clear();
         chunk.putInt(record).putInt(BlackboxFormat.CHUNK_MAGIC);
-        chunk.putInt(0).putInt(0).put((byte)priority.ordinal()).putInt(nameLength + 1)
-            .put(name, 0, nameLength).put((byte)0);
+        chunk.putInt(0)
+                .putInt(0)
+                .put((byte) priority.ordinal())
+                .putInt(nameLength + 1)
+                .put(name, 0, nameLength)
+                .put((byte) 0);
         chunk.putLong(timeMs / MS_PER_S).putLong(timeMs % MS_PER_S * NANOS_PER_MS);
-        chunk.putInt(messageLength).put(FORMAT).put(text, from, to - from).put((byte)0);
+        chunk.putInt(messageLength).put(FORMAT).put(text, from, to - from).put((byte) 0);
         while (chunk.position() % WORD != 0) {
-            chunk.put((byte)0);
+            chunk.put((byte) 0);
         }
         chunk.flip();
         final int length = chunk.limit();
@@ -83,7 +94,7 @@ final class FlightRing {
     }
 
     private int index(final long position) {
-        return (int)(position % ring.capacity());
+        return (int) (position % ring.capacity());
     }
 
     private static int padded(final int length) {
@@ -92,20 +103,29 @@ final class FlightRing {
 
     /** Writes the buffer to a file that only its owner can read, replacing any existing file. */
     void writeTo(final Path file) throws IOException {
-        final int used = (int)(end - oldest);
+        final int used = (int) (end - oldest);
         // Add a spare page, so that a reader never mistakes a full buffer for an empty one.
         final int size = (used / BlackboxFormat.PAGE + 2) * BlackboxFormat.PAGE;
         final ByteBuffer header = ByteBuffer.allocate(BlackboxFormat.DATA).order(ByteOrder.nativeOrder());
-        header.putInt(BlackboxFormat.START).putInt(BlackboxFormat.MAGIC_READ).putInt(BlackboxFormat.MAGIC_WRITE)
-            .putInt(BlackboxFormat.VERSION).putInt(0);
-        header.putInt(size / WORD).putInt(used / WORD).putInt(0).putInt(BlackboxFormat.RING_VERSION)
-            .putInt(size / WORD + used / WORD + BlackboxFormat.RING_VERSION).flip();
+        header.putInt(BlackboxFormat.START)
+                .putInt(BlackboxFormat.MAGIC_READ)
+                .putInt(BlackboxFormat.MAGIC_WRITE)
+                .putInt(BlackboxFormat.VERSION)
+                .putInt(0);
+        header.putInt(size / WORD)
+                .putInt(used / WORD)
+                .putInt(0)
+                .putInt(BlackboxFormat.RING_VERSION)
+                .putInt(size / WORD + used / WORD + BlackboxFormat.RING_VERSION)
+                .flip();
         final int first = Math.min(used, ring.capacity() - index(oldest));
-        final ByteBuffer[] parts =
-            {header, ring.slice(index(oldest), first), ring.slice(0, used - first), ByteBuffer.allocate(size - used)};
-        try (FileChannel channel = FileChannel.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE,
-            StandardOpenOption.TRUNCATE_EXISTING),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+        final ByteBuffer[] parts = {
+            header, ring.slice(index(oldest), first), ring.slice(0, used - first), ByteBuffer.allocate(size - used)
+        };
+        try (FileChannel channel = FileChannel.open(
+                file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
             while (Arrays.stream(parts).anyMatch(ByteBuffer::hasRemaining)) {
                 channel.write(parts);
             }

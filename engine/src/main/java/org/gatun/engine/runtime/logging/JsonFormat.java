@@ -51,12 +51,20 @@ record JsonFormat(String node) {
         switch (field.kind()) {
             case TEXT -> append(line, field.name(), value);
             case NUMBER -> line.append('"').append(field.name()).append("\":").append(value);
-            case NUMBERS -> line.append('"').append(field.name()).append("\":[").append(value.replace(' ', ','))
-                .append(']');
+            case NUMBERS ->
+                line.append('"')
+                        .append(field.name())
+                        .append("\":[")
+                        .append(value.replace(' ', ','))
+                        .append(']');
         }
     }
 
     private static void append(final StringBuilder line, final String name, final String value) {
-        line.append('"').append(name).append("\":\"").append(JsonEscapeUtil.jsonEscapeString(value)).append('"');
+        line.append('"')
+                .append(name)
+                .append("\":\"")
+                .append(JsonEscapeUtil.jsonEscapeString(value))
+                .append('"');
     }
 }

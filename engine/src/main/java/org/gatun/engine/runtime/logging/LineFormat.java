@@ -23,8 +23,9 @@ import org.slf4j.Marker;
  * {@code Ring.java:enter:12}. Immutable.
  */
 final class LineFormat {
-    private static final String[] MONTHS =
-        {"Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
+    private static final String[] MONTHS = {
+        "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"
+    };
 
     private final LoggingSettings settings;
     private final ZoneId zone;
@@ -122,9 +123,11 @@ final class LineFormat {
 
     /** Returns the formatted message, followed by the stack trace if there is one. */
     static String message(final ILoggingEvent event) {
-        return event.getThrowableProxy() == null ? event.getFormattedMessage()
-            : event.getFormattedMessage() + '\n'
-            + ThrowableProxyUtil.asString(event.getThrowableProxy()).stripTrailing();
+        return event.getThrowableProxy() == null
+                ? event.getFormattedMessage()
+                : event.getFormattedMessage()
+                        + '\n'
+                        + ThrowableProxyUtil.asString(event.getThrowableProxy()).stripTrailing();
     }
 
     private void appendCaller(final StringBuilder text, final ILoggingEvent event) {
@@ -150,7 +153,8 @@ final class LineFormat {
             return "";
         }
         final ZonedDateTime time = Instant.ofEpochMilli(event.getTimeStamp()).atZone(zone);
-        final StringBuilder text = new StringBuilder(20).append(MONTHS[time.getMonthValue() - 1]).append(' ');
+        final StringBuilder text =
+                new StringBuilder(20).append(MONTHS[time.getMonthValue() - 1]).append(' ');
         digits(text, time.getDayOfMonth(), 2).append(' ');
         digits(text, time.getHour(), 2).append(':');
         digits(text, time.getMinute(), 2).append(':');

@@ -27,7 +27,8 @@ final class LogFile implements LogOutput.Sink {
     static void check(final String name) throws IOException {
         final Path path = path(name);
         // Skip special files: opening a FIFO that has no reader would block.
-        if (!Files.exists(path) || !Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
+        if (!Files.exists(path)
+                || !Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
             open(path).close();
         }
     }

@@ -5,5 +5,4 @@ import org.gatun.engine.config.LogPriority;
 import org.gatun.engine.config.LogTarget;
 
 /** A queued log event with the settings in effect when it was logged. Immutable. */
-record LogLine(ILoggingEvent event, LogPriority priority, LogTarget target, LineFormat format) {
-}
+record LogLine(ILoggingEvent event, LogPriority priority, LogTarget target, LineFormat format) {}

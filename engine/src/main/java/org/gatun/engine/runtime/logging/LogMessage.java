@@ -24,8 +24,7 @@ public record LogMessage(String part, String id, String help, List<Template> tem
     private static final String LIST = "messages.txt";
 
     /** A named variable part of a message. */
-    public record LogField(String name, Kind kind) {
-    }
+    public record LogField(String name, Kind kind) {}
 
     /** The type of a field. */
     public enum Kind {
@@ -62,21 +61,24 @@ public record LogMessage(String part, String id, String help, List<Template> tem
             final Matcher placeholder = PLACEHOLDER.matcher(text);
             int from = 0;
             while (placeholder.find()) {
-                final Kind kind =
-                    placeholder.group(1).isEmpty() ? Kind.TEXT : placeholder.group(3).isEmpty() ? Kind.NUMBER : Kind.NUMBERS;
+                final Kind kind = placeholder.group(1).isEmpty()
+                        ? Kind.TEXT
+                        : placeholder.group(3).isEmpty() ? Kind.NUMBER : Kind.NUMBERS;
                 fields.add(new LogField(placeholder.group(2), kind));
-                pattern.append(Pattern.quote(text.substring(from, placeholder.start()))).append('(').append(kind.pattern)
-                    .append(')');
+                pattern.append(Pattern.quote(text.substring(from, placeholder.start())))
+                        .append('(')
+                        .append(kind.pattern)
+                        .append(')');
                 from = placeholder.end();
             }
             pattern.append(Pattern.quote(text.substring(from)));
-            return new Template(text, Pattern.compile(pattern.toString(), Pattern.DOTALL), List.copyOf(fields), isFromC);
+            return new Template(
+                    text, Pattern.compile(pattern.toString(), Pattern.DOTALL), List.copyOf(fields), isFromC);
         }
     }
 
     /** A matched catalog entry with its field values, in text order. */
-    public record Match(LogMessage message, Map<LogField, String> fields) {
-    }
+    public record Match(LogMessage message, Map<LogField, String> fields) {}
 
     /** Returns all entries in catalog order. */
     public static List<LogMessage> all() {
@@ -97,7 +99,8 @@ public record LogMessage(String part, String id, String help, List<Template> tem
                     final Map<LogField, String> fields = new LinkedHashMap<>();
                     for (int i = 0; i < template.fields.size(); i++) {
                         if (!template.fields.get(i).name.isEmpty()) {
-                            fields.put(template.fields.get(i), matcher.group(i + 1).strip());
+                            fields.put(
+                                    template.fields.get(i), matcher.group(i + 1).strip());
                         }
                     }
                     return new Match(message, fields);
@@ -114,7 +117,7 @@ public record LogMessage(String part, String id, String help, List<Template> tem
         private static List<LogMessage> read() {
             final List<LogMessage> messages = new ArrayList<>();
             try (BufferedReader reader = new BufferedReader(
-                new InputStreamReader(LogMessage.class.getResourceAsStream(LIST), StandardCharsets.UTF_8))) {
+                    new InputStreamReader(LogMessage.class.getResourceAsStream(LIST), StandardCharsets.UTF_8))) {
                 String part = "";
                 for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                     if (line.startsWith("[")) {
@@ -123,15 +126,17 @@ public record LogMessage(String part, String id, String help, List<Template> tem
                         messages.getLast().templates.add(Template.of(line.strip()));
                     } else if (!line.isEmpty() && !line.startsWith("#")) {
                         final int colon = line.indexOf(": ");
-                        messages.add(new LogMessage(part, line.substring(0, colon), line.substring(colon + 2),
-                            new ArrayList<>()));
+                        messages.add(new LogMessage(
+                                part, line.substring(0, colon), line.substring(colon + 2), new ArrayList<>()));
                     }
                 }
             } catch (final IOException e) {
                 throw new UncheckedIOException(e);
             }
-            return messages.stream().map(message ->
-                new LogMessage(message.part, message.id, message.help, List.copyOf(message.templates))).toList();
+            return messages.stream()
+                    .map(message ->
+                            new LogMessage(message.part, message.id, message.help, List.copyOf(message.templates)))
+                    .toList();
         }
     }
 }

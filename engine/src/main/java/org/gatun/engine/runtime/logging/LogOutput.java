@@ -25,11 +25,9 @@ final class LogOutput {
         void write(LogLine line) throws IOException;
 
         /** Reopens the destination after log rotation. */
-        default void reopen() throws IOException {
-        }
+        default void reopen() throws IOException {}
 
-        default void close() throws IOException {
-        }
+        default void close() throws IOException {}
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -42,6 +40,7 @@ final class LogOutput {
      * has preempted.
      */
     private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
+
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicLong lost = new AtomicLong();
     private final RateLimiter failures = new RateLimiter(ERROR_LOG_INTERVAL_NS);
@@ -155,7 +154,7 @@ final class LogOutput {
             if (next instanceof final LogLine line) {
                 write(line);
             } else {
-                ((FutureTask<?>)next).run();
+                ((FutureTask<?>) next).run();
             }
         }
     }
@@ -180,7 +179,10 @@ final class LogOutput {
     private void logFailure(final String reason) {
         if (!failing && failures.permits(System.nanoTime())) {
             failing = true;
-            LOG.error("Can't write to {}: {}. Messages for this output will be dropped until it is writable again", name, reason);
+            LOG.error(
+                    "Can't write to {}: {}. Messages for this output will be dropped until it is writable again",
+                    name,
+                    reason);
         }
     }
 }

@@ -41,9 +41,13 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final int CLOSING_MAX = 8;
 
     private final FlightRing flight = new FlightRing(FLIGHT_BYTES);
-    private final LogOutput blackBox =
-        new LogOutput("the black box", line -> flight.add(line.event().getTimeStamp(), line.priority(),
-        LineFormat.subsystem(line.event()), LineFormat.message(line.event())));
+    private final LogOutput blackBox = new LogOutput(
+            "the black box",
+            line -> flight.add(
+                    line.event().getTimeStamp(),
+                    line.priority(),
+                    LineFormat.subsystem(line.event()),
+                    LineFormat.message(line.event())));
     private final LogOutput stderr;
     private final LogOutput syslog;
     private final ZoneId zone;
@@ -51,6 +55,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final JsonFormat json;
     /** The outputs that have been closed but had not terminated at the last check. */
     private final List<LogOutput> closing = new ArrayList<>();
+
     private volatile Settings current;
 
     /** The logging settings with the formatter and file outputs created from them. Immutable. */
@@ -67,15 +72,24 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
      * @param stderr standard error, or {@code null} to disable it regardless of the settings
      * @param process the process prefix in log files
      */
-    LogWriter(final OutputStream stderr, final SystemLog syslog, final LoggingSettings settings, final ZoneId zone,
-        final String process, final JsonFormat json) {
-        this.stderr = stderr == null ? null
-            : limited("standard error", line ->
-                stderr.write((line.format().stderrLine(line.event(), line.priority()) + '\n')
-                .getBytes(StandardCharsets.UTF_8)));
-        this.syslog = limited("the system log", line ->
-            syslog.write(line.target().syslogFacility() | line.priority().syslogNumber(),
-            line.format().syslogLine(line.event())));
+    LogWriter(
+            final OutputStream stderr,
+            final SystemLog syslog,
+            final LoggingSettings settings,
+            final ZoneId zone,
+            final String process,
+            final JsonFormat json) {
+        this.stderr = stderr == null
+                ? null
+                : limited(
+                        "standard error",
+                        line -> stderr.write((line.format().stderrLine(line.event(), line.priority()) + '\n')
+                                .getBytes(StandardCharsets.UTF_8)));
+        this.syslog = limited(
+                "the system log",
+                line -> syslog.write(
+                        line.target().syslogFacility() | line.priority().syslogNumber(),
+                        line.format().syslogLine(line.event())));
         this.zone = zone;
         this.process = process;
         this.json = json;
@@ -104,8 +118,10 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
             } else if (files.size() + closing.size() < FILES_MAX) {
                 files.put(name, limited("log file " + name, new LogFile(name)));
             } else {
-                LOG.error("Cannot open log file {}: {} previous log files are still blocked on I/O. Messages for this file will be dropped", name,
-                    closing.size());
+                LOG.error(
+                        "Cannot open log file {}: {} previous log files are still blocked on I/O. Messages for this file will be dropped",
+                        name,
+                        closing.size());
             }
         }
         current = new Settings(settings, new LineFormat(settings, zone, process, json), files);
@@ -161,7 +177,8 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         if (file != null) {
             file.add(line);
         }
-        final LogOutput json = passesThreshold ? settings.file(settings.logging().jsonLog()) : null;
+        final LogOutput json =
+                passesThreshold ? settings.file(settings.logging().jsonLog()) : null;
         if (json != null && json != file) {
             json.add(line);
         }

@@ -36,6 +36,7 @@ public final class LoggingSystem implements AutoCloseable {
 
     /** The maximum time to wait for outputs. */
     private static final long FLUSH_TIMEOUT_NS = 3_000_000_000L;
+
     private static final int DUMP_TIMEOUT_S = 10;
 
     private final LoggerContext context;
@@ -54,7 +55,7 @@ public final class LoggingSystem implements AutoCloseable {
      * @throws ConfigurationException with exit status 7 if a file cannot be opened
      */
     public static LoggingSystem start(final LoggingSettings settings, final String hostName, final boolean useStderr)
-        throws ConfigurationException {
+            throws ConfigurationException {
         openSystemLog();
         @SuppressWarnings("resource") // Standard error stays open until the process exits.
         final OutputStream stderr = useStderr ? new FileOutputStream(FileDescriptor.err) : null;
@@ -71,13 +72,17 @@ public final class LoggingSystem implements AutoCloseable {
         Syslog.syslog(Syslog.LOG_ERR, line);
     }
 
-    static LoggingSystem start(final LoggingSettings settings, final String hostName, final OutputStream stderr,
-        final LogWriter.SystemLog syslog) throws ConfigurationException {
+    static LoggingSystem start(
+            final LoggingSettings settings,
+            final String hostName,
+            final OutputStream stderr,
+            final LogWriter.SystemLog syslog)
+            throws ConfigurationException {
         check(LogWriter.fileNames(settings));
         final String process = "[" + ProcessHandle.current().pid() + "] " + hostName + ' ' + IDENT;
-        final LogWriter writer = new LogWriter(stderr, syslog, settings, ZoneId.systemDefault(), process,
-            new JsonFormat(hostName));
-        final LoggerContext context = (LoggerContext)LoggerFactory.getILoggerFactory();
+        final LogWriter writer =
+                new LogWriter(stderr, syslog, settings, ZoneId.systemDefault(), process, new JsonFormat(hostName));
+        final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
         writer.setContext(context);
         writer.setName("log");
@@ -150,8 +155,9 @@ public final class LoggingSystem implements AutoCloseable {
             try {
                 LogFile.check(name);
             } catch (final IOException e) {
-                throw new ConfigurationException(ConfigurationException.EXIT_LOGGING,
-                    "parse error in config: cannot open the log file '" + name + "': " + FileErrors.reason(e));
+                throw new ConfigurationException(
+                        ConfigurationException.EXIT_LOGGING,
+                        "parse error in config: cannot open the log file '" + name + "': " + FileErrors.reason(e));
             }
         }
     }

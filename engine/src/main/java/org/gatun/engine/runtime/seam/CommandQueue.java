@@ -18,9 +18,9 @@ import org.gatun.engine.totem.pg.GroupLayer;
  * accepted before the services saw a new configuration therefore cannot be interleaved with synchronisation messages,
  * and a full send queue cannot block the synchronisation.
  *
- * <p>The send queue's free capacity reaches the services through {@link #publishCapacity} and may lag by one duty cycle;
- * messages still waiting in a lane are subtracted from it. If the send queue is full, a message stays at the head of
- * its lane, so nothing is lost.
+ * <p>The send queue's free capacity reaches the services through {@link #publishCapacity} and may lag by one duty
+ * cycle; messages still waiting in a lane are subtracted from it. If the send queue is full, a message stays at the
+ * head of its lane, so nothing is lost.
  */
 public final class CommandQueue implements Groups {
     /** The bytes that the services' group header adds to each message body. */
@@ -57,8 +57,14 @@ public final class CommandQueue implements Groups {
      * @param capacityUnits the capacity of the ring's send queue
      * @param onSynchronised run when the services report that their synchronisation is complete
      */
-    public CommandQueue(final Arena arena, final Doorbell doorbell, final int localNodeId, final int bytesPerUnit,
-        final long maximumBytes, final int capacityUnits, final Runnable onSynchronised) {
+    public CommandQueue(
+            final Arena arena,
+            final Doorbell doorbell,
+            final int localNodeId,
+            final int bytesPerUnit,
+            final long maximumBytes,
+            final int capacityUnits,
+            final Runnable onSynchronised) {
         this.ordinary = new SpscQueue(arena, doorbell);
         this.synchronisation = new SpscQueue(arena, doorbell);
         this.localNodeId = localNodeId;
@@ -74,9 +80,15 @@ public final class CommandQueue implements Groups {
     }
 
     @Override
-    public boolean multicast(final MessageKind kind, final GroupName group,
-        final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    public boolean multicast(
+            final MessageKind kind,
+            final GroupName group,
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         // Check here: if the group layer rejected it on the ring thread, more than the caller would fail.
         GroupLayer.checkLength(group, headLength + bodyLength);
         final SpscQueue lane = lane();
@@ -163,8 +175,8 @@ public final class CommandQueue implements Groups {
      * @param ringWaits whether the ring is waiting for a synchronisation to end
      * @return the number passed on
      */
-    public int poll(final Groups target, final long configurationCount, final int limit,
-        final BooleanSupplier ringWaits) {
+    public int poll(
+            final Groups target, final long configurationCount, final int limit, final BooleanSupplier ringWaits) {
         int count = poll(synchronisation, target, configurationCount, limit);
         if (!ringWaits.getAsBoolean()) {
             count += poll(ordinary, target, configurationCount, limit);
@@ -179,8 +191,15 @@ public final class CommandQueue implements Groups {
             switch (event.kind) {
                 case MESSAGE -> {
                     final MemorySegment payloads = lane.payloads();
-                    if (!target.multicast(event.messageKind, event.group, payloads, lane.payloadOffset(event),
-                        event.length, payloads, 0, 0)) {
+                    if (!target.multicast(
+                            event.messageKind,
+                            event.group,
+                            payloads,
+                            lane.payloadOffset(event),
+                            event.length,
+                            payloads,
+                            0,
+                            0)) {
                         return count;
                     }
                     unitsForwarded += units(event.length);

@@ -30,8 +30,12 @@ public final class DeliveryQueue implements PacketListener {
     }
 
     @Override
-    public void onPacket(final int nodeId, final MemorySegment packet, final long offset, final int length,
-        final boolean foreignOrder) {
+    public void onPacket(
+            final int nodeId,
+            final MemorySegment packet,
+            final long offset,
+            final int length,
+            final boolean foreignOrder) {
         if (!backlog.isEmpty() || !offerPacket(nodeId, packet, offset, length, foreignOrder)) {
             final byte[] copy = new byte[length];
             MemorySegment.copy(packet, offset, MemorySegment.ofArray(copy), 0, length);
@@ -47,8 +51,12 @@ public final class DeliveryQueue implements PacketListener {
     }
 
     @Override
-    public void onConfigurationChange(final boolean transitional, final RingId ringId,
-        final int[] members, final int[] left, final int[] joined) {
+    public void onConfigurationChange(
+            final boolean transitional,
+            final RingId ringId,
+            final int[] members,
+            final int[] left,
+            final int[] joined) {
         final long number = ++configurations;
         if (!backlog.isEmpty() || !offerConfiguration(number, transitional, ringId, members, left, joined)) {
             backlog.add(() -> {
@@ -121,12 +129,17 @@ public final class DeliveryQueue implements PacketListener {
         QueueSlot event;
         while (count < limit && (event = queue.peek()) != null) {
             switch (event.kind) {
-                case MESSAGE -> listener.onPacket(event.nodeId, queue.payloads(), queue.payloadOffset(event),
-                    event.length, event.foreignOrder);
+                case MESSAGE ->
+                    listener.onPacket(
+                            event.nodeId,
+                            queue.payloads(),
+                            queue.payloadOffset(event),
+                            event.length,
+                            event.foreignOrder);
                 case CONFIGURATION -> {
                     onConfiguration.accept(event.configuration);
-                    listener.onConfigurationChange(event.transitional, event.ringId,
-                        event.members, event.left, event.joined);
+                    listener.onConfigurationChange(
+                            event.transitional, event.ringId, event.members, event.left, event.joined);
                 }
                 case SYNCHRONISATION -> listener.onSynchronisation(true);
                 case TOKEN_SENT -> listener.onTokenSent();
@@ -143,8 +156,12 @@ public final class DeliveryQueue implements PacketListener {
         return queue.isEmpty();
     }
 
-    private boolean offerPacket(final int nodeId, final MemorySegment packet, final long offset, final int length,
-        final boolean foreignOrder) {
+    private boolean offerPacket(
+            final int nodeId,
+            final MemorySegment packet,
+            final long offset,
+            final int length,
+            final boolean foreignOrder) {
         final QueueSlot event = queue.tryClaim(Kind.MESSAGE, length);
         if (event == null) {
             return false;
@@ -156,8 +173,13 @@ public final class DeliveryQueue implements PacketListener {
         return true;
     }
 
-    private boolean offerConfiguration(final long number, final boolean transitional,
-        final RingId ringId, final int[] members, final int[] left, final int[] joined) {
+    private boolean offerConfiguration(
+            final long number,
+            final boolean transitional,
+            final RingId ringId,
+            final int[] members,
+            final int[] left,
+            final int[] joined) {
         final QueueSlot event = queue.tryClaim(Kind.CONFIGURATION, 0);
         if (event == null) {
             return false;

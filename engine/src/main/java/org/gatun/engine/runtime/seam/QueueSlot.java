@@ -7,8 +7,15 @@ import org.gatun.ipc.message.RingId;
 /** A preallocated, reusable queue slot. The producer writes it, and the consumer reads it after publication. */
 final class QueueSlot {
     /** The type of event or command in a slot. */
-    enum Kind { MESSAGE, CONFIGURATION, SYNCHRONISATION, TOKEN_SENT, SYNCHRONISATION_COMPLETE,
-        TOKEN_CALLBACK, FORCE_GATHER }
+    enum Kind {
+        MESSAGE,
+        CONFIGURATION,
+        SYNCHRONISATION,
+        TOKEN_SENT,
+        SYNCHRONISATION_COMPLETE,
+        TOKEN_CALLBACK,
+        FORCE_GATHER
+    }
 
     Kind kind;
     GroupName group;
@@ -21,6 +28,7 @@ final class QueueSlot {
     long payloadEnd;
     /** The number of the configuration being reported, or of the one in which a command was issued. */
     long configuration;
+
     boolean transitional;
     RingId ringId;
     int[] members;

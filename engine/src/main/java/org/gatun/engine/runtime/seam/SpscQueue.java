@@ -18,7 +18,7 @@ final class SpscQueue {
     static final long PAYLOAD_BYTES = 16L << 20;
 
     private final RingBuffer<QueueSlot> ring =
-        RingBuffer.createSingleProducer(QueueSlot::new, SLOTS, new YieldingWaitStrategy());
+            RingBuffer.createSingleProducer(QueueSlot::new, SLOTS, new YieldingWaitStrategy());
     private final Sequence consumed = new Sequence();
     private final PayloadArea payloads;
     private final Doorbell doorbell;
@@ -106,6 +106,6 @@ final class SpscQueue {
     /** Returns the percentage of slots or payload bytes in use, whichever is higher. Producer only. */
     int percentUsed() {
         final long slots = ring.getCursor() - consumed.get();
-        return (int)Math.max(slots * 100 / SLOTS, payloads.used() * 100 / PAYLOAD_BYTES);
+        return (int) Math.max(slots * 100 / SLOTS, payloads.used() * 100 / PAYLOAD_BYTES);
     }
 }

@@ -4,7 +4,11 @@ import org.gatun.engine.service.ClientSession;
 
 /** Per-client state of the cfg service. Not thread-safe. */
 final class CfgConnection {
-    enum Vote { NONE, YES, NO }
+    enum Vote {
+        NONE,
+        YES,
+        NO
+    }
 
     private final ClientSession session;
     private final long number;

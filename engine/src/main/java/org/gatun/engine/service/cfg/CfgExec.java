@@ -31,6 +31,5 @@ final class CfgExec {
     static final int PHASE_ACTIVATE = 1;
     static final int PHASE_CLEAN_UP = 2;
 
-    private CfgExec() {
-    }
+    private CfgExec() {}
 }

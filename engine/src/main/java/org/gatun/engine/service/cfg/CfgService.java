@@ -31,6 +31,7 @@ public final class CfgService extends Service {
     public static final int ID = 1;
     /** Exit status when another node kills this one. */
     private static final int KILLED = 255;
+
     private static final long RETRY_NS = 5_000_000L;
     private static final Logger LOGGER = LoggerFactory.getLogger("CFG");
 
@@ -38,6 +39,7 @@ public final class CfgService extends Service {
     private final MemorySegment response = Arena.ofAuto().allocate(CfgMessages.LOCAL_GET_RESPONSE_LENGTH, 8);
     /** Clients waiting for a reload to complete, by connection number. */
     private final Map<Long, CfgConnection> reloading = new HashMap<>();
+
     private ServiceContext context;
     private StatusReports reports;
     private ShutdownVote shutdown;
@@ -50,43 +52,60 @@ public final class CfgService extends Service {
     public CfgService() {
         super(ID, "cfg", "corosync configuration service", "cfg");
         registerExecHandlers(
-            CfgService::ignoreRingReenable,
-            this::onKillNode,
-            (nodeId, exec, offset, length) -> onShutdown(nodeId),
-            this::onReload,
-            this::onCrypto);
+                CfgService::ignoreRingReenable,
+                this::onKillNode,
+                (nodeId, exec, offset, length) -> onShutdown(nodeId),
+                this::onReload,
+                this::onCrypto);
         registerLibraryRequests(
-            flowControlled(0, (session, request, offset, length) -> reports.ringStatus(session)),
-            flowControlled(0, (session, request, offset, length) ->
-                respond(session, CfgMessages.RING_REENABLE_RESPONSE, CsError.NOT_SUPPORTED)),
-            flowControlled(CfgMessages.KILL_LENGTH, (session, request, offset, length) ->
-            killNode(session, request, offset)),
-            flowControlled(CfgMessages.ARGUMENT_REQUEST_LENGTH, (session, request, offset, length) ->
-                shutdown.request(connection(session), argument(request, offset))),
-            flowControlled(CfgMessages.ARGUMENT_REQUEST_LENGTH, (session, request, offset, length) ->
-                respond(session, CfgMessages.REPLY_TO_SHUTDOWN_RESPONSE,
-                    shutdown.reply(connection(session), argument(request, offset) != 0))),
-            unthrottled(CfgMessages.ARGUMENT_REQUEST_LENGTH, (session, request, offset, length) ->
-                reports.nodeAddresses(session, nodeOrSelf(argument(request, offset)))),
-            unthrottled(0, (session, request, offset, length) -> localGet(session)),
-            flowControlled(0, (session, request, offset, length) -> reload(session)),
-            unthrottled(0, (session, request, offset, length) ->
-                context.control().reopenLogs(result -> respond(session, CfgMessages.REOPEN_LOG_FILES_RESPONSE, result))),
-            unthrottled(CfgMessages.NODE_STATUS_LENGTH, (session, request, offset, length) ->
-                reports.nodeStatus(session, argument(request, offset),
-                    Marshal.getInt(request, offset + CfgMessages.NODE_STATUS_VERSION))),
-            flowControlled(0, (session, request, offset, length) -> trackStart(session)),
-            flowControlled(0, (session, request, offset, length) -> trackStop(session)));
+                flowControlled(0, (session, request, offset, length) -> reports.ringStatus(session)),
+                flowControlled(
+                        0,
+                        (session, request, offset, length) ->
+                                respond(session, CfgMessages.RING_REENABLE_RESPONSE, CsError.NOT_SUPPORTED)),
+                flowControlled(
+                        CfgMessages.KILL_LENGTH,
+                        (session, request, offset, length) -> killNode(session, request, offset)),
+                flowControlled(
+                        CfgMessages.ARGUMENT_REQUEST_LENGTH,
+                        (session, request, offset, length) ->
+                                shutdown.request(connection(session), argument(request, offset))),
+                flowControlled(
+                        CfgMessages.ARGUMENT_REQUEST_LENGTH,
+                        (session, request, offset, length) -> respond(
+                                session,
+                                CfgMessages.REPLY_TO_SHUTDOWN_RESPONSE,
+                                shutdown.reply(connection(session), argument(request, offset) != 0))),
+                unthrottled(
+                        CfgMessages.ARGUMENT_REQUEST_LENGTH,
+                        (session, request, offset, length) ->
+                                reports.nodeAddresses(session, nodeOrSelf(argument(request, offset)))),
+                unthrottled(0, (session, request, offset, length) -> localGet(session)),
+                flowControlled(0, (session, request, offset, length) -> reload(session)),
+                unthrottled(
+                        0,
+                        (session, request, offset, length) -> context.control()
+                                .reopenLogs(result -> respond(session, CfgMessages.REOPEN_LOG_FILES_RESPONSE, result))),
+                unthrottled(
+                        CfgMessages.NODE_STATUS_LENGTH,
+                        (session, request, offset, length) -> reports.nodeStatus(
+                                session,
+                                argument(request, offset),
+                                Marshal.getInt(request, offset + CfgMessages.NODE_STATUS_VERSION))),
+                flowControlled(0, (session, request, offset, length) -> trackStart(session)),
+                flowControlled(0, (session, request, offset, length) -> trackStop(session)));
     }
 
     @Override
     public void start(final ServiceContext services) {
         context = services;
         reports = new StatusReports(services.nodes(), this::members);
-        shutdown = new ShutdownVote(services, this::sendShutdown,
-            (connection, error) -> respond(connection.session(), CfgMessages.TRY_SHUTDOWN_RESPONSE, error));
-        cryptoChange = new CryptoChange(services.control(), services.timers(), this::members,
-            () -> sendCrypto(CfgExec.PHASE_CLEAN_UP));
+        shutdown = new ShutdownVote(
+                services,
+                this::sendShutdown,
+                (connection, error) -> respond(connection.session(), CfgMessages.TRY_SHUTDOWN_RESPONSE, error));
+        cryptoChange = new CryptoChange(
+                services.control(), services.timers(), this::members, () -> sendCrypto(CfgExec.PHASE_CLEAN_UP));
         cryptoRetry = services.timers().create(() -> sendCrypto(unsentCryptoPhase));
     }
 
@@ -107,15 +126,22 @@ public final class CfgService extends Service {
         final CsError error;
         if (members().contains(nodeId)) {
             final int length =
-                Math.min(Marshal.getU16(request, offset + CfgMessages.KILL_REASON_LENGTH), Marshal.NAME_TEXT_MAX);
+                    Math.min(Marshal.getU16(request, offset + CfgMessages.KILL_REASON_LENGTH), Marshal.NAME_TEXT_MAX);
             Marshal.clear(message, 0, CfgExec.KILL_LENGTH);
             ExecHeader.put(message, 0, ID, CfgExec.KILL_NODE, CfgExec.KILL_LENGTH);
             Marshal.putInt(message, CfgExec.KILL_NODE_ID, nodeId);
             Marshal.putU16(message, CfgExec.KILL_REASON, length);
-            MemorySegment.copy(request, ValueLayout.JAVA_BYTE, offset + CfgMessages.KILL_REASON,
-                message, ValueLayout.JAVA_BYTE, CfgExec.KILL_REASON + Marshal.NAME_TEXT, length);
+            MemorySegment.copy(
+                    request,
+                    ValueLayout.JAVA_BYTE,
+                    offset + CfgMessages.KILL_REASON,
+                    message,
+                    ValueLayout.JAVA_BYTE,
+                    CfgExec.KILL_REASON + Marshal.NAME_TEXT,
+                    length);
             error = context.multicast(this, CfgExec.KILL_NODE, message, CfgExec.KILL_LENGTH)
-                ? CsError.OK : CsError.LIBRARY;
+                    ? CsError.OK
+                    : CsError.LIBRARY;
         } else {
             error = CsError.NOT_EXIST;
         }
@@ -124,8 +150,8 @@ public final class CfgService extends Service {
 
     private void localGet(final ClientSession session) {
         Marshal.putLong(response, CfgMessages.LOCAL_GET_NODE_ID, context.localNodeId() & 0xffff_ffffL);
-        ResponseHeader.put(response, 0, CfgMessages.LOCAL_GET_RESPONSE,
-            CfgMessages.LOCAL_GET_RESPONSE_LENGTH, CsError.OK);
+        ResponseHeader.put(
+                response, 0, CfgMessages.LOCAL_GET_RESPONSE, CfgMessages.LOCAL_GET_RESPONSE_LENGTH, CsError.OK);
         session.respond(response, 0, CfgMessages.LOCAL_GET_RESPONSE_LENGTH);
     }
 
@@ -154,7 +180,7 @@ public final class CfgService extends Service {
 
     private void onKillNode(final int nodeId, final MemorySegment exec, final long offset, final int length) {
         if (length < CfgExec.KILL_LENGTH
-            || Marshal.getInt(exec, offset + CfgExec.KILL_NODE_ID) != context.localNodeId()) {
+                || Marshal.getInt(exec, offset + CfgExec.KILL_NODE_ID) != context.localNodeId()) {
             return;
         }
         final String killer = Integer.toUnsignedString(nodeId);
@@ -239,11 +265,11 @@ public final class CfgService extends Service {
     }
 
     private static CfgConnection connection(final ClientSession session) {
-        return (CfgConnection)session.attachment();
+        return (CfgConnection) session.attachment();
     }
 
-    private static void ignoreRingReenable(final int nodeId, final MemorySegment exec, final long offset,
-        final int length) {
+    private static void ignoreRingReenable(
+            final int nodeId, final MemorySegment exec, final long offset, final int length) {
         // Re-enabling rings was removed in corosync 3, so no node sends this message.
     }
 }

@@ -29,7 +29,11 @@ final class CryptoChange {
      * Phase of the switch: idle, waiting for all members to load the new settings, or waiting for all members to use
      * them.
      */
-    private enum State { NONE, LOADING, USING }
+    private enum State {
+        NONE,
+        LOADING,
+        USING
+    }
 
     private final EngineControl control;
     private final Supplier<Collection<Integer>> members;
@@ -47,8 +51,11 @@ final class CryptoChange {
      * @param members supplies the ring members, including this node
      * @param announceActivation announces to all members, including this node, that this node now uses the new settings
      */
-    CryptoChange(final EngineControl control, final Timers timers, final Supplier<Collection<Integer>> members,
-        final Runnable announceActivation) {
+    CryptoChange(
+            final EngineControl control,
+            final Timers timers,
+            final Supplier<Collection<Integer>> members,
+            final Runnable announceActivation) {
         this.control = control;
         this.members = members;
         this.announceActivation = announceActivation;
@@ -118,9 +125,13 @@ final class CryptoChange {
             timer.start(TIMEOUT_NS);
             if (!warned) {
                 warned = true;
-                LOGGER.warn("Keeping the old crypto settings because not every node has loaded the new ones. Fix the configuration and key on those nodes and reload again: missing={}",
-                    members.get().stream().filter(node -> !loaded.contains(node))
-                    .map(Integer::toUnsignedString).sorted().toList());
+                LOGGER.warn(
+                        "Keeping the old crypto settings because not every node has loaded the new ones. Fix the configuration and key on those nodes and reload again: missing={}",
+                        members.get().stream()
+                                .filter(node -> !loaded.contains(node))
+                                .map(Integer::toUnsignedString)
+                                .sorted()
+                                .toList());
             }
         }
     }

@@ -29,6 +29,7 @@ final class ShutdownVote {
     private final BooleanSupplier sendShutdown;
     /** Sends the response to a try-shutdown request. */
     private final BiConsumer<CfgConnection, CsError> responder;
+
     private final List<CfgConnection> trackers = new ArrayList<>();
     private final List<CfgConnection> voters = new ArrayList<>();
     private final MemorySegment event = Arena.ofAuto().allocate(CfgMessages.TEST_SHUTDOWN_LENGTH, 8);
@@ -39,8 +40,10 @@ final class ShutdownVote {
     private int yes;
     private int no;
 
-    ShutdownVote(final ServiceContext context, final BooleanSupplier sendShutdown,
-        final BiConsumer<CfgConnection, CsError> responder) {
+    ShutdownVote(
+            final ServiceContext context,
+            final BooleanSupplier sendShutdown,
+            final BiConsumer<CfgConnection, CsError> responder) {
         this.context = context;
         this.sendShutdown = sendShutdown;
         this.responder = responder;

@@ -37,10 +37,16 @@ final class StatusReports {
         final int count = Math.min(interfaces.size(), CfgMessages.RINGS_MAX);
         Marshal.putInt(response, CfgMessages.RING_COUNT, count);
         for (int i = 0; i < count; i++) {
-            Marshal.putText(response, CfgMessages.RING_NAMES + (long)i * CfgMessages.RING_NAME_CAPACITY,
-                CfgMessages.RING_NAME_CAPACITY, interfaces.get(i).name());
-            Marshal.putText(response, CfgMessages.RING_STATES + (long)i * CfgMessages.RING_STATE_CAPACITY,
-                CfgMessages.RING_STATE_CAPACITY, interfaces.get(i).status());
+            Marshal.putText(
+                    response,
+                    CfgMessages.RING_NAMES + (long) i * CfgMessages.RING_NAME_CAPACITY,
+                    CfgMessages.RING_NAME_CAPACITY,
+                    interfaces.get(i).name());
+            Marshal.putText(
+                    response,
+                    CfgMessages.RING_STATES + (long) i * CfgMessages.RING_STATE_CAPACITY,
+                    CfgMessages.RING_STATE_CAPACITY,
+                    interfaces.get(i).status());
         }
         respond(session, CfgMessages.RING_STATUS_RESPONSE, CfgMessages.RING_STATUS_RESPONSE_LENGTH, CsError.OK);
     }
@@ -53,24 +59,34 @@ final class StatusReports {
         Marshal.putInt(response, CfgMessages.ADDRESS_COUNT, count);
         for (int i = 0; i < count; i++) {
             final byte[] bytes = addresses.get(i).getAddress();
-            MemorySegment.copy(bytes, 0, response, ValueLayout.JAVA_BYTE,
-                CfgMessages.ADDRESSES + (long)i * CfgMessages.ADDRESS_LENGTH, bytes.length);
+            MemorySegment.copy(
+                    bytes,
+                    0,
+                    response,
+                    ValueLayout.JAVA_BYTE,
+                    CfgMessages.ADDRESSES + (long) i * CfgMessages.ADDRESS_LENGTH,
+                    bytes.length);
         }
         if (count > 0) {
-            Marshal.putInt(response, CfgMessages.ADDRESS_FAMILY,
-                addresses.getFirst() instanceof Inet4Address ? CfgMessages.FAMILY_INET : CfgMessages.FAMILY_INET6);
+            Marshal.putInt(
+                    response,
+                    CfgMessages.ADDRESS_FAMILY,
+                    addresses.getFirst() instanceof Inet4Address ? CfgMessages.FAMILY_INET : CfgMessages.FAMILY_INET6);
         }
         respond(session, CfgMessages.NODE_ADDRESSES_RESPONSE, length, count > 0 ? CsError.OK : CsError.NOT_EXIST);
     }
 
     void nodeStatus(final ClientSession session, final int nodeId, final int version) {
         final NodeDirectory.Status status = version == CfgMessages.NODE_STATUS_V1
-            ? nodes.status(nodeId, members.get().contains(nodeId))
-            : null;
+                ? nodes.status(nodeId, members.get().contains(nodeId))
+                : null;
         Marshal.clear(response, 0, CfgMessages.NODE_STATUS_RESPONSE_LENGTH);
         if (status == null) {
-            respond(session, CfgMessages.NODE_STATUS_RESPONSE, CfgMessages.NODE_STATUS_ERROR_LENGTH,
-                version == CfgMessages.NODE_STATUS_V1 ? CsError.FAILED_OPERATION : CsError.NOT_SUPPORTED);
+            respond(
+                    session,
+                    CfgMessages.NODE_STATUS_RESPONSE,
+                    CfgMessages.NODE_STATUS_ERROR_LENGTH,
+                    version == CfgMessages.NODE_STATUS_V1 ? CsError.FAILED_OPERATION : CsError.NOT_SUPPORTED);
             return;
         }
         Marshal.putInt(response, CfgMessages.STATUS_VERSION, version);
@@ -83,7 +99,7 @@ final class StatusReports {
         Marshal.putU8(response, CfgMessages.STATUS_ONWIRE_VERSION, status.onwireVersion());
         for (final NodeDirectory.Link link : status.links()) {
             if (link.number() < CfgMessages.LINKS_MAX) {
-                putLink(CfgMessages.STATUS_LINKS + (long)link.number() * CfgMessages.LINK_LENGTH, link);
+                putLink(CfgMessages.STATUS_LINKS + (long) link.number() * CfgMessages.LINK_LENGTH, link);
             }
         }
         respond(session, CfgMessages.NODE_STATUS_RESPONSE, CfgMessages.NODE_STATUS_RESPONSE_LENGTH, CsError.OK);
@@ -95,8 +111,8 @@ final class StatusReports {
         putFlag(at + CfgMessages.LINK_DYNAMICALLY_CONNECTED, link.dynamicallyConnected());
         Marshal.putInt(response, at + CfgMessages.LINK_MTU, link.mtu());
         Marshal.putText(response, at + CfgMessages.LINK_SOURCE, CfgMessages.LINK_ADDRESS_CAPACITY, link.source());
-        Marshal.putText(response, at + CfgMessages.LINK_DESTINATION,
-            CfgMessages.LINK_ADDRESS_CAPACITY, link.destination());
+        Marshal.putText(
+                response, at + CfgMessages.LINK_DESTINATION, CfgMessages.LINK_ADDRESS_CAPACITY, link.destination());
     }
 
     private void putFlag(final long at, final boolean flag) {

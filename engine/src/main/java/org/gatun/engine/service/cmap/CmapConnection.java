@@ -14,8 +14,7 @@ final class CmapConnection {
      *
      * @param track a {@link Track} or a {@link StatisticsMap.Tracking}
      */
-    record ClientTrack(AutoCloseable track, TrackEventDispatcher.Recipient recipient) {
-    }
+    record ClientTrack(AutoCloseable track, TrackEventDispatcher.Recipient recipient) {}
 
     private final Map<Long, Supplier<String>> iterations = new HashMap<>();
     private final Map<Long, ClientTrack> tracks = new HashMap<>();

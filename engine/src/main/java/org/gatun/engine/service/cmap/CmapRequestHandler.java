@@ -37,7 +37,8 @@ final class CmapRequestHandler {
     private static final int HANDLES_MAX = 8192;
 
     private final UserQuota handles = new UserQuota(HANDLES_MAX);
-    private final MemorySegment largeResponse = Arena.ofAuto().allocate(CmapMessages.GET_RESPONSE_VALUE + VALUE_CAPACITY_MAX, 8);
+    private final MemorySegment largeResponse =
+            Arena.ofAuto().allocate(CmapMessages.GET_RESPONSE_VALUE + VALUE_CAPACITY_MAX, 8);
     private final MemorySegment response = Arena.ofAuto().allocate(CmapMessages.NEXT_RESPONSE_LENGTH, 8);
     private final TrackEventDispatcher events;
     private final TrackReaper trackReaper;
@@ -80,19 +81,25 @@ final class CmapRequestHandler {
         final ValueType type = ValueType.of(Marshal.getU8(request, offset + CmapMessages.SET_TYPE));
         Value value = null;
         if (type != null && valueLength >= 0 && valueLength <= length - CmapMessages.SET_VALUE) {
-            final byte[] bytes = new byte[(int)valueLength];
+            final byte[] bytes = new byte[(int) valueLength];
             MemorySegment.copy(request, ValueLayout.JAVA_BYTE, offset + CmapMessages.SET_VALUE, bytes, 0, bytes.length);
             value = Value.fromBytes(type, bytes);
         }
         final String key = key(request, offset);
-        replyToChange(session, CmapMessages.SET, key, events.isFull() ? CsError.TRY_AGAIN
-            : connection(session).map().set(key, value));
+        replyToChange(
+                session,
+                CmapMessages.SET,
+                key,
+                events.isFull() ? CsError.TRY_AGAIN : connection(session).map().set(key, value));
     }
 
     void delete(final ClientSession session, final MemorySegment request, final long offset) {
         final String key = key(request, offset);
-        replyToChange(session, CmapMessages.DELETE, key, events.isFull() ? CsError.TRY_AGAIN
-            : connection(session).map().delete(key));
+        replyToChange(
+                session,
+                CmapMessages.DELETE,
+                key,
+                events.isFull() ? CsError.TRY_AGAIN : connection(session).map().delete(key));
     }
 
     void get(final ClientSession session, final MemorySegment request, final long offset) {
@@ -109,12 +116,12 @@ final class CmapRequestHandler {
             error = CsError.OK;
         }
         if (error == CsError.OK) {
-            final int length = CmapMessages.GET_RESPONSE_VALUE + (int)capacity;
+            final int length = CmapMessages.GET_RESPONSE_VALUE + (int) capacity;
             final MemorySegment reply = largeResponse;
             Marshal.clear(reply, 0, length);
             Marshal.putLong(reply, CmapMessages.GET_RESPONSE_VALUE_LENGTH, value.length());
             Marshal.putU8(reply, CmapMessages.GET_RESPONSE_TYPE, value.type().code());
-            value.copyTo(reply, CmapMessages.GET_RESPONSE_VALUE, (int)capacity);
+            value.copyTo(reply, CmapMessages.GET_RESPONSE_VALUE, (int) capacity);
             ResponseHeader.put(reply, 0, CmapMessages.GET, length, error);
             session.respond(reply, 0, length);
         } else {
@@ -124,9 +131,16 @@ final class CmapRequestHandler {
     }
 
     void adjust(final ClientSession session, final MemorySegment request, final long offset) {
-        reply(session, CmapMessages.ADJUST, events.isFull() ? CsError.TRY_AGAIN
-            : connection(session).map().adjust(key(request, offset),
-            Marshal.getInt(request, offset + CmapMessages.ADJUST_STEP)));
+        reply(
+                session,
+                CmapMessages.ADJUST,
+                events.isFull()
+                        ? CsError.TRY_AGAIN
+                        : connection(session)
+                                .map()
+                                .adjust(
+                                        key(request, offset),
+                                        Marshal.getInt(request, offset + CmapMessages.ADJUST_STEP)));
     }
 
     void iterationInitialise(final ClientSession session, final MemorySegment request, final long offset) {
@@ -144,7 +158,7 @@ final class CmapRequestHandler {
     void iterationNext(final ClientSession session, final MemorySegment request, final long offset) {
         final CmapConnection connection = connection(session);
         final Supplier<String> iteration =
-            connection.iterations().get(Marshal.getLong(request, offset + CmapMessages.HANDLE));
+                connection.iterations().get(Marshal.getLong(request, offset + CmapMessages.HANDLE));
         Marshal.clear(response, 0, CmapMessages.NEXT_RESPONSE_LENGTH);
         final CsError error = iteration == null ? CsError.BAD_HANDLE : putNext(connection.map(), iteration);
         reply(session, CmapMessages.ITERATION_NEXT, CmapMessages.NEXT_RESPONSE_LENGTH, error);
@@ -164,7 +178,7 @@ final class CmapRequestHandler {
 
     void iterationFinalise(final ClientSession session, final MemorySegment request, final long offset) {
         final boolean known =
-            connection(session).iterations().remove(Marshal.getLong(request, offset + CmapMessages.HANDLE)) != null;
+                connection(session).iterations().remove(Marshal.getLong(request, offset + CmapMessages.HANDLE)) != null;
         if (known) {
             handles.release(session.uid(), 1);
         }
@@ -179,8 +193,12 @@ final class CmapRequestHandler {
         CsError error = CsError.NO_MEMORY;
         if (handles.tryAcquire(session.uid(), 1)) {
             final TrackEventDispatcher.Recipient recipient = new TrackEventDispatcher.Recipient(session, instance);
-            final AutoCloseable track = connection.map().track(trackedName(request, offset), flags,
-                (key, kind, newValue, oldValue) -> events.report(recipient, key, kind, newValue, oldValue));
+            final AutoCloseable track = connection
+                    .map()
+                    .track(
+                            trackedName(request, offset),
+                            flags,
+                            (key, kind, newValue, oldValue) -> events.report(recipient, key, kind, newValue, oldValue));
             error = track == null ? connection.map().trackError(flags) : CsError.OK;
             if (track != null) {
                 handle = connection.newHandle();
@@ -200,9 +218,15 @@ final class CmapRequestHandler {
             close(track);
             handles.release(session.uid(), 1);
         }
-        Marshal.putLong(response, CmapMessages.RESPONSE_HANDLE, track == null ? 0 : track.recipient().instance());
-        reply(session, CmapMessages.TRACK_DELETE, CmapMessages.HANDLE_RESPONSE_LENGTH,
-            track == null ? CsError.BAD_HANDLE : CsError.OK);
+        Marshal.putLong(
+                response,
+                CmapMessages.RESPONSE_HANDLE,
+                track == null ? 0 : track.recipient().instance());
+        reply(
+                session,
+                CmapMessages.TRACK_DELETE,
+                CmapMessages.HANDLE_RESPONSE_LENGTH,
+                track == null ? CsError.BAD_HANDLE : CsError.OK);
     }
 
     void setCurrentMap(final ClientSession session, final MemorySegment request, final long offset) {
@@ -230,7 +254,7 @@ final class CmapRequestHandler {
     }
 
     private static CmapConnection connection(final ClientSession session) {
-        return (CmapConnection)session.attachment();
+        return (CmapConnection) session.attachment();
     }
 
     private static String key(final MemorySegment request, final long offset) {

@@ -17,6 +17,7 @@ import org.gatun.ipc.message.RingId;
 public final class CmapService extends Service {
     /** The service id. */
     public static final int ID = 0;
+
     private static final long POLL_NS = 1_500_000_000L;
 
     private final StatisticsMap statistics;
@@ -34,23 +35,36 @@ public final class CmapService extends Service {
         this.statistics = statistics;
         registerExecHandlers((nodeId, message, offset, length) -> version.onMessage(nodeId, message, offset, length));
         registerLibraryRequests(
-            unthrottled(CmapMessages.SET_VALUE, (session, request, offset, length) ->
-            library.set(session, request, offset, length)),
-            unthrottled(CmapMessages.KEY_REQUEST_LENGTH, (session, request, offset, length) ->
-            library.delete(session, request, offset)),
-            unthrottled(CmapMessages.GET_LENGTH, (session, request, offset, length) -> library.get(session, request, offset)),
-            unthrottled(CmapMessages.ADJUST_LENGTH, (session, request, offset, length) ->
-            library.adjust(session, request, offset)), unthrottled(CmapMessages.KEY_REQUEST_LENGTH,
-                (session, request, offset, length) -> library.iterationInitialise(session, request, offset)),
-            unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH,
-                (session, request, offset, length) -> library.iterationNext(session, request, offset)),
-            unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH,
-                (session, request, offset, length) -> library.iterationFinalise(session, request, offset)),
-            unthrottled(CmapMessages.TRACK_ADD_LENGTH, (session, request, offset, length) ->
-            library.trackAdd(session, request, offset)), unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH,
-                (session, request, offset, length) -> library.trackDelete(session, request, offset)),
-            unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH,
-                (session, request, offset, length) -> library.setCurrentMap(session, request, offset)));
+                unthrottled(
+                        CmapMessages.SET_VALUE,
+                        (session, request, offset, length) -> library.set(session, request, offset, length)),
+                unthrottled(
+                        CmapMessages.KEY_REQUEST_LENGTH,
+                        (session, request, offset, length) -> library.delete(session, request, offset)),
+                unthrottled(
+                        CmapMessages.GET_LENGTH,
+                        (session, request, offset, length) -> library.get(session, request, offset)),
+                unthrottled(
+                        CmapMessages.ADJUST_LENGTH,
+                        (session, request, offset, length) -> library.adjust(session, request, offset)),
+                unthrottled(
+                        CmapMessages.KEY_REQUEST_LENGTH,
+                        (session, request, offset, length) -> library.iterationInitialise(session, request, offset)),
+                unthrottled(
+                        CmapMessages.HANDLE_REQUEST_LENGTH,
+                        (session, request, offset, length) -> library.iterationNext(session, request, offset)),
+                unthrottled(
+                        CmapMessages.HANDLE_REQUEST_LENGTH,
+                        (session, request, offset, length) -> library.iterationFinalise(session, request, offset)),
+                unthrottled(
+                        CmapMessages.TRACK_ADD_LENGTH,
+                        (session, request, offset, length) -> library.trackAdd(session, request, offset)),
+                unthrottled(
+                        CmapMessages.HANDLE_REQUEST_LENGTH,
+                        (session, request, offset, length) -> library.trackDelete(session, request, offset)),
+                unthrottled(
+                        CmapMessages.HANDLE_REQUEST_LENGTH,
+                        (session, request, offset, length) -> library.setCurrentMap(session, request, offset)));
     }
 
     @Override
@@ -60,8 +74,11 @@ public final class CmapService extends Service {
 
     @Override
     public void start(final ServiceContext context) {
-        library = new CmapRequestHandler(context.control(), context.timers(), new ConfigClientMap(context.config()),
-            new StatisticsClientMap(statistics));
+        library = new CmapRequestHandler(
+                context.control(),
+                context.timers(),
+                new ConfigClientMap(context.config()),
+                new StatisticsClientMap(statistics));
         version = new ConfigVersionExchange(this, context);
         poll = context.timers().create(this::pollStatistics);
         poll.start(POLL_NS);

@@ -60,8 +60,11 @@ final class ConfigVersionExchange {
         this.service = service;
         this.context = context;
         this.retry = context.timers().create(this::announce);
-        context.config().track(KEY, ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY | ConfigMap.TRACK_DELETE,
-            (key, event, newValue, oldValue) -> announce());
+        context.config()
+                .track(
+                        KEY,
+                        ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY | ConfigMap.TRACK_DELETE,
+                        (key, event, newValue, oldValue) -> announce());
     }
 
     void init(final int[] transitional) {
@@ -80,8 +83,10 @@ final class ConfigVersionExchange {
         }
         first = false;
         if (localVersion != 0 && highestVersion != localVersion) {
-            LOGGER.error("Received config version ({}) is different than my config version ({})! Exiting",
-                Long.toUnsignedString(highestVersion), Long.toUnsignedString(localVersion));
+            LOGGER.error(
+                    "Received config version ({}) is different than my config version ({})! Exiting",
+                    Long.toUnsignedString(highestVersion),
+                    Long.toUnsignedString(localVersion));
             context.control().shutDown(0);
         }
     }
@@ -96,12 +101,14 @@ final class ConfigVersionExchange {
         for (int i = 0; i < count && item + ITEM_VALUE <= length; i++) {
             final long valueLength = Marshal.getLong(segment, offset + item + ITEM_LENGTH);
             if (valueLength < 0 || valueLength > length - item - ITEM_VALUE) {
-                LOGGER.warn("cmap sync message from node {} contains an item that is too long", Integer.toUnsignedString(nodeId));
+                LOGGER.warn(
+                        "cmap sync message from node {} contains an item that is too long",
+                        Integer.toUnsignedString(nodeId));
                 return;
             }
             if (KEY.equals(Marshal.getName(segment, offset + item))) {
-                final boolean number = Marshal.getU8(segment, offset + item + ITEM_TYPE) == ValueType.U64.code()
-                    && valueLength == 8;
+                final boolean number =
+                        Marshal.getU8(segment, offset + item + ITEM_TYPE) == ValueType.U64.code() && valueLength == 8;
                 onVersion(nodeId, number ? Marshal.getLong(segment, offset + item + ITEM_VALUE) : 0);
             }
             item += ITEM_VALUE + valueLength + 7 & ~7L;

@@ -10,8 +10,8 @@ import org.gatun.ipc.message.CsError;
 
 /** Exposes the statistics map to cmap clients and enforces its access rules. Not thread-safe. */
 final class StatisticsClientMap implements ClientMap {
-    private static final int TRACK_ALL = ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_MODIFY
-        | ConfigMap.TRACK_PREFIX;
+    private static final int TRACK_ALL =
+            ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_MODIFY | ConfigMap.TRACK_PREFIX;
 
     private final StatisticsMap map;
 

@@ -36,6 +36,7 @@ final class TrackEventDispatcher {
      * the change.
      */
     private static final int MIN_EVENTS_PER_CYCLE = 64;
+
     private static final int PENDING_MAX = 8192;
     private static final int BYTES_MAX = 4 << 20;
     /**
@@ -48,12 +49,14 @@ final class TrackEventDispatcher {
     private final Queue<PendingEvent> pending = new ArrayDeque<>();
     /** Sessions evicted for an excessive backlog whose disconnect has not been processed yet. */
     private final Set<ClientSession> evicted = new HashSet<>();
+
     private final MemorySegment event = Arena.ofAuto().allocate(EVENT_MAX, 8);
     private long cycle;
     private long cycleStartNs;
     private int sent;
     /** Total size of the queued values, counted once per change rather than per event. */
     private long pendingBytes;
+
     private Value lastCountedValue;
 
     TrackEventDispatcher(final Timers timers) {
@@ -82,8 +85,7 @@ final class TrackEventDispatcher {
         }
     }
 
-    private record PendingEvent(Recipient recipient, String key, int kind, Value newValue, Value oldValue, int bytes) {
-    }
+    private record PendingEvent(Recipient recipient, String key, int kind, Value newValue, Value oldValue, int bytes) {}
 
     /** Returns whether the backlog is so large that clients' changes must be rejected for now. */
     boolean isFull() {
@@ -93,8 +95,8 @@ final class TrackEventDispatcher {
     /**
      * Sends or queues a key change event. See {@link org.gatun.engine.config.Tracker} for {@code kind} and the values.
      */
-    void report(final Recipient recipient, final String key, final int kind, final Value newValue,
-        final Value oldValue) {
+    void report(
+            final Recipient recipient, final String key, final int kind, final Value newValue, final Value oldValue) {
         if (recipient.cancelled || evicted.contains(recipient.session)) {
             return;
         }
@@ -130,8 +132,10 @@ final class TrackEventDispatcher {
         int left = pending.size();
         for (int i = 0; left > EVICTION_THRESHOLD / 2; i++) {
             final ClientSession session = byBacklog.get(i);
-            LOG.warn("Disconnecting client with pid {} and uid {}: too many cmap change notifications are queued for it",
-                session.pid(), session.uid());
+            LOG.warn(
+                    "Disconnecting client with pid {} and uid {}: too many cmap change notifications are queued for it",
+                    session.pid(),
+                    session.uid());
             left -= backlogs.get(session);
             evicted.add(session);
             session.close();
@@ -163,8 +167,8 @@ final class TrackEventDispatcher {
         }
     }
 
-    private void send(final Recipient recipient, final String key, final int kind, final Value newValue,
-        final Value oldValue) {
+    private void send(
+            final Recipient recipient, final String key, final int kind, final Value newValue, final Value oldValue) {
         if (recipient.cancelled) {
             return;
         }
@@ -183,7 +187,7 @@ final class TrackEventDispatcher {
         }
         if (oldValue != null) {
             Marshal.putU8(event, CmapMessages.EVENT_OLD_TYPE, oldValue.type().code());
-            oldValue.copyTo(event, CmapMessages.EVENT_VALUES + (long)newLength);
+            oldValue.copyTo(event, CmapMessages.EVENT_VALUES + (long) newLength);
         }
         recipient.session.event(event, 0, length, event, 0, 0);
     }

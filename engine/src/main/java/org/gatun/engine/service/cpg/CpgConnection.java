@@ -11,12 +11,18 @@ import org.gatun.ipc.message.Marshal;
 
 /** Per-client state of the cpg service. Not thread-safe. */
 final class CpgConnection {
-    enum State { UNJOINED, JOIN_STARTED, JOIN_COMPLETED, LEAVE_STARTED }
+    enum State {
+        UNJOINED,
+        JOIN_STARTED,
+        JOIN_COMPLETED,
+        LEAVE_STARTED
+    }
 
     private final ClientSession session;
     private final long number;
     /** Header templates for this client's executive messages. Group, pid and source are filled in on join. */
     private final MemorySegment multicastHead = Arena.ofAuto().allocate(CpgExec.MULTICAST_DATA, 8);
+
     private final MemorySegment partialHead = Arena.ofAuto().allocate(CpgExec.PARTIAL_DATA, 8);
     private final ZeroCopyBuffers zeroCopy;
     private State state = State.UNJOINED;
@@ -130,8 +136,9 @@ final class CpgConnection {
 
     /** Returns whether this client requested the initial ring configuration and has not received it yet. */
     boolean wantsInitialTotemConfiguration() {
-        return !finalised && !initialTotemConfigurationSent
-            && (flags & CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION) != 0;
+        return !finalised
+                && !initialTotemConfigurationSent
+                && (flags & CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION) != 0;
     }
 
     void initialTotemConfigurationSent() {

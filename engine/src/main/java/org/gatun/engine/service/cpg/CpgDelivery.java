@@ -27,8 +27,14 @@ final class CpgDelivery {
     private final MemorySegment deliverHead = Arena.ofAuto().allocate(CpgMessages.DELIVER_DATA, 8);
     private final MemorySegment partialHead = Arena.ofAuto().allocate(CpgMessages.PARTIAL_DELIVER_DATA, 8);
 
-    CpgDelivery(final int localNodeId, final GroupTable groups, final ProcessList processes, final CpgNotifier notifier,
-        final ProcessListSync exchange, final Timers timers, final DeliveryLatencySampler times) {
+    CpgDelivery(
+            final int localNodeId,
+            final GroupTable groups,
+            final ProcessList processes,
+            final CpgNotifier notifier,
+            final ProcessListSync exchange,
+            final Timers timers,
+            final DeliveryLatencySampler times) {
         this.localNodeId = localNodeId;
         this.groups = groups;
         this.processes = processes;
@@ -36,8 +42,8 @@ final class CpgDelivery {
         this.exchange = exchange;
         this.times = times;
         wrongLength = new RateLimitedWarning(timers, "Discarded CPG message from node {}: invalid length {}");
-        unknownSender = new RateLimitedWarning(timers,
-            "Discarded CPG message from node {}: the sender is not a group member according to node {}");
+        unknownSender = new RateLimitedWarning(
+                timers, "Discarded CPG message from node {}: the sender is not a group member according to node {}");
     }
 
     void onJoin(final int nodeId, final MemorySegment message, final long offset, final int length) {
@@ -113,17 +119,24 @@ final class CpgDelivery {
         if (group == null || !hasReceiver(group, nodeId)) {
             return;
         }
-        if (fragmentLength < 0 || fragmentLength > length - CpgExec.PARTIAL_DATA
-            || fragmentLength > CpgExec.FRAGMENT_MAX) {
+        if (fragmentLength < 0
+                || fragmentLength > length - CpgExec.PARTIAL_DATA
+                || fragmentLength > CpgExec.FRAGMENT_MAX) {
             wrongLength.log(Integer.toUnsignedLong(nodeId), fragmentLength);
             return;
         }
         final MemorySegment head = partialHead;
-        ResponseHeader.put(head, 0, CpgMessages.PARTIAL_DELIVER_EVENT, CpgMessages.PARTIAL_DELIVER_DATA
-            + fragmentLength, CsError.OK);
+        ResponseHeader.put(
+                head,
+                0,
+                CpgMessages.PARTIAL_DELIVER_EVENT,
+                CpgMessages.PARTIAL_DELIVER_DATA + fragmentLength,
+                CsError.OK);
         MemorySegment.copy(group.nameField(), 0, head, CpgMessages.EVENT_GROUP, Marshal.CPG_NAME_LENGTH);
-        Marshal.putInt(head, CpgMessages.PARTIAL_DELIVER_MESSAGE_LENGTH,
-            Marshal.getInt(message, offset + CpgExec.MESSAGE_LENGTH));
+        Marshal.putInt(
+                head,
+                CpgMessages.PARTIAL_DELIVER_MESSAGE_LENGTH,
+                Marshal.getInt(message, offset + CpgExec.MESSAGE_LENGTH));
         Marshal.putInt(head, CpgMessages.PARTIAL_DELIVER_FRAGMENT_LENGTH, fragmentLength);
         Marshal.putInt(head, CpgMessages.PARTIAL_DELIVER_NODE_ID, nodeId);
         Marshal.putInt(head, CpgMessages.PARTIAL_DELIVER_PID, Marshal.getInt(message, offset + CpgExec.PARTIAL_PID));
@@ -131,8 +144,13 @@ final class CpgDelivery {
         send(group, head, CpgMessages.PARTIAL_DELIVER_DATA, message, offset + CpgExec.PARTIAL_DATA, fragmentLength);
     }
 
-    private static void send(final Group group, final MemorySegment head,
-        final int headLength, final MemorySegment data, final long offset, final int length) {
+    private static void send(
+            final Group group,
+            final MemorySegment head,
+            final int headLength,
+            final MemorySegment data,
+            final long offset,
+            final int length) {
         final CpgConnection[] connections = group.connections();
         for (int i = 0; i < connections.length; i++) {
             if (connections[i].receives()) {
@@ -166,6 +184,7 @@ final class CpgDelivery {
 
     private static boolean isJoinOrLeave(final MemorySegment message, final long offset, final int length) {
         return length >= CpgExec.JOIN_LENGTH
-            && Integer.compareUnsigned(Marshal.getInt(message, offset + CpgExec.GROUP), Marshal.CPG_NAME_TEXT_MAX) <= 0;
+                && Integer.compareUnsigned(Marshal.getInt(message, offset + CpgExec.GROUP), Marshal.CPG_NAME_TEXT_MAX)
+                        <= 0;
     }
 }

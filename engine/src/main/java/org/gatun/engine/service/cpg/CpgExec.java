@@ -75,6 +75,5 @@ final class CpgExec {
     /** Maximum number of group members on one node. Its join list must fit into a single message of 1 MiB. */
     static final int LOCAL_MEMBERS_MAX = ((1 << 20) - ENTRIES) / ENTRY_LENGTH;
 
-    private CpgExec() {
-    }
+    private CpgExec() {}
 }

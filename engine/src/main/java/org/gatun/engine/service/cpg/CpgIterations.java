@@ -95,8 +95,11 @@ final class CpgIterations {
 
     /** Closes all iterations of a client. */
     void closeAll(final CpgConnection owner) {
-        iterations.entrySet().stream().filter(entry -> entry.getValue().owner == owner).map(Map.Entry::getKey)
-            .toList().forEach(this::close);
+        iterations.entrySet().stream()
+                .filter(entry -> entry.getValue().owner == owner)
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(this::close);
     }
 
     /** Inserts a process after the first entry of its group, or at the front if the group has no entry yet. */

@@ -16,12 +16,13 @@ final class CpgNotifier {
     private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
     /** Capacity of each member list in libcpg. More entries would overflow its buffer. */
     private static final int LIST_MAX = 128;
+
     private static final int NODES_MAX = 384;
 
     private final MemorySegment configuration =
-        Arena.ofAuto().allocate(CpgMessages.configurationLength(3 * LIST_MAX), 8);
+            Arena.ofAuto().allocate(CpgMessages.configurationLength(3 * LIST_MAX), 8);
     private final MemorySegment totemConfiguration =
-        Arena.ofAuto().allocate(CpgMessages.totemConfigurationLength(NODES_MAX), 8);
+            Arena.ofAuto().allocate(CpgMessages.totemConfigurationLength(NODES_MAX), 8);
     /** All connections that are not finalised, newest first. */
     private CpgConnection[] connections = {};
     /** Ring id of the most recently started synchronisation. */
@@ -61,8 +62,13 @@ final class CpgNotifier {
      * @param joined the joining processes, already in the process list
      * @param left the leaving processes, possibly still in the process list
      */
-    void groupChanged(final Group group, final int localNodeId, final List<GroupMember> joined, final int joinReason,
-        final List<GroupMember> left, final int leaveReason) {
+    void groupChanged(
+            final Group group,
+            final int localNodeId,
+            final List<GroupMember> joined,
+            final int joinReason,
+            final List<GroupMember> left,
+            final int leaveReason) {
         completeJoins(group, localNodeId, joined);
         sendConfiguration(group, joined, joinReason, left, leaveReason);
         for (final CpgConnection connection : connections) {
@@ -93,8 +99,12 @@ final class CpgNotifier {
         }
     }
 
-    private void sendConfiguration(final Group group, final List<GroupMember> joined, final int joinReason,
-        final List<GroupMember> left, final int leaveReason) {
+    private void sendConfiguration(
+            final Group group,
+            final List<GroupMember> joined,
+            final int joinReason,
+            final List<GroupMember> left,
+            final int leaveReason) {
         if (group.connections().length == 0) {
             return;
         }
@@ -102,8 +112,8 @@ final class CpgNotifier {
         int memberCount = 0;
         for (final GroupMember process : group.processes()) {
             if (memberCount < LIST_MAX && !left.contains(process)) {
-                CpgMessages.putRecord(configuration, position, process.nodeId(), process.pid(),
-                    CpgMessages.REASON_UNDEFINED);
+                CpgMessages.putRecord(
+                        configuration, position, process.nodeId(), process.pid(), CpgMessages.REASON_UNDEFINED);
                 position += CpgMessages.RECORD_LENGTH;
                 memberCount++;
             }
@@ -113,7 +123,9 @@ final class CpgNotifier {
         final int joinedCount = putRecords(position, joined, joinReason);
         position += joinedCount * CpgMessages.RECORD_LENGTH;
         if (group.processes().size() > LIST_MAX || left.size() > leftCount || joined.size() > joinedCount) {
-            LOGGER.warn("Process group has too many members for one client notification: reporting only the first {}", LIST_MAX);
+            LOGGER.warn(
+                    "Process group has too many members for one client notification: reporting only the first {}",
+                    LIST_MAX);
         }
         ResponseHeader.put(configuration, 0, CpgMessages.CONFIGURATION_EVENT, position, CsError.OK);
         MemorySegment.copy(group.nameField(), 0, configuration, CpgMessages.EVENT_GROUP, Marshal.CPG_NAME_LENGTH);
@@ -132,8 +144,12 @@ final class CpgNotifier {
         final int count = Math.min(processes.size(), LIST_MAX);
         for (int i = 0; i < count; i++) {
             final GroupMember process = processes.get(i);
-            CpgMessages.putRecord(configuration, position + (long)i * CpgMessages.RECORD_LENGTH,
-                process.nodeId(), process.pid(), reason);
+            CpgMessages.putRecord(
+                    configuration,
+                    position + (long) i * CpgMessages.RECORD_LENGTH,
+                    process.nodeId(),
+                    process.pid(),
+                    reason);
         }
         return count;
     }

@@ -29,8 +29,13 @@ final class CpgRequestHandler {
     /** Staging buffer for messages copied from clients' zero-copy buffers. Allocated on the first zero-copy request. */
     private MemorySegment message = MemorySegment.NULL;
 
-    CpgRequestHandler(final ServiceContext context, final CpgSender sender, final GroupTable groups, final ProcessList processes,
-        final CpgNotifier notifier, final CpgIterations iterations) {
+    CpgRequestHandler(
+            final ServiceContext context,
+            final CpgSender sender,
+            final GroupTable groups,
+            final ProcessList processes,
+            final CpgNotifier notifier,
+            final CpgIterations iterations) {
         this.context = context;
         this.sender = sender;
         this.groups = groups;
@@ -38,25 +43,36 @@ final class CpgRequestHandler {
         this.notifier = notifier;
         this.iterations = iterations;
         final Timers timers = context.timers();
-        notJoined = new RateLimitedWarning(timers,
-            "Dropped a multicast from a client that has not joined the group: pid={}, length={}");
-        wrongLength = new RateLimitedWarning(timers, "Dropped a client multicast with an invalid length: pid={}, length={}");
-        queueFull = new RateLimitedWarning(timers, "Dropped a client multicast because the send queue is full: pid={}, length={}");
-        bufferRejected =
-            new RateLimitedWarning(timers, "Cannot map a client's zero-copy buffer: pid={}, errno={}");
-        bufferTruncated = new RateLimitedWarning(timers,
-            "A client truncated the file of its zero-copy buffer: pid={}, uid={}");
+        notJoined = new RateLimitedWarning(
+                timers, "Dropped a multicast from a client that has not joined the group: pid={}, length={}");
+        wrongLength =
+                new RateLimitedWarning(timers, "Dropped a client multicast with an invalid length: pid={}, length={}");
+        queueFull = new RateLimitedWarning(
+                timers, "Dropped a client multicast because the send queue is full: pid={}, length={}");
+        bufferRejected = new RateLimitedWarning(timers, "Cannot map a client's zero-copy buffer: pid={}, errno={}");
+        bufferTruncated =
+                new RateLimitedWarning(timers, "A client truncated the file of its zero-copy buffer: pid={}, uid={}");
     }
 
     void join(final ClientSession session, final MemorySegment request, final long offset) {
         final CpgConnection connection = connection(session);
-        respond(session, CpgMessages.JOIN_RESPONSE, join(connection, request, offset + CpgMessages.REQUEST_GROUP,
-            Marshal.getInt(request, offset + CpgMessages.REQUEST_PID),
-            Marshal.getInt(request, offset + CpgMessages.JOIN_FLAGS)));
+        respond(
+                session,
+                CpgMessages.JOIN_RESPONSE,
+                join(
+                        connection,
+                        request,
+                        offset + CpgMessages.REQUEST_GROUP,
+                        Marshal.getInt(request, offset + CpgMessages.REQUEST_PID),
+                        Marshal.getInt(request, offset + CpgMessages.JOIN_FLAGS)));
     }
 
-    private CsError join(final CpgConnection connection, final MemorySegment request, final long name, final int pid,
-        final int flags) {
+    private CsError join(
+            final CpgConnection connection,
+            final MemorySegment request,
+            final long name,
+            final int pid,
+            final int flags) {
         if (Integer.compareUnsigned(Marshal.getInt(request, name), Marshal.CPG_NAME_TEXT_MAX) > 0) {
             return CsError.NAME_TOO_LONG;
         }
@@ -108,32 +124,39 @@ final class CpgRequestHandler {
         final int dataLength = Marshal.getInt(request, offset + CpgMessages.MULTICAST_MESSAGE_LENGTH);
         if (!connection.canSend()) {
             notJoined.log(session.pid(), dataLength);
-        } else if (dataLength < 0 || dataLength > length - CpgMessages.MULTICAST_DATA
-            || dataLength > CpgExec.MESSAGE_MAX) {
+        } else if (dataLength < 0
+                || dataLength > length - CpgMessages.MULTICAST_DATA
+                || dataLength > CpgExec.MESSAGE_MAX) {
             wrongLength.log(session.pid(), dataLength);
-        } else if (!sender.multicast(connection, isSafe(request, offset), request, offset + CpgMessages.MULTICAST_DATA,
-            dataLength)) {
+        } else if (!sender.multicast(
+                connection, isSafe(request, offset), request, offset + CpgMessages.MULTICAST_DATA, dataLength)) {
             queueFull.log(session.pid(), dataLength);
         }
     }
 
-    void partialMulticast(final ClientSession session, final MemorySegment request, final long offset,
-        final int length) {
+    void partialMulticast(
+            final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final CpgConnection connection = connection(session);
         final int fragmentLength = Marshal.getInt(request, offset + CpgMessages.PARTIAL_FRAGMENT_LENGTH);
         final int type = Marshal.getInt(request, offset + CpgMessages.PARTIAL_TYPE);
         final CsError error;
-        if (fragmentLength < 0 || fragmentLength > length - CpgMessages.PARTIAL_DATA
-            || fragmentLength > CpgExec.FRAGMENT_MAX) {
+        if (fragmentLength < 0
+                || fragmentLength > length - CpgMessages.PARTIAL_DATA
+                || fragmentLength > CpgExec.FRAGMENT_MAX) {
             error = CsError.INVALID_PARAM;
         } else if (connection.isInterrupted(type)) {
             error = CsError.INTERRUPT;
         } else if (!connection.canSend()) {
             error = CsError.NOT_EXIST;
         } else {
-            final boolean sent = sender.partialMulticast(connection, isSafe(request, offset),
-                Marshal.getInt(request, offset + CpgMessages.PARTIAL_MESSAGE_LENGTH), type, request,
-                offset + CpgMessages.PARTIAL_DATA, fragmentLength);
+            final boolean sent = sender.partialMulticast(
+                    connection,
+                    isSafe(request, offset),
+                    Marshal.getInt(request, offset + CpgMessages.PARTIAL_MESSAGE_LENGTH),
+                    type,
+                    request,
+                    offset + CpgMessages.PARTIAL_DATA,
+                    fragmentLength);
             error = sent ? CsError.OK : CsError.TRY_AGAIN;
         }
         respond(session, CpgMessages.PARTIAL_MULTICAST_RESPONSE, error);
@@ -146,9 +169,12 @@ final class CpgRequestHandler {
         if (group != null) {
             for (final GroupMember process : group.processes()) {
                 if (count < CpgMessages.MEMBERSHIP_RECORDS_MAX) {
-                    CpgMessages.putRecord(response, CpgMessages.MEMBERSHIP_RECORDS
-                        + (long)count * CpgMessages.RECORD_LENGTH, process.nodeId(), process.pid(),
-                        CpgMessages.REASON_UNDEFINED);
+                    CpgMessages.putRecord(
+                            response,
+                            CpgMessages.MEMBERSHIP_RECORDS + (long) count * CpgMessages.RECORD_LENGTH,
+                            process.nodeId(),
+                            process.pid(),
+                            CpgMessages.REASON_UNDEFINED);
                     count++;
                 }
             }
@@ -163,12 +189,17 @@ final class CpgRequestHandler {
     }
 
     void iterationInitialise(final ClientSession session, final MemorySegment request, final long offset) {
-        final long handle =
-            iterations.start(connection(session), Marshal.getInt(request, offset + CpgMessages.ITERATION_TYPE),
-            groups.find(request, offset + CpgMessages.REQUEST_GROUP), processes.all());
+        final long handle = iterations.start(
+                connection(session),
+                Marshal.getInt(request, offset + CpgMessages.ITERATION_TYPE),
+                groups.find(request, offset + CpgMessages.REQUEST_GROUP),
+                processes.all());
         Marshal.putLong(response, CpgMessages.ITERATION_HANDLE, handle);
-        respond(session, CpgMessages.ITERATION_INITIALISE_RESPONSE, CpgMessages.ITERATION_INITIALISE_RESPONSE_LENGTH,
-            handle == 0 ? CsError.NO_MEMORY : CsError.OK);
+        respond(
+                session,
+                CpgMessages.ITERATION_INITIALISE_RESPONSE,
+                CpgMessages.ITERATION_INITIALISE_RESPONSE_LENGTH,
+                handle == 0 ? CsError.NO_MEMORY : CsError.OK);
     }
 
     void iterationNext(final ClientSession session, final MemorySegment request, final long offset) {
@@ -179,8 +210,8 @@ final class CpgRequestHandler {
             final GroupMember process = iterations.next(handle);
             error = process == null ? CsError.NO_SECTIONS : CsError.OK;
             if (process != null) {
-                MemorySegment.copy(process.group().nameField(), 0, response,
-                    CpgMessages.ITERATION_GROUP, Marshal.CPG_NAME_LENGTH);
+                MemorySegment.copy(
+                        process.group().nameField(), 0, response, CpgMessages.ITERATION_GROUP, Marshal.CPG_NAME_LENGTH);
                 Marshal.putInt(response, CpgMessages.ITERATION_NODE_ID, process.nodeId());
                 Marshal.putInt(response, CpgMessages.ITERATION_PID, process.pid());
             }
@@ -204,27 +235,33 @@ final class CpgRequestHandler {
         if (message.byteSize() == 0) {
             message = Arena.ofAuto().allocate(CpgExec.MESSAGE_MAX, 8);
         }
-        connection(session).zeroCopy().map(
-            Marshal.getText(request, offset + CpgMessages.ALLOC_PATH, CpgMessages.ALLOC_PATH_CAPACITY),
-            Marshal.getLong(request, offset + CpgMessages.ALLOC_MAP_SIZE), session.uid(), session.gid(), result -> {
-                if (result < 0) {
-                    bufferRejected.log(session.pid(), -result);
-                }
-                respond(session, 0, result < 0 ? CsError.LIBRARY : CsError.OK);
-            });
+        connection(session)
+                .zeroCopy()
+                .map(
+                        Marshal.getText(request, offset + CpgMessages.ALLOC_PATH, CpgMessages.ALLOC_PATH_CAPACITY),
+                        Marshal.getLong(request, offset + CpgMessages.ALLOC_MAP_SIZE),
+                        session.uid(),
+                        session.gid(),
+                        result -> {
+                            if (result < 0) {
+                                bufferRejected.log(session.pid(), -result);
+                            }
+                            respond(session, 0, result < 0 ? CsError.LIBRARY : CsError.OK);
+                        });
     }
 
     void zeroCopyFree(final ClientSession session, final MemorySegment request, final long offset) {
-        final boolean known = connection(session).zeroCopy().unmap(
-            Marshal.getLong(request, offset + CpgMessages.FREE_SERVER_ADDRESS));
+        final boolean known = connection(session)
+                .zeroCopy()
+                .unmap(Marshal.getLong(request, offset + CpgMessages.FREE_SERVER_ADDRESS));
         respond(session, 0, known ? CsError.OK : CsError.INVALID_PARAM);
     }
 
     void zeroCopyExecute(final ClientSession session, final MemorySegment request, final long offset) {
         final CpgConnection connection = connection(session);
-        final int length =
-            connection.zeroCopy().copyMessage(Marshal.getLong(request, offset + CpgMessages.EXECUTE_SERVER_ADDRESS),
-            message);
+        final int length = connection
+                .zeroCopy()
+                .copyMessage(Marshal.getLong(request, offset + CpgMessages.EXECUTE_SERVER_ADDRESS), message);
         final CsError error;
         if (length == -Errno.EFAULT) {
             bufferTruncated.log(session.pid(), Integer.toUnsignedLong(session.uid()));
@@ -235,7 +272,8 @@ final class CpgRequestHandler {
             error = CsError.NOT_EXIST;
         } else {
             error = sender.multicast(connection, connection.zeroCopy().isSafe(), message, 0, length)
-                ? CsError.OK : CsError.TRY_AGAIN;
+                    ? CsError.OK
+                    : CsError.TRY_AGAIN;
         }
         respond(session, CpgMessages.EXECUTE_RESPONSE, error);
     }
@@ -263,7 +301,7 @@ final class CpgRequestHandler {
     }
 
     private static CpgConnection connection(final ClientSession session) {
-        return (CpgConnection)session.attachment();
+        return (CpgConnection) session.attachment();
     }
 
     private void respond(final ClientSession session, final int id, final CsError error) {

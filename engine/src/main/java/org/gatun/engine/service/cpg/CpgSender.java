@@ -21,12 +21,12 @@ final class CpgSender {
     private final MemorySegment joinLeave = Arena.ofAuto().allocate(CpgExec.JOIN_LENGTH, 8);
     /** Leave messages of closed connections that could not be sent yet. */
     private final ArrayDeque<Leave> pendingLeaves = new ArrayDeque<>();
+
     private final Timers.Timer retry;
     /** Joins minus leaves sent: the number of this node's group members once all of them are delivered. */
     private int members;
 
-    private record Leave(MemorySegment nameField, int pid, int reason) {
-    }
+    private record Leave(MemorySegment nameField, int pid, int reason) {}
 
     CpgSender(final Service service, final ServiceContext context, final DeliveryLatencySampler times) {
         this.service = service;
@@ -72,8 +72,8 @@ final class CpgSender {
         return sent;
     }
 
-    private boolean joinLeave(final int function, final MemorySegment name, final long nameOffset, final int pid,
-        final int reason) {
+    private boolean joinLeave(
+            final int function, final MemorySegment name, final long nameOffset, final int pid, final int reason) {
         Marshal.clear(joinLeave, 0, CpgExec.JOIN_LENGTH);
         ExecHeader.put(joinLeave, 0, CpgService.ID, function, CpgExec.JOIN_LENGTH);
         MemorySegment.copy(name, nameOffset, joinLeave, CpgExec.GROUP, Marshal.CPG_NAME_LENGTH);
@@ -97,13 +97,17 @@ final class CpgSender {
      *
      * @return false if the send queue is full
      */
-    boolean multicast(final CpgConnection connection, final boolean safe, final MemorySegment data, final long offset,
-        final int length) {
+    boolean multicast(
+            final CpgConnection connection,
+            final boolean safe,
+            final MemorySegment data,
+            final long offset,
+            final int length) {
         final MemorySegment head = connection.multicastHead();
         ExecHeader.put(head, 0, CpgService.ID, CpgExec.MULTICAST, CpgExec.MULTICAST_DATA + length);
         Marshal.putInt(head, CpgExec.MESSAGE_LENGTH, length);
-        final boolean sent = context.multicast(service, CpgExec.MULTICAST, safe, head, 0,
-            CpgExec.MULTICAST_DATA, data, offset, length);
+        final boolean sent = context.multicast(
+                service, CpgExec.MULTICAST, safe, head, 0, CpgExec.MULTICAST_DATA, data, offset, length);
         if (sent) {
             times.sent();
         }
@@ -115,15 +119,21 @@ final class CpgSender {
      *
      * @return false if the send queue is full
      */
-    boolean partialMulticast(final CpgConnection connection, final boolean safe,
-        final int messageLength, final int type, final MemorySegment data, final long offset, final int length) {
+    boolean partialMulticast(
+            final CpgConnection connection,
+            final boolean safe,
+            final int messageLength,
+            final int type,
+            final MemorySegment data,
+            final long offset,
+            final int length) {
         final MemorySegment head = connection.partialHead();
         ExecHeader.put(head, 0, CpgService.ID, CpgExec.PARTIAL_MULTICAST, CpgExec.PARTIAL_DATA + length);
         Marshal.putInt(head, CpgExec.MESSAGE_LENGTH, messageLength);
         Marshal.putInt(head, CpgExec.FRAGMENT_LENGTH, length);
         Marshal.putInt(head, CpgExec.PARTIAL_TYPE, type);
-        return context.multicast(service, CpgExec.PARTIAL_MULTICAST, safe, head, 0,
-            CpgExec.PARTIAL_DATA, data, offset, length);
+        return context.multicast(
+                service, CpgExec.PARTIAL_MULTICAST, safe, head, 0, CpgExec.PARTIAL_DATA, data, offset, length);
     }
 
     private void sendPendingLeaves() {

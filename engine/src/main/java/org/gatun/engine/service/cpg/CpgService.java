@@ -37,38 +37,50 @@ public final class CpgService extends Service {
     public CpgService() {
         super(ID, "cpg", "corosync cluster closed process group service v1.01", "cpg");
         registerExecHandlers(
-            (nodeId, message, offset, length) -> delivery.onJoin(nodeId, message, offset, length),
-            (nodeId, message, offset, length) -> delivery.onLeave(nodeId, message, offset, length),
-            (nodeId, message, offset, length) -> exchange.onJoinList(nodeId, message, offset, length),
-            (nodeId, message, offset, length) -> delivery.onMulticast(nodeId, message, offset, length),
-            CpgService::ignoreOldDownList,
-            (nodeId, message, offset, length) -> exchange.onDownList(nodeId, message, offset, length),
-            (nodeId, message, offset, length) -> delivery.onPartialMulticast(nodeId, message, offset, length));
+                (nodeId, message, offset, length) -> delivery.onJoin(nodeId, message, offset, length),
+                (nodeId, message, offset, length) -> delivery.onLeave(nodeId, message, offset, length),
+                (nodeId, message, offset, length) -> exchange.onJoinList(nodeId, message, offset, length),
+                (nodeId, message, offset, length) -> delivery.onMulticast(nodeId, message, offset, length),
+                CpgService::ignoreOldDownList,
+                (nodeId, message, offset, length) -> exchange.onDownList(nodeId, message, offset, length),
+                (nodeId, message, offset, length) -> delivery.onPartialMulticast(nodeId, message, offset, length));
         registerLibraryRequests(
-            flowControlled(CpgMessages.JOIN_LENGTH, (session, request, offset, length) ->
-            library.join(session, request, offset)),
-            flowControlled(CpgMessages.LEAVE_LENGTH, (session, request, offset, length) -> library.leave(session)),
-            new LibraryRequest((session, request, offset, length) ->
-            library.multicast(session, request, offset, length),
-                CpgMessages.MULTICAST_DATA, true, false),
-            unthrottled(CpgMessages.MEMBERSHIP_GET_LENGTH,
-                (session, request, offset, length) -> library.membershipGet(session, request, offset)),
-            unthrottled(0, (session, request, offset, length) -> library.localGet(session)),
-            unthrottled(CpgMessages.ITERATION_INITIALISE_LENGTH,
-                (session, request, offset, length) -> library.iterationInitialise(session, request, offset)),
-            unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH,
-                (session, request, offset, length) -> library.iterationNext(session, request, offset)),
-            unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH,
-                (session, request, offset, length) -> library.iterationFinalise(session, request, offset)),
-            flowControlled(0, (session, request, offset, length) -> library.finalise(session)),
-            flowControlled(CpgMessages.ALLOC_LENGTH,
-                (session, request, offset, length) -> library.zeroCopyAlloc(session, request, offset)),
-            flowControlled(CpgMessages.FREE_LENGTH,
-                (session, request, offset, length) -> library.zeroCopyFree(session, request, offset)),
-            flowControlled(CpgMessages.EXECUTE_LENGTH,
-                (session, request, offset, length) -> library.zeroCopyExecute(session, request, offset)),
-            flowControlled(CpgMessages.PARTIAL_DATA,
-                (session, request, offset, length) -> library.partialMulticast(session, request, offset, length)));
+                flowControlled(
+                        CpgMessages.JOIN_LENGTH,
+                        (session, request, offset, length) -> library.join(session, request, offset)),
+                flowControlled(CpgMessages.LEAVE_LENGTH, (session, request, offset, length) -> library.leave(session)),
+                new LibraryRequest(
+                        (session, request, offset, length) -> library.multicast(session, request, offset, length),
+                        CpgMessages.MULTICAST_DATA,
+                        true,
+                        false),
+                unthrottled(
+                        CpgMessages.MEMBERSHIP_GET_LENGTH,
+                        (session, request, offset, length) -> library.membershipGet(session, request, offset)),
+                unthrottled(0, (session, request, offset, length) -> library.localGet(session)),
+                unthrottled(
+                        CpgMessages.ITERATION_INITIALISE_LENGTH,
+                        (session, request, offset, length) -> library.iterationInitialise(session, request, offset)),
+                unthrottled(
+                        CpgMessages.HANDLE_REQUEST_LENGTH,
+                        (session, request, offset, length) -> library.iterationNext(session, request, offset)),
+                unthrottled(
+                        CpgMessages.HANDLE_REQUEST_LENGTH,
+                        (session, request, offset, length) -> library.iterationFinalise(session, request, offset)),
+                flowControlled(0, (session, request, offset, length) -> library.finalise(session)),
+                flowControlled(
+                        CpgMessages.ALLOC_LENGTH,
+                        (session, request, offset, length) -> library.zeroCopyAlloc(session, request, offset)),
+                flowControlled(
+                        CpgMessages.FREE_LENGTH,
+                        (session, request, offset, length) -> library.zeroCopyFree(session, request, offset)),
+                flowControlled(
+                        CpgMessages.EXECUTE_LENGTH,
+                        (session, request, offset, length) -> library.zeroCopyExecute(session, request, offset)),
+                flowControlled(
+                        CpgMessages.PARTIAL_DATA,
+                        (session, request, offset, length) ->
+                                library.partialMulticast(session, request, offset, length)));
     }
 
     @Override
@@ -83,7 +95,7 @@ public final class CpgService extends Service {
         library = new CpgRequestHandler(context, sender, groups, processes, notifier, iterations);
         exchange = new ProcessListSync(this, context, groups, processes, notifier);
         delivery =
-            new CpgDelivery(context.localNodeId(), groups, processes, notifier, exchange, context.timers(), times);
+                new CpgDelivery(context.localNodeId(), groups, processes, notifier, exchange, context.timers(), times);
     }
 
     /** Returns the sampled latency from sending a local client's message to its delivery on this node. */
@@ -100,7 +112,7 @@ public final class CpgService extends Service {
 
     @Override
     public void disconnected(final ClientSession session) {
-        library.disconnected((CpgConnection)session.attachment());
+        library.disconnected((CpgConnection) session.attachment());
     }
 
     @Override
@@ -123,8 +135,8 @@ public final class CpgService extends Service {
         exchange.dropAnnounced();
     }
 
-    private static void ignoreOldDownList(final int nodeId, final MemorySegment message, final long offset,
-        final int length) {
+    private static void ignoreOldDownList(
+            final int nodeId, final MemorySegment message, final long offset, final int length) {
         // Obsolete message. Nodes of a version that sends it compute the departed members locally, as all others do.
     }
 }

@@ -16,6 +16,7 @@ final class DeliveryLatencySampler {
     private long delivered;
     /** One-based number of the message being timed, or 0 if none is. */
     private long timed;
+
     private long sentNs;
 
     void sent() {

@@ -17,6 +17,7 @@ final class Group {
     private final List<GroupMember> processes = new ArrayList<>();
     /** Local connections, newest first. Copy-on-write, so that changes do not disturb an iteration. */
     private CpgConnection[] connections = NONE;
+
     private int announcements;
 
     Group(final byte[] name, final int hash) {
@@ -90,7 +91,7 @@ final class Group {
      * synchronisation.
      */
     static int compareNames(final Group a, final Group b) {
-        for (int i = 0;; i++) {
+        for (int i = 0; ; i++) {
             final int x = i < a.name.length ? a.name[i] & 0xff : 0;
             final int y = i < b.name.length ? b.name[i] & 0xff : 0;
             if (x != y || x == 0) {

@@ -14,6 +14,7 @@ final class GroupTable {
 
     /** Open addressing with linear probing; the length is a power of two and at least twice {@link #size}. */
     private Group[] slots = new Group[INITIAL_SLOTS];
+
     private int size;
 
     /**

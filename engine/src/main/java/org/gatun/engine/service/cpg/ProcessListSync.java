@@ -35,16 +35,22 @@ final class ProcessListSync {
     private final MemorySegment downListMessage = Arena.ofAuto().allocate(CpgExec.DOWN_LIST_LENGTH, 8);
     /** Processes that the members announced in this synchronisation, in order of arrival. */
     private final List<GroupMember> announced = new ArrayList<>();
+
     private int[] members = {};
     /**
      * Nodes that left since clients were last notified, including those that left during an aborted synchronisation and
      * have rejoined.
      */
     private int[] down = {};
+
     private boolean downListSent;
 
-    ProcessListSync(final Service service, final ServiceContext context, final GroupTable groups,
-        final ProcessList processes, final CpgNotifier notifier) {
+    ProcessListSync(
+            final Service service,
+            final ServiceContext context,
+            final GroupTable groups,
+            final ProcessList processes,
+            final CpgNotifier notifier) {
         this.service = service;
         this.context = context;
         this.groups = groups;
@@ -104,9 +110,11 @@ final class ProcessListSync {
         if (length < CpgExec.LEFT_NODES) {
             return;
         }
-        LOGGER.debug("Received downlist: node={}, oldMembers={}, left={}", Integer.toUnsignedString(nodeId),
-            Marshal.getInt(message, offset + CpgExec.OLD_MEMBERS),
-            Marshal.getInt(message, offset + CpgExec.LEFT_COUNT));
+        LOGGER.debug(
+                "Received downlist: node={}, oldMembers={}, left={}",
+                Integer.toUnsignedString(nodeId),
+                Marshal.getInt(message, offset + CpgExec.OLD_MEMBERS),
+                Marshal.getInt(message, offset + CpgExec.LEFT_COUNT));
         // Announcements from an aborted synchronisation may arrive after the next one has started.
         dropAnnounced(process -> process.nodeId() == nodeId);
     }
@@ -119,7 +127,7 @@ final class ProcessListSync {
         final int size = Math.clamp(ResponseHeader.size(message, offset), CpgExec.ENTRIES, length);
         final int count = (size - CpgExec.ENTRIES) / CpgExec.ENTRY_LENGTH;
         for (int i = 0; i < count; i++) {
-            final long entry = offset + CpgExec.ENTRIES + (long)i * CpgExec.ENTRY_LENGTH;
+            final long entry = offset + CpgExec.ENTRIES + (long) i * CpgExec.ENTRY_LENGTH;
             final Group group = groups.intern(message, entry + CpgExec.ENTRY_GROUP);
             group.retainForAnnouncement();
             announced.add(new GroupMember(nodeId, Marshal.getInt(message, entry), group));
@@ -155,8 +163,8 @@ final class ProcessListSync {
         for (final GroupMember process : processes.all()) {
             if (process.nodeId() == context.localNodeId()) {
                 Marshal.putInt(message, entry, process.pid());
-                MemorySegment.copy(process.group().nameField(), 0, message,
-                    entry + CpgExec.ENTRY_GROUP, Marshal.CPG_NAME_LENGTH);
+                MemorySegment.copy(
+                        process.group().nameField(), 0, message, entry + CpgExec.ENTRY_GROUP, Marshal.CPG_NAME_LENGTH);
                 entry += CpgExec.ENTRY_LENGTH;
             }
         }
@@ -182,8 +190,8 @@ final class ProcessListSync {
         final List<GroupMember> added = new ArrayList<>();
         for (int i = announced.size() - 1; i >= 0; i--) {
             final GroupMember process = announced.get(i);
-            if (process.nodeId() != context.localNodeId() && process.group().find(process.nodeId(), process.pid())
-                == null) {
+            if (process.nodeId() != context.localNodeId()
+                    && process.group().find(process.nodeId(), process.pid()) == null) {
                 processes.add(process);
                 added.add(process);
             }
@@ -205,8 +213,13 @@ final class ProcessListSync {
         final Set<GroupMember> alive = new HashSet<>(announced);
         for (final GroupMember process : List.copyOf(processes.all())) {
             if (process.nodeId() != context.localNodeId() && !alive.contains(process)) {
-                notifier.groupChanged(process.group(), context.localNodeId(), NO_MEMBERS, 0, List.of(process),
-                    CpgMessages.REASON_PROCESS_DOWN);
+                notifier.groupChanged(
+                        process.group(),
+                        context.localNodeId(),
+                        NO_MEMBERS,
+                        0,
+                        List.of(process),
+                        CpgMessages.REASON_PROCESS_DOWN);
                 processes.remove(process);
             }
         }

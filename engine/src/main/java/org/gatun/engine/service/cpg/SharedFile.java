@@ -23,8 +23,7 @@ final class SharedFile {
      */
     private static final String DIRECTORY = IpcEndpoint.SHARED_MEMORY + "/";
 
-    private SharedFile() {
-    }
+    private SharedFile() {}
 
     /**
      * Maps a client's file and unlinks it.
@@ -87,8 +86,11 @@ final class SharedFile {
     private static int openAndUnlink(final int directory, final String name) {
         // O_NONBLOCK avoids blocking on a FIFO or on a lease held by the client, which cannot take a new lease while
         // the file is open. NO_XDEV is needed because users can mount their own file system over their own file.
-        final int fd = UserFiles.openat2(directory, name, Files.O_RDWR | Files.O_NONBLOCK | Files.O_CLOEXEC,
-            UserFiles.RESOLVE_BENEATH | UserFiles.RESOLVE_NO_SYMLINKS | UserFiles.RESOLVE_NO_XDEV);
+        final int fd = UserFiles.openat2(
+                directory,
+                name,
+                Files.O_RDWR | Files.O_NONBLOCK | Files.O_CLOEXEC,
+                UserFiles.RESOLVE_BENEATH | UserFiles.RESOLVE_NO_SYMLINKS | UserFiles.RESOLVE_NO_XDEV);
         if (fd < 0) {
             return fd;
         }

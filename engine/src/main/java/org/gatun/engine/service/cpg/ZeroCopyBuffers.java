@@ -60,22 +60,24 @@ final class ZeroCopyBuffers {
         isMapping = true;
         final long token = ++lastToken;
         final long length = Math.min(size, DATA + CpgExec.MESSAGE_MAX);
-        background.execute(() -> {
-            final long address = SharedFile.map(fileName, length, token, uid, gid);
-            return () -> {
-                isMapping = false;
-                if (address >= 0) {
-                    buffers.put(token, Memory.segment(address, length));
-                }
-                if (isClosed) {
-                    close();
-                }
-                result.accept(address < 0 ? (int)address : 0);
-            };
-        }, () -> {
-            isMapping = false;
-            result.accept(-Errno.ENOMEM);
-        });
+        background.execute(
+                () -> {
+                    final long address = SharedFile.map(fileName, length, token, uid, gid);
+                    return () -> {
+                        isMapping = false;
+                        if (address >= 0) {
+                            buffers.put(token, Memory.segment(address, length));
+                        }
+                        if (isClosed) {
+                            close();
+                        }
+                        result.accept(address < 0 ? (int) address : 0);
+                    };
+                },
+                () -> {
+                    isMapping = false;
+                    result.accept(-Errno.ENOMEM);
+                });
     }
 
     /**
@@ -132,7 +134,7 @@ final class ZeroCopyBuffers {
     private void unmapLater(final MemorySegment memory) {
         background.execute(() -> {
             SharedFile.unmap(memory);
-            return () -> { };
+            return () -> {};
         });
     }
 }

@@ -16,15 +16,18 @@ public record ConflictRecord(IdConflict kind, int nodeId, long atMs) {
 
     /** Reads the records in a node's history, skipping everything else. */
     public static List<ConflictRecord> parseAll(final String text) {
-        return Pattern.compile(RingChange.SEPARATOR, Pattern.LITERAL).splitAsStream(text)
-            .filter(entry -> entry.startsWith(PREFIX)).flatMap(ConflictRecord::parse).toList();
+        return Pattern.compile(RingChange.SEPARATOR, Pattern.LITERAL)
+                .splitAsStream(text)
+                .filter(entry -> entry.startsWith(PREFIX))
+                .flatMap(ConflictRecord::parse)
+                .toList();
     }
 
     private static Stream<ConflictRecord> parse(final String entry) {
         final String[] fields = entry.split(" ");
         try {
-            return Stream.of(new ConflictRecord(IdConflict.valueOf(fields[1]), Integer.parseUnsignedInt(fields[2]),
-                Long.parseLong(fields[3])));
+            return Stream.of(new ConflictRecord(
+                    IdConflict.valueOf(fields[1]), Integer.parseUnsignedInt(fields[2]), Long.parseLong(fields[3])));
         } catch (final IllegalArgumentException | IndexOutOfBoundsException e) {
             return Stream.empty();
         }
@@ -35,8 +38,9 @@ public record ConflictRecord(IdConflict kind, int nodeId, long atMs) {
         final String id = "the id of node " + Integer.toUnsignedString(nodeId);
         return switch (kind) {
             case TWO_SENDERS -> "saw two senders use " + id + ". Possible cause: a duplicate node.";
-            case UNLISTED_ADDRESS -> "received multicasts with " + id
-                + " from an unlisted address. Possible causes: a foreign cluster, a duplicate node, or NAT.";
+            case UNLISTED_ADDRESS ->
+                "received multicasts with " + id
+                        + " from an unlisted address. Possible causes: a foreign cluster, a duplicate node, or NAT.";
         };
     }
 

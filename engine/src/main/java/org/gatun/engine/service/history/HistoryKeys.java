@@ -7,6 +7,5 @@ public final class HistoryKeys {
     /** Followed by a node id: the key of that node's history in the statistics map. */
     public static final String KEYS = "stats.engine.history.node";
 
-    private HistoryKeys() {
-    }
+    private HistoryKeys() {}
 }

@@ -28,9 +28,18 @@ import org.gatun.ipc.message.RingId;
  * @param failedToReceive whether this member failed to receive messages that the others received
  * @param missingLinks pairs of running nodes that could not reach each other, such as {@code 1-3 2-4}
  */
-public record RingChange(RingId ring, RingId before, long atMs, long tookMs,
-    List<Integer> members, List<Integer> joined, Map<Departure, List<Integer>> left, long tokenMs, long pauseMs,
-    boolean failedToReceive, String missingLinks) {
+public record RingChange(
+        RingId ring,
+        RingId before,
+        long atMs,
+        long tookMs,
+        List<Integer> members,
+        List<Integer> joined,
+        Map<Departure, List<Integer>> left,
+        long tokenMs,
+        long pauseMs,
+        boolean failedToReceive,
+        String missingLinks) {
 
     /** Separator between entries in the text form of a node's history. */
     public static final String SEPARATOR = " | ";
@@ -40,8 +49,10 @@ public record RingChange(RingId ring, RingId before, long atMs, long tookMs,
 
     /** Parses the changes in a node's history, skipping all other entries. */
     public static List<RingChange> parseAll(final String text) {
-        return Pattern.compile(SEPARATOR, Pattern.LITERAL).splitAsStream(text).flatMap(change -> parse(change).stream())
-            .toList();
+        return Pattern.compile(SEPARATOR, Pattern.LITERAL)
+                .splitAsStream(text)
+                .flatMap(change -> parse(change).stream())
+                .toList();
     }
 
     /**
@@ -63,11 +74,18 @@ public record RingChange(RingId ring, RingId before, long atMs, long tookMs,
                     left.put(departure, nodes);
                 }
             }
-            return Optional.of(new RingChange(ringId(fields.getOrDefault("ring", "")),
-                ringId(fields.getOrDefault("before", "0.0")), number(fields, "at"), number(fields, "took"),
-                nodes(fields.getOrDefault("members", "")), nodes(fields.getOrDefault("joined", "")), left,
-                number(fields, "token"), number(fields, "pause"), fields.containsKey("deaf"),
-                fields.getOrDefault("gaps", "")));
+            return Optional.of(new RingChange(
+                    ringId(fields.getOrDefault("ring", "")),
+                    ringId(fields.getOrDefault("before", "0.0")),
+                    number(fields, "at"),
+                    number(fields, "took"),
+                    nodes(fields.getOrDefault("members", "")),
+                    nodes(fields.getOrDefault("joined", "")),
+                    left,
+                    number(fields, "token"),
+                    number(fields, "pause"),
+                    fields.containsKey("deaf"),
+                    fields.getOrDefault("gaps", "")));
         } catch (final IllegalArgumentException | IndexOutOfBoundsException e) {
             return Optional.empty();
         }
@@ -83,18 +101,21 @@ public record RingChange(RingId ring, RingId before, long atMs, long tookMs,
 
     private static RingId ringId(final String text) {
         final int dot = text.indexOf('.');
-        return new RingId(Integer.parseUnsignedInt(text.substring(0, dot), HEXADECIMAL),
-            Long.parseUnsignedLong(text.substring(dot + 1), HEXADECIMAL));
+        return new RingId(
+                Integer.parseUnsignedInt(text.substring(0, dot), HEXADECIMAL),
+                Long.parseUnsignedLong(text.substring(dot + 1), HEXADECIMAL));
     }
 
     private static List<Integer> nodes(final String text) {
-        return text.isEmpty() ? List.of() : Arrays.stream(text.split(" ")).map(Integer::parseUnsignedInt).toList();
+        return text.isEmpty()
+                ? List.of()
+                : Arrays.stream(text.split(" ")).map(Integer::parseUnsignedInt).toList();
     }
 
     @Override
     public String toString() {
         final List<String> fields =
-            new ArrayList<>(List.of("ring " + ring, "before " + before, "at " + atMs, "took " + tookMs));
+                new ArrayList<>(List.of("ring " + ring, "before " + before, "at " + atMs, "took " + tookMs));
         add(fields, "members", members);
         add(fields, "joined", joined);
         left.forEach((departure, nodes) -> add(fields, fieldName(departure), nodes));
@@ -115,7 +136,8 @@ public record RingChange(RingId ring, RingId before, long atMs, long tookMs,
 
     private static void add(final List<String> fields, final String name, final List<Integer> nodes) {
         if (!nodes.isEmpty()) {
-            fields.add(name + ' ' + nodes.stream().map(Integer::toUnsignedString).collect(Collectors.joining(" ")));
+            fields.add(
+                    name + ' ' + nodes.stream().map(Integer::toUnsignedString).collect(Collectors.joining(" ")));
         }
     }
 }

@@ -46,7 +46,7 @@ final class MemoryGauge implements ResourceGauge {
                 switch (words[0]) {
                     case "MemTotal:", "SwapTotal:" -> total += Long.parseLong(words[1]);
                     case "MemFree:", "Cached:", "SwapFree:" -> free += Long.parseLong(words[1]);
-                    default -> { }
+                    default -> {}
                 }
             }
         } catch (final IOException | NumberFormatException | ArrayIndexOutOfBoundsException e) {
@@ -59,12 +59,12 @@ final class MemoryGauge implements ResourceGauge {
 
     @Override
     public Value current(final double measured) {
-        return Value.ofU32((long)measured);
+        return Value.ofU32((long) measured);
     }
 
     @Override
     public OptionalDouble limit(final String text) {
         final OptionalLong number = LenientNumberParser.integer(text);
-        return number.isPresent() ? OptionalDouble.of((int)number.getAsLong()) : OptionalDouble.empty();
+        return number.isPresent() ? OptionalDouble.of((int) number.getAsLong()) : OptionalDouble.empty();
     }
 }

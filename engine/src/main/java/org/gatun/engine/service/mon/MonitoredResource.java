@@ -62,8 +62,10 @@ final class MonitoredResource {
             periodMs = number.getAsLong();
         }
         keysChanged(config.getString(path + "poll_period"), config.getString(path + "max"));
-        config.track(path, ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY
-            | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX, this::onChange);
+        config.track(
+                path,
+                ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX,
+                this::onChange);
     }
 
     private void onChange(final String key, final int event, final Value newValue, final Value oldValue) {
@@ -73,8 +75,8 @@ final class MonitoredResource {
         if (event == ConfigMap.TRACK_DELETE) {
             LOGGER.warn("resource \"{}\" deleted from cmap!", gauge.name());
             // Corosync reports a deletion while the key still exists, so use the old value.
-            keysChanged(name.equals("poll_period") ? text(oldValue) : period,
-                name.equals("max") ? text(oldValue) : max);
+            keysChanged(
+                    name.equals("poll_period") ? text(oldValue) : period, name.equals("max") ? text(oldValue) : max);
         } else if (event == ConfigMap.TRACK_MODIFY && (name.equals("max") || name.equals("poll_period"))) {
             keysChanged(period, max);
         }

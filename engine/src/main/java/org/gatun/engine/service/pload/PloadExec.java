@@ -18,6 +18,5 @@ final class PloadExec {
     static final int START_SIZE = 20;
     static final int START_LENGTH = 24;
 
-    private PloadExec() {
-    }
+    private PloadExec() {}
 }

@@ -51,8 +51,11 @@ public final class PloadService extends Service {
     @Override
     public void start(final ServiceContext serviceContext) {
         context = serviceContext;
-        context.config().track(KEYS, ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY
-            | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX, (key, event, newValue, oldValue) -> keyChanged());
+        context.config()
+                .track(
+                        KEYS,
+                        ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX,
+                        (key, event, newValue, oldValue) -> keyChanged());
     }
 
     private void keyChanged() {
@@ -66,8 +69,8 @@ public final class PloadService extends Service {
         if (!started && CONSENT.equals(config.getString(KEYS + "start"))) {
             LOGGER.warn("Starting pload!");
             ExecHeader.put(head, 0, ID, PloadExec.START, PloadExec.START_LENGTH);
-            Marshal.putInt(head, PloadExec.START_COUNT, (int)count);
-            Marshal.putInt(head, PloadExec.START_SIZE, (int)bytes);
+            Marshal.putInt(head, PloadExec.START_COUNT, (int) count);
+            Marshal.putInt(head, PloadExec.START_SIZE, (int) bytes);
             context.multicast(this, PloadExec.START, head, PloadExec.START_LENGTH);
         }
     }
@@ -78,8 +81,11 @@ public final class PloadService extends Service {
         }
         final int bytes = Marshal.getInt(message, offset + PloadExec.START_SIZE);
         if (Integer.compareUnsigned(bytes, SIZE_MAX) > 0) {
-            LOGGER.warn("Rejected the pload request from node {}: size={}, limit={}", Integer.toUnsignedString(nodeId),
-                Integer.toUnsignedString(bytes), SIZE_MAX);
+            LOGGER.warn(
+                    "Rejected the pload request from node {}: size={}, limit={}",
+                    Integer.toUnsignedString(nodeId),
+                    Integer.toUnsignedString(bytes),
+                    SIZE_MAX);
             return;
         }
         started = true;
@@ -93,8 +99,8 @@ public final class PloadService extends Service {
     private void send() {
         ExecHeader.put(head, 0, ID, PloadExec.LOAD, ExecHeader.LENGTH + size);
         do {
-            if (!context.multicast(this, PloadExec.LOAD, false, head, 0, ExecHeader.LENGTH, body, 0,
-                (int)body.byteSize())) {
+            if (!context.multicast(
+                    this, PloadExec.LOAD, false, head, 0, ExecHeader.LENGTH, body, 0, (int) body.byteSize())) {
                 context.onNextToken(this::send);
                 return;
             }
@@ -120,8 +126,16 @@ public final class PloadService extends Service {
 
     private void report(final double seconds) {
         final double messages = Integer.toUnsignedLong(delivered);
-        LOGGER.info(LogMarkers.NOTICE, "{}", String.format(Locale.ROOT,
-            "%5d Writes %d bytes per write %7.3f seconds runtime, %9.3f TP/S, %9.3f MB/S.",
-            delivered, size, seconds, messages / seconds, messages * size / seconds / MEBIBYTE));
+        LOGGER.info(
+                LogMarkers.NOTICE,
+                "{}",
+                String.format(
+                        Locale.ROOT,
+                        "%5d Writes %d bytes per write %7.3f seconds runtime, %9.3f TP/S, %9.3f MB/S.",
+                        delivered,
+                        size,
+                        seconds,
+                        messages / seconds,
+                        messages * size / seconds / MEBIBYTE));
     }
 }

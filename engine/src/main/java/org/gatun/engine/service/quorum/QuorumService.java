@@ -44,6 +44,7 @@ public final class QuorumService extends Service implements QuorumCallback {
      * clients detect a stale state.
      */
     private RingId viewRingId = RingId.NONE;
+
     private RingId ringId = RingId.NONE;
     private int[] members = NONE;
     private int[] oldMembers = NONE;
@@ -54,20 +55,26 @@ public final class QuorumService extends Service implements QuorumCallback {
     public QuorumService() {
         super(ID, "quorum", "corosync cluster quorum service v0.1", "quorum");
         registerLibraryRequests(
-            unthrottled(RequestHeader.LENGTH, (session, request, offset, length) ->
-            reply(session, QuorumMessages.GET_QUORATE_RESPONSE,
-                quorate ? 1 : 0, CsError.OK)),
-            unthrottled(QuorumMessages.ARGUMENT_REQUEST_LENGTH, (session, request, offset, length) -> trackStart(session,
-                Marshal.getInt(request, offset + QuorumMessages.ARGUMENT))),
-            unthrottled(RequestHeader.LENGTH, (session, request, offset, length) -> {
-                trackers.remove(tracker(session));
-                status(session, QuorumMessages.TRACK_STOP_RESPONSE, CsError.OK);
-            }),
-            unthrottled(RequestHeader.LENGTH, (session, request, offset, length) ->
-            reply(session, QuorumMessages.GET_TYPE_RESPONSE,
-                hasProvider ? 1 : 0, CsError.OK)),
-            unthrottled(QuorumMessages.ARGUMENT_REQUEST_LENGTH, (session, request, offset, length) -> modelGetType(session,
-                Marshal.getInt(request, offset + QuorumMessages.ARGUMENT))));
+                unthrottled(
+                        RequestHeader.LENGTH,
+                        (session, request, offset, length) ->
+                                reply(session, QuorumMessages.GET_QUORATE_RESPONSE, quorate ? 1 : 0, CsError.OK)),
+                unthrottled(
+                        QuorumMessages.ARGUMENT_REQUEST_LENGTH,
+                        (session, request, offset, length) ->
+                                trackStart(session, Marshal.getInt(request, offset + QuorumMessages.ARGUMENT))),
+                unthrottled(RequestHeader.LENGTH, (session, request, offset, length) -> {
+                    trackers.remove(tracker(session));
+                    status(session, QuorumMessages.TRACK_STOP_RESPONSE, CsError.OK);
+                }),
+                unthrottled(
+                        RequestHeader.LENGTH,
+                        (session, request, offset, length) ->
+                                reply(session, QuorumMessages.GET_TYPE_RESPONSE, hasProvider ? 1 : 0, CsError.OK)),
+                unthrottled(
+                        QuorumMessages.ARGUMENT_REQUEST_LENGTH,
+                        (session, request, offset, length) ->
+                                modelGetType(session, Marshal.getInt(request, offset + QuorumMessages.ARGUMENT))));
     }
 
     @Override
@@ -83,8 +90,8 @@ public final class QuorumService extends Service implements QuorumCallback {
         quorate = !hasProvider;
         if (hasProvider) {
             if (!VOTEQUORUM.equals(provider)) {
-                throw new ServiceStartException("unknown quorum provider: quorum.provider=" + provider
-                    + ", supported=" + VOTEQUORUM);
+                throw new ServiceStartException(
+                        "unknown quorum provider: quorum.provider=" + provider + ", supported=" + VOTEQUORUM);
             }
             LOGGER.info(LogMarkers.NOTICE, "Using quorum provider {}", provider);
             context.load(new VoteQuorumService(this));
@@ -105,9 +112,12 @@ public final class QuorumService extends Service implements QuorumCallback {
     public void syncInit(final int[] transitional, final int[] newMembers, final RingId ring) {
         members = newMembers;
         ringId = ring;
-        left = Arrays.stream(oldMembers).filter(id -> !contains(transitional, id)
-            || !contains(newMembers, id)).toArray();
-        joined = Arrays.stream(newMembers).filter(id -> !contains(oldMembers, id) || contains(left, id)).toArray();
+        left = Arrays.stream(oldMembers)
+                .filter(id -> !contains(transitional, id) || !contains(newMembers, id))
+                .toArray();
+        joined = Arrays.stream(newMembers)
+                .filter(id -> !contains(oldMembers, id) || contains(left, id))
+                .toArray();
         log("Sync members", newMembers);
         if (joined.length > 0) {
             log("Sync joined", joined);
@@ -141,8 +151,9 @@ public final class QuorumService extends Service implements QuorumCallback {
             if (nowQuorate) {
                 LOGGER.info(LogMarkers.NOTICE, "This node is within the primary component and will provide service.");
             } else {
-                LOGGER.info(LogMarkers.NOTICE,
-                    "This node is within the non-primary component and will NOT provide any services.");
+                LOGGER.info(
+                        LogMarkers.NOTICE,
+                        "This node is within the non-primary component and will NOT provide any services.");
             }
         }
         quorate = nowQuorate;
@@ -204,7 +215,7 @@ public final class QuorumService extends Service implements QuorumCallback {
 
     private void sendNodelist(final QuorumTracker tracker, final int[] joinedNodes, final int[] leftNodes) {
         final int length =
-            QuorumMessages.NODELIST_LENGTH + 4 * (members.length + joinedNodes.length + leftNodes.length);
+                QuorumMessages.NODELIST_LENGTH + 4 * (members.length + joinedNodes.length + leftNodes.length);
         final MemorySegment event = Arena.ofAuto().allocate(length, 8);
         ResponseHeader.put(event, 0, QuorumMessages.NODELIST_EVENT, length, CsError.OK);
         ringId.write(event, QuorumMessages.NODELIST_RING);
@@ -238,7 +249,7 @@ public final class QuorumService extends Service implements QuorumCallback {
     }
 
     private static QuorumTracker tracker(final ClientSession session) {
-        return (QuorumTracker)session.attachment();
+        return (QuorumTracker) session.attachment();
     }
 
     private static boolean contains(final int[] ids, final int id) {

@@ -8,8 +8,19 @@ import org.gatun.engine.config.Value;
  */
 public final class ConnectionStatistics {
     private static final String[] NAMES = {
-        "queueing", "queued", "invalid_request", "overload", "sent", "procname", "requests", "responses", "dispatched",
-        "send_retries", "recv_retries", "flow_control", "flow_control_count"
+        "queueing",
+        "queued",
+        "invalid_request",
+        "overload",
+        "sent",
+        "procname",
+        "requests",
+        "responses",
+        "dispatched",
+        "send_retries",
+        "recv_retries",
+        "flow_control",
+        "flow_control_count"
     };
 
     private final StatisticsMap map;
@@ -24,8 +35,12 @@ public final class ConnectionStatistics {
      *
      * @param number distinguishes connections of the same process
      */
-    public ConnectionStatistics(final StatisticsMap map, final int serviceId, final int pid, final long number,
-        final ConnectionCounters counters) {
+    public ConnectionStatistics(
+            final StatisticsMap map,
+            final int serviceId,
+            final int pid,
+            final long number,
+            final ConnectionCounters counters) {
         this.map = map;
         this.serviceId = serviceId;
         this.counters = counters;

@@ -21,6 +21,7 @@ import org.gatun.ipc.message.CsError;
 public final class StatisticsMap {
     /** Prefix of the keys that clients set to reset counters. */
     private static final String CLEAR = "stats.clear.";
+
     private static final String CLEAR_ALL = CLEAR + "all";
 
     private final TreeMap<String, Supplier<Value>> entries = new TreeMap<>();
@@ -66,7 +67,7 @@ public final class StatisticsMap {
     /** Creates an empty map. */
     public StatisticsMap() {
         for (final String section : List.of("knet", "ipc", "totem", "schedmiss")) {
-            clearers.put(CLEAR + section, () -> { });
+            clearers.put(CLEAR + section, () -> {});
         }
     }
 

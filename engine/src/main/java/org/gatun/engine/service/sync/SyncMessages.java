@@ -32,8 +32,7 @@ final class SyncMessages {
     private static final int COUNT = 32;
     private static final int SERVICES = 40;
 
-    private SyncMessages() {
-    }
+    private SyncMessages() {}
 
     static void putBarrier(final MemorySegment segment, final RingId ringId) {
         putCommon(segment, BARRIER, BARRIER_LENGTH, ringId);
@@ -50,7 +49,7 @@ final class SyncMessages {
 
     static boolean hasRing(final MemorySegment segment, final long offset, final RingId ringId) {
         return Marshal.getInt(segment, offset + REPRESENTATIVE) == ringId.representative()
-            && Marshal.getLong(segment, offset + SEQUENCE) == ringId.sequence();
+                && Marshal.getLong(segment, offset + SEQUENCE) == ringId.sequence();
     }
 
     static int count(final MemorySegment segment, final long offset) {

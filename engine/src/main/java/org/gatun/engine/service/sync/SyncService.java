@@ -2,7 +2,6 @@ package org.gatun.engine.service.sync;
 
 import org.gatun.ipc.message.RingId;
 
-
 /** The hooks through which a service synchronises its state after a membership change. Called on the service thread. */
 public interface SyncService {
     /** Returns the service id. Services are synchronised in ascending id order. */

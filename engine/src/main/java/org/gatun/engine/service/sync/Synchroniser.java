@@ -33,7 +33,12 @@ import org.slf4j.LoggerFactory;
  * exec/sync.c.
  */
 public final class Synchroniser {
-    private enum State { IDLE, BUILD, PROCESS, BARRIER }
+    private enum State {
+        IDLE,
+        BUILD,
+        PROCESS,
+        BARRIER
+    }
 
     private static final Logger LOGGER = LoggerFactory.getLogger("SYNC");
     private static final int[] NO_NODES = {};

@@ -62,19 +62,27 @@ final class ExpectedVotesFile {
         if (file != null) {
             background.execute(() -> {
                 write(votes);
-                return () -> { };
+                return () -> {};
             });
         }
     }
 
     private void write(final int votes) {
-        final ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder()).putInt(votes).flip();
-        try (FileChannel channel = FileChannel.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(OWNER_ONLY))) {
+        final ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES)
+                .order(ByteOrder.nativeOrder())
+                .putInt(votes)
+                .flip();
+        try (FileChannel channel = FileChannel.open(
+                file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(OWNER_ONLY))) {
             channel.write(bytes);
         } catch (final IOException e) {
             LOGGER.error(
-                "Can't write {}: {}. The value of {} expected votes will be lost when the engine restarts. Free up space in the state directory or repair its disk", file, FileErrors.reason(e), votes);
+                    "Can't write {}: {}. The value of {} expected votes will be lost when the engine restarts. Free up space in the state directory or repair its disk",
+                    file,
+                    FileErrors.reason(e),
+                    votes);
         }
     }
 }

@@ -26,8 +26,11 @@ final class Qdevice {
     private int timeoutMs;
     private int syncTimeoutMs;
 
-    Qdevice(final VoteCount count, final VoteMessages messages, final VoteResponder responder,
-        final ServiceContext context) {
+    Qdevice(
+            final VoteCount count,
+            final VoteMessages messages,
+            final VoteResponder responder,
+            final ServiceContext context) {
         this.count = count;
         this.messages = messages;
         this.responder = responder;
@@ -66,7 +69,7 @@ final class Qdevice {
         if (awaited) {
             awaited = false;
             // The token callback resumes the synchronisation.
-            context.onNextToken(() -> { });
+            context.onNextToken(() -> {});
         }
     }
 
@@ -87,8 +90,8 @@ final class Qdevice {
 
     void onRegister(final boolean own, final boolean register, final String deviceName) {
         if (!register) {
-            if (count.nodes.stream().noneMatch(node -> node.state == VoteNode.MEMBER
-                && node.is(VoteNode.FLAG_QDEVICE_REGISTERED))) {
+            if (count.nodes.stream()
+                    .noneMatch(node -> node.state == VoteNode.MEMBER && node.is(VoteNode.FLAG_QDEVICE_REGISTERED))) {
                 name = "";
             }
             return;
@@ -130,20 +133,29 @@ final class Qdevice {
         }
         timer.cancel();
         endWait();
-        count.us.set(VoteNode.FLAG_QDEVICE_REGISTERED | VoteNode.FLAG_QDEVICE_ALIVE | VoteNode.FLAG_QDEVICE_CAST_VOTE
-            | VoteNode.FLAG_QDEVICE_MASTER_WINS, false);
+        count.us.set(
+                VoteNode.FLAG_QDEVICE_REGISTERED
+                        | VoteNode.FLAG_QDEVICE_ALIVE
+                        | VoteNode.FLAG_QDEVICE_CAST_VOTE
+                        | VoteNode.FLAG_QDEVICE_MASTER_WINS,
+                false);
         messages.sendNodeInfo(count.us);
         responder.status(session, messages.sendRegister(false, name) ? CsError.OK : CsError.NO_RESOURCES);
     }
 
     void update(final ClientSession session, final String oldName, final String newName) {
         final CsError error = check(oldName);
-        responder.status(session, error != null ? error
-            : messages.sendRename(oldName, newName) ? CsError.OK : CsError.NO_RESOURCES);
+        responder.status(
+                session,
+                error != null ? error : messages.sendRename(oldName, newName) ? CsError.OK : CsError.NO_RESOURCES);
     }
 
-    void poll(final ClientSession session, final String deviceName, final boolean castVote, final RingId ring,
-        final RingId current) {
+    void poll(
+            final ClientSession session,
+            final String deviceName,
+            final boolean castVote,
+            final RingId ring,
+            final RingId current) {
         CsError result = mayOperate ? check(deviceName) : CsError.ACCESS;
         if (result == null && !ring.equals(current)) {
             result = CsError.MESSAGE_ERROR;

@@ -21,8 +21,11 @@ final class VoteConfigurator {
     private boolean waitForAllConfigured;
     private int lastManStandingWindowMs;
 
-    VoteConfigurator(final ConfigMap config, final VoteCount count, final Qdevice qdevice,
-        final ExpectedVotesFile trackingFile) {
+    VoteConfigurator(
+            final ConfigMap config,
+            final VoteCount count,
+            final Qdevice qdevice,
+            final ExpectedVotesFile trackingFile) {
         this.config = config;
         this.count = count;
         this.qdevice = qdevice;
@@ -44,8 +47,9 @@ final class VoteConfigurator {
         if (s.autoTieBreaker()) {
             final TieBreaker breaker = TieBreaker.parse(s.autoTieBreakerNode());
             if (breaker == null) {
-                LOGGER.warn("auto_tie_breaker_node is invalid: auto_tie_breaker is off: auto_tie_breaker_node={}",
-                    s.autoTieBreakerNode());
+                LOGGER.warn(
+                        "auto_tie_breaker_node is invalid: auto_tie_breaker is off: auto_tie_breaker_node={}",
+                        s.autoTieBreakerNode());
             } else {
                 count.tieBreaker = breaker;
             }
@@ -77,8 +81,8 @@ final class VoteConfigurator {
         boolean operate = s.device();
         boolean twoNode = s.twoNode();
         if (twoNode && s.device()) {
-            reportConflict(starting,
-                "configuration error: two_node and quorum device cannot be configured at the same time!");
+            reportConflict(
+                    starting, "configuration error: two_node and quorum device cannot be configured at the same time!");
             twoNode = !count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED);
             operate &= !twoNode;
         }
@@ -87,20 +91,22 @@ final class VoteConfigurator {
         }
         if (twoNode && count.tieBreaker.isOn()) {
             LOGGER.error(
-                "configuration error: two_node and auto_tie_breaker are incompatible but enabled, disabling two_node");
+                    "configuration error: two_node and auto_tie_breaker are incompatible but enabled, disabling two_node");
             twoNode = false;
         }
         if (count.tieBreaker.isOn() && s.nodelistVotes() % 2 != 0 && !count.waitForAll) {
             if (count.lastManStanding) {
-                reportConflict(starting,
-                    "configuration error: auto_tie_breaker with an odd number of votes and last_man_standing"
-                    + " needs wait_for_all!");
+                reportConflict(
+                        starting,
+                        "configuration error: auto_tie_breaker with an odd number of votes and last_man_standing"
+                                + " needs wait_for_all!");
             }
             count.tieBreaker = TieBreaker.NONE;
         }
         if (s.device() && (count.lastManStanding || count.tieBreaker.isOn() || count.allowDownscale)) {
-            reportConflict(starting,
-                "configuration error: quorum device is incompatible with last_man_standing, auto_tie_breaker and allow_downscale!");
+            reportConflict(
+                    starting,
+                    "configuration error: quorum device is incompatible with last_man_standing, auto_tie_breaker and allow_downscale!");
             operate = false;
         }
         operate &= checkDevice(s, starting);

@@ -101,8 +101,7 @@ final class VoteCount {
     }
 
     /** The votes required for quorum and the votes present. */
-    record Tally(int quorum, int totalVotes) {
-    }
+    record Tally(int quorum, int totalVotes) {}
 
     /**
      * Calculates the quorum for the current members. A positive {@code maximum} overrides the highest expected votes.
@@ -219,8 +218,11 @@ final class VoteCount {
     private void updateQuorate(final int total) {
         final boolean before = quorate;
         if (waitForAll && waitForAllStatus && total != us.expectedVotes) {
-            LOGGER.info(LogMarkers.NOTICE, "Waiting for all cluster members. Current votes: {} expected_votes: {}",
-                total, us.expectedVotes);
+            LOGGER.info(
+                    LogMarkers.NOTICE,
+                    "Waiting for all cluster members. Current votes: {} expected_votes: {}",
+                    total,
+                    us.expectedVotes);
             quorate = false;
         } else {
             if (waitForAll) {
@@ -230,8 +232,10 @@ final class VoteCount {
             if (quorate) {
                 recordLowestAndHighestIds();
             } else {
-                quorate = total == us.expectedVotes / 2 && previousMembers.length - members.length < quorum
-                    && tieBreaker.favours(members, previousMembers, lowestId, highestId) || masterWins();
+                quorate = total == us.expectedVotes / 2
+                                && previousMembers.length - members.length < quorum
+                                && tieBreaker.favours(members, previousMembers, lowestId, highestId)
+                        || masterWins();
             }
             us.set(VoteNode.FLAG_QUORATE, quorate);
             if (waitForAll) {
@@ -248,8 +252,9 @@ final class VoteCount {
             return false;
         }
         for (final VoteNode node : nodes) {
-            if (node.state == VoteNode.MEMBER && node.is(VoteNode.FLAG_QDEVICE_MASTER_WINS)
-                && node.is(VoteNode.FLAG_QDEVICE_CAST_VOTE)) {
+            if (node.state == VoteNode.MEMBER
+                    && node.is(VoteNode.FLAG_QDEVICE_MASTER_WINS)
+                    && node.is(VoteNode.FLAG_QDEVICE_CAST_VOTE)) {
                 return true;
             }
         }

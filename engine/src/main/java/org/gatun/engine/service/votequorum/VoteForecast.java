@@ -35,18 +35,18 @@ public record VoteForecast(int quorum, int votes) {
      * @param members all nodes of the partition. Nodes missing from the nodelist are ignored.
      * @param deviceVotes whether a quorum device votes for this partition
      */
-    public static VoteForecast of(final ConfigMap config, final int ownId, final Set<Integer> members,
-        final boolean deviceVotes) {
+    public static VoteForecast of(
+            final ConfigMap config, final int ownId, final Set<Integer> members, final boolean deviceVotes) {
         final VoteSettings settings = VoteSettings.read(config);
         final VoteSettings.Votes votes = settings.votes(settings.device(), settings.expectedVotes());
         final VoteCount count = new VoteCount(ownId, config, NO_OP_LISTENER);
         for (final String position : VoteSettings.positions(config)) {
             final String prefix = "nodelist.node." + position + '.';
-            final int id = (int)config.getU32(prefix + "nodeid", 0);
+            final int id = (int) config.getU32(prefix + "nodeid", 0);
             if (id == ownId || members.contains(id)) {
                 final VoteNode node = id == ownId ? count.us : count.create(id);
                 node.state = VoteNode.MEMBER;
-                node.votes = (int)config.getU32(prefix + "quorum_votes", 1);
+                node.votes = (int) config.getU32(prefix + "quorum_votes", 1);
                 node.expectedVotes = votes.expected();
             }
         }

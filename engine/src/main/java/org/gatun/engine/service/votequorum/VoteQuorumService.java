@@ -73,15 +73,21 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
         trackers = new VoteTrackers(count);
         qdevice = new Qdevice(count, messages, responder, context);
         requests.start(config, count, messages, trackers, qdevice);
-        trackingFile =
-            new ExpectedVotesFile(context.control().stateDirectory(), context.control().background("ev-tracking"));
+        trackingFile = new ExpectedVotesFile(
+                context.control().stateDirectory(), context.control().background("ev-tracking"));
         configurator = new VoteConfigurator(config, count, qdevice, trackingFile);
         config.put("runtime.votequorum.this_node_id", Value.ofU32(Integer.toUnsignedLong(context.localNodeId())));
         configurator.start();
         lastManStandingTimer = context.timers().create(this::lastManStanding);
-        for (final String key : new String[] {"allow_downscale", "wait_for_all",
-            "last_man_standing", "last_man_standing_window", "expected_votes_tracking", "auto_tie_breaker",
-            "auto_tie_breaker_node"}) {
+        for (final String key : new String[] {
+            "allow_downscale",
+            "wait_for_all",
+            "last_man_standing",
+            "last_man_standing_window",
+            "expected_votes_tracking",
+            "auto_tie_breaker",
+            "auto_tie_breaker_node"
+        }) {
             config.readOnlyKey("quorum." + key);
         }
         final int changes = ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_MODIFY;
@@ -148,8 +154,10 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
             onDeviceInfo(from, votes);
         } else if (id != from) {
             // Accepting this would make the node a member forever, because no membership change would remove it.
-            LOGGER.warn("Ignoring vote information that node {} sent for node {}: a node may report only its own votes", Integer.toUnsignedString(from),
-                Integer.toUnsignedString(id));
+            LOGGER.warn(
+                    "Ignoring vote information that node {} sent for node {}: a node may report only its own votes",
+                    Integer.toUnsignedString(from),
+                    Integer.toUnsignedString(id));
         } else {
             onNodeInfo(id, votes, expected, flags);
         }
@@ -171,7 +179,9 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
         if (isNew) {
             node = count.create(id);
             if (node == null) {
-                LOGGER.warn("Ignoring the votes of node {}: the votequorum node table is full", Integer.toUnsignedString(id));
+                LOGGER.warn(
+                        "Ignoring the votes of node {}: the votequorum node table is full",
+                        Integer.toUnsignedString(id));
                 return;
             }
         }
@@ -193,16 +203,20 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
             decrease = true;
             count.us.expectedVotes = expected;
         }
-        node.expectedVotes = node.is(VoteNode.FLAG_QUORATE) || count.expectedVotesTracking
-            ? expected : count.us.expectedVotes;
+        node.expectedVotes =
+                node.is(VoteNode.FLAG_QUORATE) || count.expectedVotesTracking ? expected : count.us.expectedVotes;
         if (count.lastManStanding && votes > 1) {
-            LOGGER.warn("Last Man Standing feature is supported only when all cluster nodes votes are set to 1. Disabling LMS.");
+            LOGGER.warn(
+                    "Last Man Standing feature is supported only when all cluster nodes votes are set to 1. Disabling LMS.");
             count.lastManStanding = false;
             lastManStandingTimer.cancel();
         }
-        if (isNew || node == count.us || node.is(VoteNode.FLAG_FIRST) || votes != oldVotes
-            || node.expectedVotes != oldExpected
-            || node.state != oldState) {
+        if (isNew
+                || node == count.us
+                || node.is(VoteNode.FLAG_FIRST)
+                || votes != oldVotes
+                || node.expectedVotes != oldExpected
+                || node.state != oldState) {
             count.recalculate(decrease, byCurrent);
         }
         if (count.waitForAll && !node.is(VoteNode.FLAG_WFA_STATUS) && node.is(VoteNode.FLAG_QUORATE)) {
@@ -235,26 +249,33 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
             }
             case VoteMessages.PARAM_CANCEL_WAIT_FOR_ALL -> {
                 count.setWaitForAllStatus(false);
-                LOGGER.info(LogMarkers.NOTICE, "wait_for_all_status reset by user on node {}.",
-                    Integer.toUnsignedString(from));
+                LOGGER.info(
+                        LogMarkers.NOTICE,
+                        "wait_for_all_status reset by user on node {}.",
+                        Integer.toUnsignedString(from));
                 count.recalculate(false, false);
             }
-            default -> LOGGER.warn("Ignoring votequorum reconfigure message from node {}: unknown parameter",
-                Integer.toUnsignedString(from));
+            default ->
+                LOGGER.warn(
+                        "Ignoring votequorum reconfigure message from node {}: unknown parameter",
+                        Integer.toUnsignedString(from));
         }
     }
 
     private void onRegister(final int from, final MemorySegment message, final long offset, final int length) {
         if (length >= VoteMessages.REGISTER_LENGTH) {
-            qdevice.onRegister(from == count.us.id, Marshal.getInt(message, offset + 16) != 0,
-                VoteMessages.name(message, offset + VoteMessages.REGISTER_NAME));
+            qdevice.onRegister(
+                    from == count.us.id,
+                    Marshal.getInt(message, offset + 16) != 0,
+                    VoteMessages.name(message, offset + VoteMessages.REGISTER_NAME));
         }
     }
 
     private void onRename(final int from, final MemorySegment message, final long offset, final int length) {
         if (length >= VoteMessages.RENAME_LENGTH) {
-            qdevice.onRename(VoteMessages.name(message, offset + VoteMessages.RENAME_OLD),
-                VoteMessages.name(message, offset + VoteMessages.RENAME_NEW));
+            qdevice.onRename(
+                    VoteMessages.name(message, offset + VoteMessages.RENAME_OLD),
+                    VoteMessages.name(message, offset + VoteMessages.RENAME_NEW));
         }
     }
 
@@ -281,8 +302,9 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
         count.previousMembers = count.members;
         count.members = members;
         requests.ring(ring);
-        if (count.lastManStanding && (members.length >= count.quorum && someLeft
-            || members.length <= count.quorum && count.tieBreaker.isOn() && count.hasLowest())) {
+        if (count.lastManStanding
+                && (members.length >= count.quorum && someLeft
+                        || members.length <= count.quorum && count.tieBreaker.isOn() && count.hasLowest())) {
             lastManStandingTimer.start(configurator.lastManStandingWindowMs() * MS);
         }
         qdevice.onSyncInit();

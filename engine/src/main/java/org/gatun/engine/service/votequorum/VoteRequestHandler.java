@@ -28,8 +28,12 @@ final class VoteRequestHandler {
     }
 
     /** Injects the service state. Must be called before the first request. */
-    void start(final ConfigMap newConfig, final VoteCount newCount, final VoteMessages newMessages,
-        final VoteTrackers newTrackers, final Qdevice newQdevice) {
+    void start(
+            final ConfigMap newConfig,
+            final VoteCount newCount,
+            final VoteMessages newMessages,
+            final VoteTrackers newTrackers,
+            final Qdevice newQdevice) {
         config = newConfig;
         count = newCount;
         messages = newMessages;
@@ -53,17 +57,27 @@ final class VoteRequestHandler {
             unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, this::setExpected),
             unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, this::setVotes),
             unthrottled(VoteQuorumMessages.TRACK_START_LENGTH, this::trackStart),
-            unthrottled(RequestHeader.LENGTH, (session, request, offset, length) ->
-                responder.status(session, trackers.remove(session) ? CsError.OK : CsError.NOT_EXIST)),
-            unthrottled(VoteQuorumMessages.NAME_REQUEST_LENGTH, (session, request, offset, length) ->
-                qdevice.register(session, VoteMessages.name(request, offset + VoteQuorumMessages.ARGUMENT))),
-            unthrottled(VoteQuorumMessages.NAME_REQUEST_LENGTH, (session, request, offset, length) ->
-                qdevice.unregister(session, VoteMessages.name(request, offset + VoteQuorumMessages.ARGUMENT))),
-            unthrottled(VoteQuorumMessages.UPDATE_LENGTH, (session, request, offset, length) ->
-                qdevice.update(session, VoteMessages.name(request, offset + VoteQuorumMessages.ARGUMENT),
-                    VoteMessages.name(request, offset + VoteQuorumMessages.UPDATE_NEW_NAME))),
+            unthrottled(
+                    RequestHeader.LENGTH,
+                    (session, request, offset, length) ->
+                            responder.status(session, trackers.remove(session) ? CsError.OK : CsError.NOT_EXIST)),
+            unthrottled(
+                    VoteQuorumMessages.NAME_REQUEST_LENGTH,
+                    (session, request, offset, length) -> qdevice.register(
+                            session, VoteMessages.name(request, offset + VoteQuorumMessages.ARGUMENT))),
+            unthrottled(
+                    VoteQuorumMessages.NAME_REQUEST_LENGTH,
+                    (session, request, offset, length) -> qdevice.unregister(
+                            session, VoteMessages.name(request, offset + VoteQuorumMessages.ARGUMENT))),
+            unthrottled(
+                    VoteQuorumMessages.UPDATE_LENGTH,
+                    (session, request, offset, length) -> qdevice.update(
+                            session,
+                            VoteMessages.name(request, offset + VoteQuorumMessages.ARGUMENT),
+                            VoteMessages.name(request, offset + VoteQuorumMessages.UPDATE_NEW_NAME))),
             unthrottled(VoteQuorumMessages.POLL_LENGTH, this::poll),
-            unthrottled(VoteQuorumMessages.MASTER_WINS_LENGTH, this::masterWins)};
+            unthrottled(VoteQuorumMessages.MASTER_WINS_LENGTH, this::masterWins)
+        };
     }
 
     private void getInfo(final ClientSession session, final MemorySegment m, final long o, final int length) {
@@ -77,15 +91,19 @@ final class VoteRequestHandler {
         count.allowDownscale = false;
         final VoteCount.Tally tally = count.calculate(true, votes);
         count.allowDownscale = downscale;
-        if (votes <= 0 || tally.quorum() < tally.totalVotes() / 2 || votes < tally.totalVotes()
-            || count.quorate && tally.quorum() > tally.totalVotes()) {
+        if (votes <= 0
+                || tally.quorum() < tally.totalVotes() / 2
+                || votes < tally.totalVotes()
+                || count.quorate && tally.quorum() > tally.totalVotes()) {
             responder.status(session, CsError.INVALID_PARAM);
             return;
         }
         count.setExpectedOfMembers(votes);
-        responder.status(session, messages.sendReconfigure(count.us.id, votes, VoteMessages.PARAM_EXPECTED_VOTES)
-            ? CsError.OK
-            : CsError.NO_RESOURCES);
+        responder.status(
+                session,
+                messages.sendReconfigure(count.us.id, votes, VoteMessages.PARAM_EXPECTED_VOTES)
+                        ? CsError.OK
+                        : CsError.NO_RESOURCES);
     }
 
     private void setVotes(final ClientSession session, final MemorySegment m, final long o, final int length) {
@@ -104,8 +122,9 @@ final class VoteRequestHandler {
             responder.status(session, CsError.INVALID_PARAM);
             return;
         }
-        responder.status(session, messages.sendReconfigure(id, votes, VoteMessages.PARAM_VOTES)
-            ? CsError.OK : CsError.NO_RESOURCES);
+        responder.status(
+                session,
+                messages.sendReconfigure(id, votes, VoteMessages.PARAM_VOTES) ? CsError.OK : CsError.NO_RESOURCES);
     }
 
     private void trackStart(final ClientSession session, final MemorySegment m, final long o, final int length) {
@@ -127,8 +146,12 @@ final class VoteRequestHandler {
 
     private void poll(final ClientSession session, final MemorySegment m, final long o, final int length) {
         final RingId ring = RingId.read(m, o + VoteQuorumMessages.POLL_RING);
-        qdevice.poll(session, VoteMessages.name(m, o + VoteQuorumMessages.ARGUMENT),
-            Marshal.getInt(m, o + VoteQuorumMessages.POLL_CAST_VOTE) != 0, ring, ringId);
+        qdevice.poll(
+                session,
+                VoteMessages.name(m, o + VoteQuorumMessages.ARGUMENT),
+                Marshal.getInt(m, o + VoteQuorumMessages.POLL_CAST_VOTE) != 0,
+                ring,
+                ringId);
     }
 
     private void masterWins(final ClientSession session, final MemorySegment m, final long o, final int length) {

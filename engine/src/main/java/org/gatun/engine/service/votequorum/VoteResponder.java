@@ -21,11 +21,11 @@ final class VoteResponder {
     void info(final ClientSession session, final VoteCount count, final VoteNode node, final String deviceName) {
         final int length = VoteQuorumMessages.INFO_LENGTH;
         Marshal.clear(response, 0, length);
-        ResponseHeader.put(response, 0, VoteQuorumMessages.INFO_RESPONSE, length, node == null
-            ? CsError.NOT_EXIST : CsError.OK);
+        ResponseHeader.put(
+                response, 0, VoteQuorumMessages.INFO_RESPONSE, length, node == null ? CsError.NOT_EXIST : CsError.OK);
         if (node != null) {
             final int total =
-                count.votesOfMembers() + (node.is(VoteNode.FLAG_QDEVICE_CAST_VOTE) ? count.device.votes : 0);
+                    count.votesOfMembers() + (node.is(VoteNode.FLAG_QDEVICE_CAST_VOTE) ? count.device.votes : 0);
             Marshal.putInt(response, VoteQuorumMessages.INFO_NODE, node.id);
             Marshal.putInt(response, VoteQuorumMessages.INFO_STATE, node.state);
             Marshal.putInt(response, VoteQuorumMessages.INFO_VOTES, node.votes);
@@ -35,22 +35,23 @@ final class VoteResponder {
             Marshal.putInt(response, VoteQuorumMessages.INFO_QUORUM, count.quorum);
             Marshal.putInt(response, VoteQuorumMessages.INFO_FLAGS, flags(count, node));
             Marshal.putInt(response, VoteQuorumMessages.INFO_QDEVICE_VOTES, count.device.votes);
-            Marshal.putText(response, VoteQuorumMessages.INFO_QDEVICE_NAME, VoteQuorumMessages.NAME_CAPACITY, deviceName);
+            Marshal.putText(
+                    response, VoteQuorumMessages.INFO_QDEVICE_NAME, VoteQuorumMessages.NAME_CAPACITY, deviceName);
         }
         session.respond(response, 0, length);
     }
 
     private static int flags(final VoteCount count, final VoteNode node) {
         return bit(count.twoNode, VoteQuorumMessages.INFO_FLAG_TWO_NODE)
-            | bit(count.quorate, VoteQuorumMessages.INFO_FLAG_QUORATE)
-            | bit(count.waitForAll, VoteQuorumMessages.INFO_FLAG_WAIT_FOR_ALL)
-            | bit(count.lastManStanding, VoteQuorumMessages.INFO_FLAG_LAST_MAN_STANDING)
-            | bit(count.tieBreaker.isOn(), VoteQuorumMessages.INFO_FLAG_AUTO_TIE_BREAKER)
-            | bit(count.allowDownscale, VoteQuorumMessages.INFO_FLAG_ALLOW_DOWNSCALE)
-            | bit(node.is(VoteNode.FLAG_QDEVICE_REGISTERED), VoteQuorumMessages.INFO_FLAG_QDEVICE_REGISTERED)
-            | bit(node.is(VoteNode.FLAG_QDEVICE_ALIVE), VoteQuorumMessages.INFO_FLAG_QDEVICE_ALIVE)
-            | bit(node.is(VoteNode.FLAG_QDEVICE_CAST_VOTE), VoteQuorumMessages.INFO_FLAG_QDEVICE_CAST_VOTE)
-            | bit(node.is(VoteNode.FLAG_QDEVICE_MASTER_WINS), VoteQuorumMessages.INFO_FLAG_QDEVICE_MASTER_WINS);
+                | bit(count.quorate, VoteQuorumMessages.INFO_FLAG_QUORATE)
+                | bit(count.waitForAll, VoteQuorumMessages.INFO_FLAG_WAIT_FOR_ALL)
+                | bit(count.lastManStanding, VoteQuorumMessages.INFO_FLAG_LAST_MAN_STANDING)
+                | bit(count.tieBreaker.isOn(), VoteQuorumMessages.INFO_FLAG_AUTO_TIE_BREAKER)
+                | bit(count.allowDownscale, VoteQuorumMessages.INFO_FLAG_ALLOW_DOWNSCALE)
+                | bit(node.is(VoteNode.FLAG_QDEVICE_REGISTERED), VoteQuorumMessages.INFO_FLAG_QDEVICE_REGISTERED)
+                | bit(node.is(VoteNode.FLAG_QDEVICE_ALIVE), VoteQuorumMessages.INFO_FLAG_QDEVICE_ALIVE)
+                | bit(node.is(VoteNode.FLAG_QDEVICE_CAST_VOTE), VoteQuorumMessages.INFO_FLAG_QDEVICE_CAST_VOTE)
+                | bit(node.is(VoteNode.FLAG_QDEVICE_MASTER_WINS), VoteQuorumMessages.INFO_FLAG_QDEVICE_MASTER_WINS);
     }
 
     private static int bit(final boolean on, final int flag) {

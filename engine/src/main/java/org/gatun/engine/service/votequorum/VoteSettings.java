@@ -19,27 +19,26 @@ import org.gatun.engine.config.KeyCursor;
  * @param deviceVotes the device's votes, or {@code -1} if unset
  */
 record VoteSettings(
-    int nodes,
-    int nodelistVotes,
-    boolean oneVotePerNode,
-    int ownVotes,
-    int expectedVotes,
-    boolean twoNode,
-    Boolean waitForAll,
-    boolean lastManStanding,
-    int lastManStandingWindow,
-    boolean autoTieBreaker,
-    String autoTieBreakerNode,
-    boolean allowDownscale,
-    boolean expectedVotesTracking,
-    boolean device,
-    int deviceVotes,
-    int deviceTimeout,
-    int deviceSyncTimeout) {
+        int nodes,
+        int nodelistVotes,
+        boolean oneVotePerNode,
+        int ownVotes,
+        int expectedVotes,
+        boolean twoNode,
+        Boolean waitForAll,
+        boolean lastManStanding,
+        int lastManStandingWindow,
+        boolean autoTieBreaker,
+        String autoTieBreakerNode,
+        boolean allowDownscale,
+        boolean expectedVotesTracking,
+        boolean device,
+        int deviceVotes,
+        int deviceTimeout,
+        int deviceSyncTimeout) {
 
     /** The expected votes of the nodes and quorum device together, and the device's share. */
-    record Votes(int expected, int deviceShare) {
-    }
+    record Votes(int expected, int deviceShare) {}
 
     /**
      * Computes the expected votes and the device's votes.
@@ -59,9 +58,9 @@ record VoteSettings(
         final long local = config.getU32("nodelist.local_node_pos", -1);
         int votes = 0;
         boolean oneVotePerNode = true;
-        int own = (int)config.getU32("quorum.votes", 1);
+        int own = (int) config.getU32("quorum.votes", 1);
         for (final String position : positions) {
-            final int nodeVotes = (int)config.getU32("nodelist.node." + position + ".quorum_votes", 1);
+            final int nodeVotes = (int) config.getU32("nodelist.node." + position + ".quorum_votes", 1);
             votes += nodeVotes;
             oneVotePerNode &= nodeVotes == 1;
             if (position.equals(Long.toString(local))) {
@@ -70,16 +69,24 @@ record VoteSettings(
         }
         final boolean downscale = config.getU8("quorum.allow_downscale", 0) != 0;
         final String model = config.getString("quorum.device.model");
-        return new VoteSettings(positions.size(), votes, oneVotePerNode, own, (int)config.getU32("quorum.expected_votes", 0),
-            config.getU8("quorum.two_node", 0) != 0,
-            config.get("quorum.wait_for_all") == null ? null : config.getU8("quorum.wait_for_all", 0) != 0,
-            config.getU8("quorum.last_man_standing", 0) != 0,
-            (int)config.getU32("quorum.last_man_standing_window", 10_000),
-            config.getU8("quorum.auto_tie_breaker", 0) != 0, config.getString("quorum.auto_tie_breaker_node"),
-            downscale, downscale || config.getU8("quorum.expected_votes_tracking", 0) != 0, model != null
-            && !model.isEmpty(), (int)config.getU32("quorum.device.votes", -1),
-            (int)config.getU32("quorum.device.timeout", 10_000),
-            (int)config.getU32("quorum.device.sync_timeout", 30_000));
+        return new VoteSettings(
+                positions.size(),
+                votes,
+                oneVotePerNode,
+                own,
+                (int) config.getU32("quorum.expected_votes", 0),
+                config.getU8("quorum.two_node", 0) != 0,
+                config.get("quorum.wait_for_all") == null ? null : config.getU8("quorum.wait_for_all", 0) != 0,
+                config.getU8("quorum.last_man_standing", 0) != 0,
+                (int) config.getU32("quorum.last_man_standing_window", 10_000),
+                config.getU8("quorum.auto_tie_breaker", 0) != 0,
+                config.getString("quorum.auto_tie_breaker_node"),
+                downscale,
+                downscale || config.getU8("quorum.expected_votes_tracking", 0) != 0,
+                model != null && !model.isEmpty(),
+                (int) config.getU32("quorum.device.votes", -1),
+                (int) config.getU32("quorum.device.timeout", 10_000),
+                (int) config.getU32("quorum.device.sync_timeout", 30_000));
     }
 
     /** Returns the indices of the nodelist entries. */

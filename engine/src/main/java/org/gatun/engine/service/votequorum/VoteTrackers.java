@@ -14,8 +14,7 @@ import org.gatun.ipc.message.VoteQuorumMessages;
  * The clients subscribed to votequorum notifications. Encodes and sends their events. Confined to the service thread.
  */
 final class VoteTrackers {
-    private record Tracker(ClientSession session, long context) {
-    }
+    private record Tracker(ClientSession session, long context) {}
 
     private final VoteCount count;
     private final ArrayDeque<Tracker> trackers = new ArrayDeque<>();

@@ -71,7 +71,8 @@ final class SystemHardware implements WatchdogHardware {
         @Override
         public int timeout(final int otherwise) {
             return Files.ioctl(fd, Watchdog.WDIOC_GETTIMEOUT, argument) < 0
-                ? otherwise : argument.get(ValueLayout.JAVA_INT, 0);
+                    ? otherwise
+                    : argument.get(ValueLayout.JAVA_INT, 0);
         }
 
         @Override
@@ -91,8 +92,8 @@ final class SystemHardware implements WatchdogHardware {
 
         @Override
         public int magicClose() {
-            argument.set(ValueLayout.JAVA_BYTE, 0, (byte)'V');
-            return (int)Files.write(fd, argument, 0, 1);
+            argument.set(ValueLayout.JAVA_BYTE, 0, (byte) 'V');
+            return (int) Files.write(fd, argument, 0, 1);
         }
 
         private boolean querySupport() {

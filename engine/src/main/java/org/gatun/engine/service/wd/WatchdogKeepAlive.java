@@ -6,7 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends keep-alives to the watchdog device, if there is one, twice per timeout period, until {@link #allowExpiry} is called.
+ * Sends keep-alives to the watchdog device, if there is one, twice per timeout period, until {@link #allowExpiry} is
+ * called.
  */
 final class WatchdogKeepAlive {
     private static final Logger LOGGER = LoggerFactory.getLogger("WD");

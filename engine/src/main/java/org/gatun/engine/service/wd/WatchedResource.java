@@ -44,8 +44,8 @@ final class WatchedResource {
      * @param path the resource's key prefix, including the trailing dot
      * @param onFailure called with the value of the {@code recovery} key when the resource fails
      */
-    WatchedResource(final ServiceContext context, final String path, final String name,
-        final Consumer<String> onFailure) {
+    WatchedResource(
+            final ServiceContext context, final String path, final String name, final Consumer<String> onFailure) {
         this.config = context.config();
         this.timers = context.timers();
         this.path = path;
@@ -70,9 +70,10 @@ final class WatchedResource {
         } else if (state.isValidPeriod(period.asLong())) {
             periodMs = period.asLong();
         }
-        track = config.track(path, ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY
-            | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX, (key, event, newValue, oldValue) ->
-            onChange(key.substring(key.lastIndexOf('.') + 1), event));
+        track = config.track(
+                path,
+                ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX,
+                (key, event, newValue, oldValue) -> onChange(key.substring(key.lastIndexOf('.') + 1), event));
         if (!hasKeys()) {
             return false;
         }

@@ -60,7 +60,7 @@ public final class WdService extends Service {
     private void initTimeout() {
         final Value value = timeout();
         if (isValidTimeout(value)) {
-            tickler.useTimeout((int)value.asLong());
+            tickler.useTimeout((int) value.asLong());
         } else {
             if (value != null) {
                 LOGGER.warn("Set watchdog_timeout is out of range ({}..{}).", TIMEOUT_MIN_S, TIMEOUT_MAX_S);
@@ -85,7 +85,7 @@ public final class WdService extends Service {
     private void timeoutChanged() {
         final Value value = timeout();
         if (isValidTimeout(value)) {
-            tickler.useTimeout((int)value.asLong());
+            tickler.useTimeout((int) value.asLong());
         } else {
             LOGGER.warn("Set watchdog_timeout is out of range ({}..{}).", TIMEOUT_MIN_S, TIMEOUT_MAX_S);
             context.config().put(TIMEOUT, Value.ofU32(tickler.timeoutS()));
@@ -122,8 +122,11 @@ public final class WdService extends Service {
             }
         }
         for (final String prefix : new String[] {"resources.process.", "resources.system."}) {
-            context.config().track(prefix, ConfigMap.TRACK_ADD | ConfigMap.TRACK_PREFIX,
-                (key, event, newValue, oldValue) -> watch(key));
+            context.config()
+                    .track(
+                            prefix,
+                            ConfigMap.TRACK_ADD | ConfigMap.TRACK_PREFIX,
+                            (key, event, newValue, oldValue) -> watch(key));
         }
         if (found == 0) {
             LOGGER.info("no resources configured.");
@@ -137,8 +140,9 @@ public final class WdService extends Service {
      */
     private boolean watch(final String key) {
         final Matcher matcher = RESOURCE.matcher(key);
-        return matcher.lookingAt() && matcher.group(3).equals("state")
-            && new WatchedResource(context, matcher.group(1), matcher.group(2), this::recover).start();
+        return matcher.lookingAt()
+                && matcher.group(3).equals("state")
+                && new WatchedResource(context, matcher.group(1), matcher.group(2), this::recover).start();
     }
 
     private void recover(final String recovery) {
@@ -146,7 +150,7 @@ public final class WdService extends Service {
             case "watchdog", "quit" -> tickler.allowExpiry();
             case "reboot" -> context.control().flushLogs(hardware::reboot);
             case "shutdown" -> context.control().flushLogs(hardware::powerOff);
-            default -> { }
+            default -> {}
         }
     }
 }

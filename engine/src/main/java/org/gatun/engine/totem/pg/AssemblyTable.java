@@ -10,6 +10,7 @@ final class AssemblyTable {
     private static final int PHASES = 2;
     /** A power of two above twice the maximum number of nodes, which keeps probe sequences short. */
     private static final int SLOTS = 1024;
+
     private static final int MASK = SLOTS - 1;
     private static final int ORIGINATORS_MAX = 512;
 

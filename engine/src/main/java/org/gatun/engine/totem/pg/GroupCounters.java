@@ -17,6 +17,5 @@ public final class GroupCounters {
     public long messagesTooLong;
 
     /** Creates counters with no reservations and no drops. */
-    public GroupCounters() {
-    }
+    public GroupCounters() {}
 }

@@ -39,8 +39,12 @@ public final class GroupLayer implements Groups, RingListener {
     private QueueLevel level = QueueLevel.GOOD;
 
     /** Creates a layer that unpacks delivered packets on the ring thread and passes the messages to a listener. */
-    public GroupLayer(final Arena arena, final int localNodeId, final int netMtu, final GroupListener listener,
-        final GroupCounters counters) {
+    public GroupLayer(
+            final Arena arena,
+            final int localNodeId,
+            final int netMtu,
+            final GroupListener listener,
+            final GroupCounters counters) {
         this(arena, localNodeId, netMtu, new Unpacker(listener, counters), counters);
     }
 
@@ -51,8 +55,12 @@ public final class GroupLayer implements Groups, RingListener {
      * @param netMtu the ring's frame size, see {@code TotemParameters.netMtu}
      * @param packets receives the packets that the ring delivers
      */
-    public GroupLayer(final Arena arena, final int localNodeId, final int netMtu, final PacketListener packets,
-        final GroupCounters counters) {
+    public GroupLayer(
+            final Arena arena,
+            final int localNodeId,
+            final int netMtu,
+            final PacketListener packets,
+            final GroupCounters counters) {
         this.arena = arena;
         this.localNodeId = localNodeId;
         this.netMtu = netMtu;
@@ -92,7 +100,7 @@ public final class GroupLayer implements Groups, RingListener {
         ring = singleRing;
         ring.setMessageRestart(interrupted);
         packer = new Packer(arena, singleRing, netMtu - Packet.HEADER_LENGTH);
-        largest = (long)(singleRing.available() - 1) * bytesPerUnit();
+        largest = (long) (singleRing.available() - 1) * bytesPerUnit();
     }
 
     /** Returns the payload bytes per unit of {@link #reserve}. */
@@ -126,9 +134,15 @@ public final class GroupLayer implements Groups, RingListener {
     }
 
     @Override
-    public boolean multicast(final MessageKind kind, final GroupName group,
-        final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-        final long bodyOffset, final int bodyLength) {
+    public boolean multicast(
+            final MessageKind kind,
+            final GroupName group,
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         checkLength(group, headLength + bodyLength);
         // Validate the arguments first, so that any later exception indicates corrupt ring state.
         Objects.checkFromIndexSize(headOffset, headLength, head.byteSize());
@@ -140,18 +154,24 @@ public final class GroupLayer implements Groups, RingListener {
         }
     }
 
-    private boolean queue(final MessageKind kind, final GroupName group, final MemorySegment head,
-        final long headOffset, final int headLength, final MemorySegment body, final long bodyOffset,
-        final int bodyLength) {
+    private boolean queue(
+            final MessageKind kind,
+            final GroupName group,
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
         final MemorySegment groupHeader = groupHeaders[group.ordinal()];
-        final int headerLength = (int)groupHeader.byteSize();
+        final int headerLength = (int) groupHeader.byteSize();
         final int total = headerLength + headLength + bodyLength;
         ring.cancelHold();
         // C corosync's capacity estimate is too low when both parts are large, so also count packets exactly. The queue
         // holds one more frame than it reports, for the packet pending in the packer.
         final int available = ring.available();
         if ((total + packer.pendingLengths()) / bytesPerUnit() + 1 > available
-            || packer.packetsFor(kind, headerLength, headLength, bodyLength) > available) {
+                || packer.packetsFor(kind, headerLength, headLength, bodyLength) > available) {
             return false;
         }
         packer.begin(kind);
@@ -165,11 +185,11 @@ public final class GroupLayer implements Groups, RingListener {
 
     @Override
     public int reserve(final int bodyBytes) {
-        final long size = GroupName.SERVICES.length() + (long)bodyBytes;
+        final long size = GroupName.SERVICES.length() + (long) bodyBytes;
         if (size >= largest) {
             return -1;
         }
-        final int units = (int)(size / bytesPerUnit()) + 1;
+        final int units = (int) (size / bytesPerUnit()) + 1;
         final boolean fits = units <= ring.available() - reserved;
         if (fits) {
             reserved += units;
@@ -225,8 +245,12 @@ public final class GroupLayer implements Groups, RingListener {
     }
 
     @Override
-    public void onConfigurationChange(final boolean transitional, final RingId ringId,
-        final int[] members, final int[] left, final int[] joined) {
+    public void onConfigurationChange(
+            final boolean transitional,
+            final RingId ringId,
+            final int[] members,
+            final int[] left,
+            final int[] joined) {
         if (!transitional) {
             interrupted.onNewRing();
         }
@@ -234,8 +258,8 @@ public final class GroupLayer implements Groups, RingListener {
     }
 
     @Override
-    public void onDeliver(final int nodeId, final MemorySegment s, final long offset, final int length,
-        final boolean bigEndian) {
+    public void onDeliver(
+            final int nodeId, final MemorySegment s, final long offset, final int length, final boolean bigEndian) {
         packets.onPacket(nodeId, s, offset, length, bigEndian);
     }
 }

@@ -18,6 +18,7 @@ final class InterruptedMessage implements MessageRestart {
     private static final int HEADER_LENGTH = Packet.HEADER_LENGTH + Short.BYTES;
     /** An empty message to one group with an empty name. */
     private static final int RESET_LENGTH = 2 * Short.BYTES;
+
     private static final int RESET_PENDING = -1;
 
     private final Reassembly sent = new Reassembly();
@@ -49,7 +50,7 @@ final class InterruptedMessage implements MessageRestart {
             sent.reset();
         }
         if (fragmented != 0) {
-            long last = offset + Packet.HEADER_LENGTH + (long)Short.BYTES * count;
+            long last = offset + Packet.HEADER_LENGTH + (long) Short.BYTES * count;
             for (int i = 0; i < count - 1; i++) {
                 last += Packet.pieceLength(packet, offset, i, false);
             }

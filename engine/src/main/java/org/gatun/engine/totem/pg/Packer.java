@@ -20,6 +20,7 @@ final class Packer {
     private int used;
     /** Whether the pending packet contains part of a safe message. */
     private boolean safe;
+
     private boolean messageIsSafe;
     private int openPieceLength;
     private int nextFragment = 1;
@@ -163,8 +164,8 @@ final class Packer {
     private void emit(final int fragmented, final MemorySegment more, final long offset, final int length) {
         final long payload = ring.claim();
         if (payload < 0) {
-            throw new IllegalStateException("send queue is full although its capacity was checked: available="
-                + ring.available());
+            throw new IllegalStateException(
+                    "send queue is full although its capacity was checked: available=" + ring.available());
         }
         final MemorySegment s = ring.sendSegment();
         Packet.writeHeader(s, payload, fragmented, continuation, count);
@@ -174,7 +175,7 @@ final class Packer {
         }
         MemorySegment.copy(data, 0, s, o, used);
         MemorySegment.copy(more, offset, s, o + used, length);
-        ring.commitFrame((int)(o - payload) + used + length, safe);
+        ring.commitFrame((int) (o - payload) + used + length, safe);
         safe = messageIsSafe;
         continuation = fragmented;
         count = 0;

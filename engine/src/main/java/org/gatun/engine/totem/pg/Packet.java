@@ -23,17 +23,16 @@ import java.nio.ByteOrder;
 final class Packet {
     static final int HEADER_LENGTH = 8;
     private static final ValueLayout.OfShort SHORT =
-        ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+            ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-    private Packet() {
-    }
+    private Packet() {}
 
-    static void writeHeader(final MemorySegment s, final long o, final int fragmented, final int continuation,
-        final int count) {
+    static void writeHeader(
+            final MemorySegment s, final long o, final int fragmented, final int continuation, final int count) {
         putShort(s, o, 0);
         putShort(s, o + 2, 0);
-        s.set(ValueLayout.JAVA_BYTE, o + 4, (byte)fragmented);
-        s.set(ValueLayout.JAVA_BYTE, o + 5, (byte)continuation);
+        s.set(ValueLayout.JAVA_BYTE, o + 4, (byte) fragmented);
+        s.set(ValueLayout.JAVA_BYTE, o + 5, (byte) continuation);
         putShort(s, o + 6, count);
     }
 
@@ -75,6 +74,6 @@ final class Packet {
     }
 
     static void putShort(final MemorySegment s, final long o, final int value) {
-        s.set(SHORT, o, (short)value);
+        s.set(SHORT, o, (short) value);
     }
 }

@@ -26,8 +26,12 @@ public final class Unpacker implements PacketListener {
     }
 
     @Override
-    public void onConfigurationChange(final boolean transitional, final RingId ringId,
-        final int[] members, final int[] left, final int[] joined) {
+    public void onConfigurationChange(
+            final boolean transitional,
+            final RingId ringId,
+            final int[] members,
+            final int[] left,
+            final int[] joined) {
         if (transitional) {
             departed = left;
         } else {
@@ -50,8 +54,8 @@ public final class Unpacker implements PacketListener {
     }
 
     @Override
-    public void onPacket(final int nodeId, final MemorySegment s, final long offset, final int length,
-        final boolean bigEndian) {
+    public void onPacket(
+            final int nodeId, final MemorySegment s, final long offset, final int length, final boolean bigEndian) {
         if (!Packet.isValid(s, offset, length, bigEndian)) {
             counters.packetsDropped++;
             return;
@@ -65,12 +69,28 @@ public final class Unpacker implements PacketListener {
             deliverPieces(nodeId, s, offset, pieces, 0, count, bigEndian);
             return;
         }
-        deliverFragments(assembly == null ? assemblies.getOrCreate(nodeId, phase) : assembly, nodeId,
-            s, offset, pieces, fragmented, continuation, count, bigEndian);
+        deliverFragments(
+                assembly == null ? assemblies.getOrCreate(nodeId, phase) : assembly,
+                nodeId,
+                s,
+                offset,
+                pieces,
+                fragmented,
+                continuation,
+                count,
+                bigEndian);
     }
 
-    private void deliverFragments(final Reassembly assembly, final int nodeId, final MemorySegment s, final long offset,
-        final long pieces, final int fragmented, final int continuation, final int count, final boolean bigEndian) {
+    private void deliverFragments(
+            final Reassembly assembly,
+            final int nodeId,
+            final MemorySegment s,
+            final long offset,
+            final long pieces,
+            final int fragmented,
+            final int continuation,
+            final int count,
+            final boolean bigEndian) {
         if (assembly.throwsAway()) {
             throwAway(assembly, s, offset, pieces, fragmented, count, bigEndian);
             return;
@@ -120,8 +140,14 @@ public final class Unpacker implements PacketListener {
      * corosync, leaves the last fragment number unchanged. The new chain is therefore usually discarded too, up to and
      * including the first unfragmented packet.
      */
-    private static void throwAway(final Reassembly assembly, final MemorySegment s,
-        final long offset, final long pieces, final int fragmented, final int count, final boolean bigEndian) {
+    private static void throwAway(
+            final Reassembly assembly,
+            final MemorySegment s,
+            final long offset,
+            final long pieces,
+            final int fragmented,
+            final int count,
+            final boolean bigEndian) {
         if (fragmented == 0) {
             assembly.reset();
         } else if (fragmented == 1) {
@@ -135,8 +161,14 @@ public final class Unpacker implements PacketListener {
         }
     }
 
-    private long deliverPieces(final int nodeId, final MemorySegment s, final long offset,
-        final long from, final int first, final int end, final boolean bigEndian) {
+    private long deliverPieces(
+            final int nodeId,
+            final MemorySegment s,
+            final long offset,
+            final long from,
+            final int first,
+            final int end,
+            final boolean bigEndian) {
         long at = from;
         for (int i = first; i < end; i++) {
             final int length = Packet.pieceLength(s, offset, i, bigEndian);
@@ -146,8 +178,8 @@ public final class Unpacker implements PacketListener {
         return at;
     }
 
-    private void deliverMessage(final int nodeId, final MemorySegment s, final long offset, final int length,
-        final boolean bigEndian) {
+    private void deliverMessage(
+            final int nodeId, final MemorySegment s, final long offset, final int length, final boolean bigEndian) {
         final int groups = length < 2 ? 0 : Packet.getShort(s, offset, bigEndian);
         if (groups == 0 || 2 + 2 * groups > length) {
             counters.packetsDropped++;
@@ -164,7 +196,7 @@ public final class Unpacker implements PacketListener {
         }
         for (final GroupName name : groupNames) {
             if (isAddressed(name, s, offset, groups, names, bigEndian)) {
-                listener.onDeliver(name, nodeId, s, body, length - (int)(body - offset), bigEndian);
+                listener.onDeliver(name, nodeId, s, body, length - (int) (body - offset), bigEndian);
             }
         }
     }
@@ -173,8 +205,13 @@ public final class Unpacker implements PacketListener {
      * Returns whether a message is addressed to the given group. A message that lists the group several times is
      * delivered only once.
      */
-    private static boolean isAddressed(final GroupName name, final MemorySegment s, final long offset, final int groups,
-        final long names, final boolean bigEndian) {
+    private static boolean isAddressed(
+            final GroupName name,
+            final MemorySegment s,
+            final long offset,
+            final int groups,
+            final long names,
+            final boolean bigEndian) {
         long at = names;
         for (int i = 0; i < groups; i++) {
             final int nameLength = Packet.getShort(s, offset + 2 + 2L * i, bigEndian);

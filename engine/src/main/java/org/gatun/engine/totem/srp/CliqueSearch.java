@@ -43,12 +43,15 @@ final class CliqueSearch {
     private BitSet greedy(final BitSet vertices) {
         final int[] degree = new int[adjacent.length];
         vertices.stream().forEach(vertex -> {
-            final BitSet neighbours = (BitSet)vertices.clone();
+            final BitSet neighbours = (BitSet) vertices.clone();
             neighbours.and(adjacent[vertex]);
             degree[vertex] = neighbours.cardinality();
         });
-        final BitSet clique = (BitSet)vertices.clone();
-        for (final int vertex : vertices.stream().boxed().sorted(Comparator.comparingInt(v -> -degree[v])).toList()) {
+        final BitSet clique = (BitSet) vertices.clone();
+        for (final int vertex : vertices.stream()
+                .boxed()
+                .sorted(Comparator.comparingInt(v -> -degree[v]))
+                .toList()) {
             if (clique.get(vertex)) {
                 clique.and(adjacent[vertex]);
             }
@@ -58,7 +61,7 @@ final class CliqueSearch {
 
     /** Returns the best clique among the vertices that contains the given clique. */
     BitSet bestContaining(final BitSet clique, final BitSet vertices) {
-        final BitSet common = (BitSet)vertices.clone();
+        final BitSet common = (BitSet) vertices.clone();
         clique.stream().forEach(vertex -> common.and(adjacent[vertex]));
         return best(common);
     }
@@ -72,11 +75,11 @@ final class CliqueSearch {
             return;
         }
         for (int vertex = vertices.nextSetBit(from); vertex >= 0; vertex = vertices.nextSetBit(vertex + 1)) {
-            final BitSet with = (BitSet)vertices.clone();
+            final BitSet with = (BitSet) vertices.clone();
             with.and(adjacent[vertex]);
             if (!with.equals(vertices)) {
                 search(with, vertex + 1);
-                final BitSet without = (BitSet)vertices.clone();
+                final BitSet without = (BitSet) vertices.clone();
                 without.clear(vertex);
                 search(without, vertex + 1);
                 return;

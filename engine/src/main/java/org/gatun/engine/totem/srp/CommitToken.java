@@ -28,8 +28,8 @@ import org.gatun.engine.totem.ExitNotice;
 final class CommitToken {
     static final int LENGTH = 41;
     static final int ENTRY_LENGTH = 24;
-    static final int LENGTH_MAX = LENGTH + Envelope.CAPABILITIES_LENGTH
-        + (4 + ENTRY_LENGTH + ExitNotice.COMMITMENT_LENGTH) * NodeSet.MAX;
+    static final int LENGTH_MAX =
+            LENGTH + Envelope.CAPABILITIES_LENGTH + (4 + ENTRY_LENGTH + ExitNotice.COMMITMENT_LENGTH) * NodeSet.MAX;
 
     int tokenSeq;
     int ringRep;
@@ -56,8 +56,11 @@ final class CommitToken {
         }
         final int count = Wire.getInt(s, o + 37, bigEndian);
         index = Wire.getInt(s, o + 33, bigEndian);
-        if (count < 1 || count > NodeSet.MAX || index < 0 || index > count
-            || length < LENGTH + (4 + ENTRY_LENGTH) * count) {
+        if (count < 1
+                || count > NodeSet.MAX
+                || index < 0
+                || index > count
+                || length < LENGTH + (4 + ENTRY_LENGTH) * count) {
             return false;
         }
         tokenSeq = Wire.getInt(s, o + 13, bigEndian);
@@ -75,7 +78,7 @@ final class CommitToken {
             return false;
         }
         for (int i = 0; i < count; i++) {
-            final long entry = o + LENGTH + 4L * count + (long)ENTRY_LENGTH * i;
+            final long entry = o + LENGTH + 4L * count + (long) ENTRY_LENGTH * i;
             oldRep[i] = Wire.getInt(s, entry, bigEndian);
             oldSeq[i] = Wire.getLong(s, entry + 4, bigEndian);
             aru[i] = Wire.getInt(s, entry + 12, bigEndian);
@@ -86,8 +89,13 @@ final class CommitToken {
         final int commitmentsLength = ExitNotice.COMMITMENT_LENGTH * count;
         capabilities = Envelope.capabilities(s, o + end, length - end - commitmentsLength, bigEndian);
         if (capabilities != 0) {
-            MemorySegment.copy(s, ValueLayout.JAVA_BYTE, o + end + Envelope.CAPABILITIES_LENGTH, commitments, 0,
-                commitmentsLength);
+            MemorySegment.copy(
+                    s,
+                    ValueLayout.JAVA_BYTE,
+                    o + end + Envelope.CAPABILITIES_LENGTH,
+                    commitments,
+                    0,
+                    commitmentsLength);
         }
         return true;
     }
@@ -106,7 +114,7 @@ final class CommitToken {
         Arrays.fill(highDelivered, 0);
         Arrays.fill(received, 0);
         capabilities = 0;
-        Arrays.fill(commitments, (byte)0);
+        Arrays.fill(commitments, (byte) 0);
     }
 
     /** Encodes the token and returns its length in bytes. */
@@ -121,7 +129,7 @@ final class CommitToken {
         Wire.putInt(s, 37, count);
         for (int i = 0; i < count; i++) {
             Wire.putInt(s, LENGTH + 4L * i, members.get(i));
-            final long entry = LENGTH + 4L * count + (long)ENTRY_LENGTH * i;
+            final long entry = LENGTH + 4L * count + (long) ENTRY_LENGTH * i;
             Wire.putInt(s, entry, oldRep[i]);
             Wire.putLong(s, entry + 4, oldSeq[i]);
             Wire.putInt(s, entry + 12, aru[i]);

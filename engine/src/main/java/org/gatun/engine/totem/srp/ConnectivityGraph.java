@@ -42,18 +42,21 @@ final class ConnectivityGraph {
     private final TotemParameters parameters;
     /** Node ids in ascending order. A node's index is its vertex number. */
     private final NodeSet nodes = new NodeSet();
+
     private final NodeSet candidates = new NodeSet();
     private final List<LinkStateAdvertisement> recent;
     private final int me;
     private final long[] votes;
     /** Advertisements by vertex, null for a node without a recent one. */
     private final LinkStateAdvertisement[] advertisements;
+
     private final PeerStatus[][] status;
     /**
      * By vertex: the members of its installed ring that have not installed another, as far as is known. Once the ring
      * has broken, a silent member no longer counts, so that it cannot keep out a node that is needed for quorum.
      */
     private final BitSet[] ringOf;
+
     private final Partition nextRings;
     private final BitSet mergeable;
 
@@ -64,8 +67,8 @@ final class ConnectivityGraph {
      * @param recent at most one advertisement per origin, including this node's. The list must not be modified
      *     afterwards.
      */
-    ConnectivityGraph(final TotemParameters parameters, final NodeSet candidates,
-        final List<LinkStateAdvertisement> recent) {
+    ConnectivityGraph(
+            final TotemParameters parameters, final NodeSet candidates, final List<LinkStateAdvertisement> recent) {
         this.parameters = parameters;
         this.candidates.set(candidates);
         this.recent = recent;
@@ -93,9 +96,14 @@ final class ConnectivityGraph {
             for (int b = 0; b < count; b++) {
                 status[a][b] = a == b ? PeerStatus.CLEAN : worse(heardBy(a, b), heardBy(b, a));
                 final boolean broken =
-                    status[a][b] == PeerStatus.SILENT && (reports(a, b, GATHERING) || reports(b, a, GATHERING));
-                ringOf[a].set(b, a == b || reports(a, b, MEMBER) && !broken
-                    && (advertisements[b] == null || advertisements[b].ringSeq() == advertisements[a].ringSeq()));
+                        status[a][b] == PeerStatus.SILENT && (reports(a, b, GATHERING) || reports(b, a, GATHERING));
+                ringOf[a].set(
+                        b,
+                        a == b
+                                || reports(a, b, MEMBER)
+                                        && !broken
+                                        && (advertisements[b] == null
+                                                || advertisements[b].ringSeq() == advertisements[a].ringSeq()));
             }
         }
         nextRings = partition(gathering, false);
@@ -103,10 +111,14 @@ final class ConnectivityGraph {
     }
 
     /** Returns true if a graph made of these arguments would decide as this one does. */
-    boolean isCurrent(final TotemParameters parametersNow, final NodeSet candidatesNow,
-        final List<LinkStateAdvertisement> recentNow) {
-        return parameters == parametersNow && candidates.isEqualTo(candidatesNow) && recent.size() == recentNow.size()
-            && IntStream.range(0, recent.size()).allMatch(i -> recent.get(i).hasSameContent(recentNow.get(i)));
+    boolean isCurrent(
+            final TotemParameters parametersNow,
+            final NodeSet candidatesNow,
+            final List<LinkStateAdvertisement> recentNow) {
+        return parameters == parametersNow
+                && candidates.isEqualTo(candidatesNow)
+                && recent.size() == recentNow.size()
+                && IntStream.range(0, recent.size()).allMatch(i -> recent.get(i).hasSameContent(recentNow.get(i)));
     }
 
     /** Partitions all nodes and returns the clique of this one. */
@@ -118,8 +130,9 @@ final class ConnectivityGraph {
     }
 
     private PeerStatus heardBy(final int receiver, final int sender) {
-        return advertisements[receiver] == null ? PeerStatus.SILENT
-            : advertisements[receiver].status(nodes.get(sender));
+        return advertisements[receiver] == null
+                ? PeerStatus.SILENT
+                : advertisements[receiver].status(nodes.get(sender));
     }
 
     private static PeerStatus worse(final PeerStatus one, final PeerStatus other) {
@@ -144,10 +157,10 @@ final class ConnectivityGraph {
         final boolean countsLoss = core.cardinality() > 1 && isMajority(core);
         final CliqueSearch search = search(countsLoss ? PeerStatus.USABLE : PeerStatus.PROBATION, keepsRings);
         final List<BitSet> cliques = new ArrayList<>();
-        final BitSet rest = (BitSet)vertices.clone();
+        final BitSet rest = (BitSet) vertices.clone();
         while (!rest.isEmpty()) {
-            final BitSet clique = (BitSet)(countsLoss && cliques.isEmpty() ? search.bestContaining(core, rest)
-                : search.best(rest)).clone();
+            final BitSet clique = (BitSet)
+                    (countsLoss && cliques.isEmpty() ? search.bestContaining(core, rest) : search.best(rest)).clone();
             cliques.add(clique);
             rest.andNot(clique);
         }
@@ -157,8 +170,9 @@ final class ConnectivityGraph {
     private BitSet latestMajorityRing() {
         int latest = -1;
         for (int a = 0; a < ringOf.length; a++) {
-            if (advertisements[a] != null && isMajority(ringOf[a])
-                && (latest < 0 || advertisements[a].ringSeq() > advertisements[latest].ringSeq())) {
+            if (advertisements[a] != null
+                    && isMajority(ringOf[a])
+                    && (latest < 0 || advertisements[a].ringSeq() > advertisements[latest].ringSeq())) {
                 latest = a;
             }
         }
@@ -174,7 +188,8 @@ final class ConnectivityGraph {
             }
         }
         final Comparator<BitSet> weight = Comparator.comparingLong(this::votesOf)
-            .thenComparingLong(this::tieBreakerPrecedence).thenComparingInt(BitSet::cardinality);
+                .thenComparingLong(this::tieBreakerPrecedence)
+                .thenComparingInt(BitSet::cardinality);
         if (!keepsRings) {
             return new CliqueSearch(adjacent, weight);
         }
@@ -197,7 +212,10 @@ final class ConnectivityGraph {
      * that loses quorum.
      */
     private long tieBreakerPrecedence(final BitSet vertices) {
-        return vertices.stream().mapToLong(a -> parameters.tieBreaker().precedenceOf(nodes.get(a))).max().orElse(0);
+        return vertices.stream()
+                .mapToLong(a -> parameters.tieBreaker().precedenceOf(nodes.get(a)))
+                .max()
+                .orElse(0);
     }
 
     private boolean isMajority(final BitSet vertices) {
@@ -205,7 +223,9 @@ final class ConnectivityGraph {
     }
 
     private int pairsInOneRing(final BitSet vertices) {
-        return vertices.stream().map(a -> (int)ringOf[a].stream().filter(vertices::get).count()).sum();
+        return vertices.stream()
+                .map(a -> (int) ringOf[a].stream().filter(vertices::get).count())
+                .sum();
     }
 
     /** Returns true if a candidate belongs in this node's next ring, as the links are now. */
@@ -230,15 +250,16 @@ final class ConnectivityGraph {
         }
         final BitSet clique = nextRings.cliques.get(myRank);
         return clique.stream().anyMatch(mate -> reports(mate, other, DEPARTED))
-            || hasTimedOutAtAll(other, clique)
-            || (hasMovedOn(candidate) || !reports(me, other, MEMBER)) && hasTimedOutLink(other, clique);
+                || hasTimedOutAtAll(other, clique)
+                || (hasMovedOn(candidate) || !reports(me, other, MEMBER)) && hasTimedOutLink(other, clique);
     }
 
     /** A node that has joined the gather from another ring has no view with the subject, and need not wait for it. */
     private boolean hasTimedOutAtAll(final int subject, final BitSet clique) {
         return clique.stream().anyMatch(mate -> hasTimedOut(mate, subject))
-            && clique.stream().allMatch(mate -> hasTimedOut(mate, subject)
-                || !reports(mate, subject, MEMBER) && status[mate][subject] == PeerStatus.SILENT);
+                && clique.stream()
+                        .allMatch(mate -> hasTimedOut(mate, subject)
+                                || !reports(mate, subject, MEMBER) && status[mate][subject] == PeerStatus.SILENT);
     }
 
     private boolean hasTimedOutLink(final int vertex, final BitSet clique) {
@@ -256,10 +277,11 @@ final class ConnectivityGraph {
 
     /** Returns true if loss counts, and the ring would have a {@code LOSSY} link to a node of the first clique. */
     boolean hasLossyLink(final NodeSet ring) {
-        return nextRings.countsLoss && nextRings.cliques.getFirst().stream()
-            .filter(a -> ring.contains(nodes.get(a)))
-            .anyMatch(a -> IntStream.range(0, nodes.size())
-                .anyMatch(b -> status[a][b] == PeerStatus.LOSSY && ring.contains(nodes.get(b))));
+        return nextRings.countsLoss
+                && nextRings.cliques.getFirst().stream()
+                        .filter(a -> ring.contains(nodes.get(a)))
+                        .anyMatch(a -> IntStream.range(0, nodes.size())
+                                .anyMatch(b -> status[a][b] == PeerStatus.LOSSY && ring.contains(nodes.get(b))));
     }
 
     /** Returns true if this node's ring can merge with the node and be stable afterwards. */
@@ -270,8 +292,9 @@ final class ConnectivityGraph {
     /** Returns true if the node has installed a later ring than this node has, and this node is not in it. */
     boolean hasMovedOn(final int nodeId) {
         final int vertex = nodes.indexOf(nodeId);
-        return advertisements[vertex] != null && advertisements[vertex].ringSeq() > advertisements[me].ringSeq()
-            && !reports(vertex, me, MEMBER);
+        return advertisements[vertex] != null
+                && advertisements[vertex].ringSeq() > advertisements[me].ringSeq()
+                && !reports(vertex, me, MEMBER);
     }
 
     /** Returns true if the ring that the node has installed has a majority of the votes. */
@@ -292,8 +315,9 @@ final class ConnectivityGraph {
         int shown = 0;
         for (int a = 0; a < nodes.size(); a++) {
             for (int b = a + 1; b < nodes.size(); b++) {
-                if (advertisements[a] != null && advertisements[b] != null
-                    && !status[a][b].isAtLeast(PeerStatus.USABLE)) {
+                if (advertisements[a] != null
+                        && advertisements[b] != null
+                        && !status[a][b].isAtLeast(PeerStatus.USABLE)) {
                     if (shown++ == MISSING_LINKS_SHOWN) {
                         return text.add("...").toString();
                     }

@@ -42,8 +42,7 @@ final class Envelope {
     private static final int MAGIC = 0x6e746147;
     private static final int VERSION = 1;
 
-    private Envelope() {
-    }
+    private Envelope() {}
 
     /** Writes the carrier and header of a standalone envelope frame. The body follows at {@link #BODY}. */
     static void beginFrame(final MemorySegment s, final int nodeId, final int type) {
@@ -72,7 +71,8 @@ final class Envelope {
     /** Returns the capabilities in the {@code remaining} bytes after a Totem frame, or 0 if there are none. */
     static int capabilities(final MemorySegment s, final long o, final int remaining, final boolean bigEndian) {
         return remaining >= CAPABILITIES_LENGTH && typeAt(s, o, remaining, bigEndian) == CAPABILITIES
-            ? Wire.getInt(s, o + HEADER_LENGTH, bigEndian) : 0;
+                ? Wire.getInt(s, o + HEADER_LENGTH, bigEndian)
+                : 0;
     }
 
     private static void writeHeader(final MemorySegment s, final long o, final int type) {
@@ -84,6 +84,7 @@ final class Envelope {
 
     private static int typeAt(final MemorySegment s, final long o, final int remaining, final boolean bigEndian) {
         return remaining >= HEADER_LENGTH && Wire.getInt(s, o, bigEndian) == MAGIC && Wire.getByte(s, o + 4) == VERSION
-            ? Wire.getByte(s, o + 5) : NONE;
+                ? Wire.getByte(s, o + 5)
+                : NONE;
     }
 }

@@ -49,6 +49,7 @@ final class FailureDetector {
         private int sequence;
         /** One bit per probe, 1 = received; the lowest bit is the latest. */
         private int window;
+
         private int windowLength;
         private long heardNs;
         /** When probes last passed in both directions, well enough that the peer could not exclude this node. */
@@ -57,6 +58,7 @@ final class FailureDetector {
         private long usableNs;
         /** When two processes were last seen to use the node id. */
         private long duplicateNs;
+
         private boolean duplicate;
         private int capabilities;
     }
@@ -66,6 +68,7 @@ final class FailureDetector {
     private final NodeSet departed = new NodeSet();
     /** Exit notice commitments of the installed ring's members, in member order. */
     private byte[] commitments = {};
+
     private long timeoutsStartNs;
     /** True once a pause has deferred the running timeouts. */
     private boolean deferred;
@@ -86,7 +89,7 @@ final class FailureDetector {
 
     /** Returns token + consensus: the time after the last token at which C corosync excludes a silent member. */
     long timeoutNs() {
-        return ((long)ring.parameters().token() + ring.parameters().consensus()) * NANOS_PER_MS;
+        return ((long) ring.parameters().token() + ring.parameters().consensus()) * NANOS_PER_MS;
     }
 
     /** Restarts all timeouts from the given time. */
@@ -143,13 +146,13 @@ final class FailureDetector {
         final PeerStatus before = status(peer, nowNs);
         final int distance = probe.sequence() - peer.sequence;
         final boolean wasOutage =
-            before == PeerStatus.SILENT && (distance > SILENT_INTERVALS / 2 || nowNs - peer.heardNs >= timeoutNs());
+                before == PeerStatus.SILENT && (distance > SILENT_INTERVALS / 2 || nowNs - peer.heardNs >= timeoutNs());
         if (wasOutage || probe.incarnation() != peer.incarnation) {
             peer.window = 1;
             peer.windowLength = 1;
         } else if (distance > 0) {
             peer.window = distance < WINDOW ? peer.window << distance | 1 : 1;
-            peer.windowLength = (int)Math.min(WINDOW, (long)peer.windowLength + distance);
+            peer.windowLength = (int) Math.min(WINDOW, (long) peer.windowLength + distance);
         } else {
             // A reordered probe was not lost.
             peer.window |= distance > -peer.windowLength ? 1 << -distance : 0;
@@ -179,11 +182,15 @@ final class FailureDetector {
      */
     private boolean hasMajorityWithoutThisNode(final LinkStateAdvertisement probe) {
         final long[] votes = probe.links().keySet().stream()
-            .filter(nodeId -> nodeId != ring.myId && probe.status(nodeId) != PeerStatus.SILENT
-                && probe.status(nodeId) != PeerStatus.LOSSY)
-            .mapToLong(ring.parameters()::votesOf).toArray();
+                .filter(nodeId -> nodeId != ring.myId
+                        && probe.status(nodeId) != PeerStatus.SILENT
+                        && probe.status(nodeId) != PeerStatus.LOSSY)
+                .mapToLong(ring.parameters()::votesOf)
+                .toArray();
         return votes.length > 0
-            && ring.parameters().isMajority(Arrays.stream(votes).sum() + ring.parameters().votesOf(probe.origin()));
+                && ring.parameters()
+                        .isMajority(
+                                Arrays.stream(votes).sum() + ring.parameters().votesOf(probe.origin()));
     }
 
     private static PeerStatus rate(final int probes, final int lost) {
@@ -285,8 +292,9 @@ final class FailureDetector {
     /** Takes the commitments from the commit token of the ring that was just installed. */
     void onInstall(final CommitToken token) {
         departed.clear();
-        commitments = Arrays.copyOf(token.commitments,
-            ring.supports(Capability.EXIT_NOTICE) ? token.members.size() * ExitNotice.COMMITMENT_LENGTH : 0);
+        commitments = Arrays.copyOf(
+                token.commitments,
+                ring.supports(Capability.EXIT_NOTICE) ? token.members.size() * ExitNotice.COMMITMENT_LENGTH : 0);
     }
 
     /** Adds the peers that are not {@code SILENT} to a set. */
@@ -329,8 +337,8 @@ final class FailureDetector {
      */
     private long faultTimeoutNs() {
         final TotemParameters p = ring.parameters();
-        final long outageNs = ((long)p.token() - p.tokenRetransmit() + ring.network.linkRecoveryMs()) * NANOS_PER_MS
-            + (PROBATION_PROBES + 1) * intervalNs();
+        final long outageNs = ((long) p.token() - p.tokenRetransmit() + ring.network.linkRecoveryMs()) * NANOS_PER_MS
+                + (PROBATION_PROBES + 1) * intervalNs();
         return Math.min(timeoutNs(), Math.max(p.consensus() * NANOS_PER_MS, outageNs));
     }
 }

@@ -14,12 +14,14 @@ final class FrameStore {
     static final int NONE = -1;
     /** Maximum frame size of any transport, in bytes. */
     static final int FRAME_MAX = 65_536;
+
     private static final int SMALL_SLOT = 1536;
     private static final int LARGE_SLOT = FRAME_MAX + 64;
     private static final int SMALL_LIMIT = 1 << 16;
     private static final int LARGE_LIMIT = 1 << 11;
     /** Large slots reserved for the next frames to be delivered. Without them, a full pool could never drain. */
     private static final int LARGE_RESERVE = 64;
+
     private static final int LARGE = 1 << 20;
 
     private final SlotClass small;
@@ -136,7 +138,7 @@ final class FrameStore {
         }
 
         long offset(final int slot) {
-            return (long)(slot & blockSlots - 1) * slotSize;
+            return (long) (slot & blockSlots - 1) * slotSize;
         }
 
         int remaining() {
@@ -149,7 +151,7 @@ final class FrameStore {
                 return false;
             }
             blocks = Arrays.copyOf(blocks, blocks.length + 1);
-            blocks[blocks.length - 1] = arena.allocate((long)blockSlots * slotSize, 64);
+            blocks[blocks.length - 1] = arena.allocate((long) blockSlots * slotSize, 64);
             lengths = Arrays.copyOf(lengths, slots + blockSlots);
             free = Arrays.copyOf(free, slots + blockSlots);
             for (int slot = slots + blockSlots - 1; slot >= slots; slot--) {

@@ -16,8 +16,7 @@ final class HoldCancel {
     private static final int RING_REP = 13;
     private static final int RING_SEQ = 17;
 
-    private HoldCancel() {
-    }
+    private HoldCancel() {}
 
     /** Encodes a message at the start of the segment and returns its length. */
     static int encode(final MemorySegment s, final int nodeId, final int rep, final long ringSeq) {

@@ -31,6 +31,7 @@ final class Join {
      * node.
      */
     int lastFailed;
+
     int capabilities;
 
     /**
@@ -44,8 +45,11 @@ final class Join {
         }
         final int procEntries = Wire.getInt(s, o + 17, bigEndian);
         final int failedEntries = Wire.getInt(s, o + 21, bigEndian);
-        if (procEntries < 0 || procEntries > NodeSet.MAX || failedEntries < 0 || failedEntries > NodeSet.MAX
-            || length < LENGTH + 4 * (procEntries + failedEntries)) {
+        if (procEntries < 0
+                || procEntries > NodeSet.MAX
+                || failedEntries < 0
+                || failedEntries > NodeSet.MAX
+                || length < LENGTH + 4 * (procEntries + failedEntries)) {
             return false;
         }
         leave = TotemHeader.nodeId(s, o, bigEndian) == 0;
@@ -53,20 +57,26 @@ final class Join {
         ringSeq = Wire.getLong(s, o + 25, bigEndian);
         proc.read(s, o + LENGTH, procEntries, bigEndian);
         failed.read(s, o + LENGTH + 4L * procEntries, failedEntries, bigEndian);
-        lastFailed = failedEntries == 0 ? 0 : Wire.getInt(s, o + LENGTH + 4L * (procEntries + failedEntries - 1), bigEndian);
+        lastFailed =
+                failedEntries == 0 ? 0 : Wire.getInt(s, o + LENGTH + 4L * (procEntries + failedEntries - 1), bigEndian);
         final int end = LENGTH + 4 * (procEntries + failedEntries);
         capabilities = Envelope.capabilities(s, o + end, length - end, bigEndian);
         return true;
     }
 
     /** Encodes a message and returns its length. */
-    static int encode(final MemorySegment s, final boolean leave, final int nodeId,
-        final long ringSeq, final NodeSet proc, final NodeSet failed) {
+    static int encode(
+            final MemorySegment s,
+            final boolean leave,
+            final int nodeId,
+            final long ringSeq,
+            final NodeSet proc,
+            final NodeSet failed) {
         TotemHeader.write(s, 0, TotemHeader.JOIN, 0, leave ? 0 : nodeId);
         Wire.putInt(s, 13, nodeId);
         Wire.putInt(s, 17, proc.size());
         Wire.putInt(s, 21, failed.size());
         Wire.putLong(s, 25, ringSeq);
-        return (int)failed.write(s, proc.write(s, LENGTH));
+        return (int) failed.write(s, proc.write(s, LENGTH));
     }
 }

@@ -11,11 +11,13 @@ public final class LatencyHistogram {
     public static final int SHORTEST_BITS = 4;
     /** The overflow bucket counts all durations of at least 2 to this power, in microseconds. */
     public static final int LONGEST_BITS = 24;
+
     private static final int NANOS_PER_US = 1000;
     private static final int PADDING_MULTIPLE = 64;
 
     /** Bucket counts, indexed by the bit length of the duration in microseconds, clamped at both ends. */
     private final long[] counts = new long[LONGEST_BITS + 2];
+
     private long sumNs;
 
     /** Creates an empty histogram. */
@@ -47,8 +49,10 @@ public final class LatencyHistogram {
         final StringBuilder text = new StringBuilder();
         for (int bits = SHORTEST_BITS; bits < counts.length; bits++) {
             if (counts[bits] != 0) {
-                text.append(bits > LONGEST_BITS ? "longer" : Long.toString(1L << bits)).append(':')
-                    .append(counts[bits]).append(' ');
+                text.append(bits > LONGEST_BITS ? "longer" : Long.toString(1L << bits))
+                        .append(':')
+                        .append(counts[bits])
+                        .append(' ');
             }
         }
         text.append("sum:").append(sumNs / NANOS_PER_US);

@@ -26,8 +26,8 @@ import java.util.TreeMap;
  *
  * @param links flags by node id; a node without an entry is {@code SILENT}
  */
-record LinkStateAdvertisement(int origin, int incarnation, int sequence, long ringSeq,
-    SortedMap<Integer, Integer> links) {
+record LinkStateAdvertisement(
+        int origin, int incarnation, int sequence, long ringSeq, SortedMap<Integer, Integer> links) {
     static final int SILENCE_TIMEOUT = 0x08;
     static final int LOSS_TIMEOUT = 0x10;
     static final int MEMBER = 0x20;
@@ -51,20 +51,24 @@ record LinkStateAdvertisement(int origin, int incarnation, int sequence, long ri
             return null;
         }
         final int raw = Wire.getShort(s, o + 20);
-        final int entries = big ? Character.reverseBytes((char)raw) : raw;
+        final int entries = big ? Character.reverseBytes((char) raw) : raw;
         if (entries > NodeSet.MAX || remaining < HEADER_LENGTH + ENTRY_LENGTH * entries) {
             return null;
         }
         final SortedMap<Integer, Integer> links = new TreeMap<>();
         for (int i = 0; i < entries; i++) {
-            final long entry = o + HEADER_LENGTH + (long)ENTRY_LENGTH * i;
+            final long entry = o + HEADER_LENGTH + (long) ENTRY_LENGTH * i;
             final int flags = Wire.getByte(s, entry + 4);
             if ((flags & STATUS) >= STATUSES.length || links.put(Wire.getInt(s, entry, big), flags) != null) {
                 return null;
             }
         }
-        return new LinkStateAdvertisement(Wire.getInt(s, o, big), Wire.getInt(s, o + 4, big),
-            Wire.getInt(s, o + 8, big), Wire.getLong(s, o + 12, big), links);
+        return new LinkStateAdvertisement(
+                Wire.getInt(s, o, big),
+                Wire.getInt(s, o + 4, big),
+                Wire.getInt(s, o + 8, big),
+                Wire.getLong(s, o + 12, big),
+                links);
     }
 
     /** Writes the advertisement and returns the offset after it. */

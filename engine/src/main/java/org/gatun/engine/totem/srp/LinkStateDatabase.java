@@ -20,6 +20,7 @@ final class LinkStateDatabase {
         private long receivedNs;
         /** The last advertisement of the previous incarnation, or null. */
         private LinkStateAdvertisement previous;
+
         private int incarnationChanges;
         private long changedNs;
     }
@@ -46,7 +47,7 @@ final class LinkStateDatabase {
             entry = new Entry();
             entries.put(received.origin(), entry);
         } else if (nowNs - entry.receivedNs < ring.detector.timeoutNs()
-            && (supersedes(entry.latest, received) || supersedes(entry.previous, received))) {
+                && (supersedes(entry.latest, received) || supersedes(entry.previous, received))) {
             // Stale. The time limit above lets a node that was restored from a snapshot advertise again.
             return false;
         } else if (entry.latest.incarnation() != received.incarnation()) {
@@ -59,13 +60,15 @@ final class LinkStateDatabase {
     }
 
     private static boolean supersedes(final LinkStateAdvertisement known, final LinkStateAdvertisement received) {
-        return known != null && known.incarnation() == received.incarnation()
-            && received.sequence() - known.sequence() <= 0;
+        return known != null
+                && known.incarnation() == received.incarnation()
+                && received.sequence() - known.sequence() <= 0;
     }
 
     private void onIncarnationChange(final Entry entry, final LinkStateAdvertisement received, final long nowNs) {
-        final boolean alternates = entry.previous != null && entry.previous.incarnation() == received.incarnation()
-            && nowNs - entry.changedNs < ring.detector.timeoutNs();
+        final boolean alternates = entry.previous != null
+                && entry.previous.incarnation() == received.incarnation()
+                && nowNs - entry.changedNs < ring.detector.timeoutNs();
         if (!alternates) {
             entry.incarnationChanges = 1;
         } else if (entry.incarnationChanges < DUPLICATE_CHANGES && ++entry.incarnationChanges == DUPLICATE_CHANGES) {

@@ -22,6 +22,7 @@ import org.gatun.engine.totem.Capability;
 final class LinkStatePolicy {
     /** Rate limit for advertising and evaluating changes: at most this many ticks per probe interval. */
     private static final int TICKS_PER_INTERVAL = 8;
+
     private static final long NANOS_PER_MS = 1_000_000;
 
     private final RingContext ring;
@@ -31,11 +32,13 @@ final class LinkStatePolicy {
     private final NodeSet excluded = new NodeSet();
     /** The current connectivity graph, or null while this node is not probing. */
     private ConnectivityGraph graph;
+
     private long lastTickNs;
     private long nextTickNs;
     private long gatherGrewNs;
     /** Time of the last tick at which no member had installed a ring without this node. */
     private long notEvictedNs;
+
     private String missingLinks = "";
     private long missingSinceNs;
     private String reportedLinks = "";
@@ -141,8 +144,9 @@ final class LinkStatePolicy {
             }
             evaluate(nowNs);
             reportMissingLinks(nowNs);
-            tickWithin(Math.max(minimumDelayNs(nowNs), Math.min(prober.untilNextProbeNs(nowNs), untilTimeoutNs(nowNs))),
-                nowNs);
+            tickWithin(
+                    Math.max(minimumDelayNs(nowNs), Math.min(prober.untilNextProbeNs(nowNs), untilTimeoutNs(nowNs))),
+                    nowNs);
         } else {
             graph = null;
             excluded.clear();
@@ -167,9 +171,10 @@ final class LinkStatePolicy {
             final boolean movedOn = ring.members().contains(nodeId) && graph.hasMovedOn(nodeId);
             evicted |= movedOn;
             final boolean unwanted = ring.members().contains(nodeId)
-                ? movedOn && !graph.canMergeWith(nodeId)
-                    && (hadTimeToMerge || graph.hasLossTimeout(nodeId) || graph.isInMajorityRing(nodeId))
-                : hasWaited && !(graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId));
+                    ? movedOn
+                            && !graph.canMergeWith(nodeId)
+                            && (hadTimeToMerge || graph.hasLossTimeout(nodeId) || graph.isInMajorityRing(nodeId))
+                    : hasWaited && !(graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId));
             if (unwanted || ring.state() != RingState.OPERATIONAL && graph.isSeparated(nodeId)) {
                 excluded.add(nodeId);
             }
@@ -205,7 +210,8 @@ final class LinkStatePolicy {
     /** Returns true if the other members of the installed ring have a majority of the votes. */
     boolean othersHaveMajority() {
         final TotemParameters p = ring.parameters();
-        return p.isMajority(Arrays.stream(ring.members().toArray()).mapToLong(p::votesOf).sum() - p.votesOf(ring.myId));
+        return p.isMajority(
+                Arrays.stream(ring.members().toArray()).mapToLong(p::votesOf).sum() - p.votesOf(ring.myId));
     }
 
     /** Sets {@code failed} to those of the known nodes that are excluded now. */
@@ -220,8 +226,9 @@ final class LinkStatePolicy {
      * The representative then waits for the fault to end, or for its timeout.
      */
     boolean vetoes(final NodeSet members, final long nowNs) {
-        return graph != null && (graph.hasLossyLink(members)
-            || Arrays.stream(members.toArray()).anyMatch(nodeId -> detector.isDuplicate(nodeId, nowNs)));
+        return graph != null
+                && (graph.hasLossyLink(members)
+                        || Arrays.stream(members.toArray()).anyMatch(nodeId -> detector.isDuplicate(nodeId, nowNs)));
     }
 
     /** Returns true if a frame from a node outside the ring or gather may start a merge. */
@@ -229,8 +236,9 @@ final class LinkStatePolicy {
         if (detector.isDuplicate(nodeId, nowNs)) {
             return false;
         }
-        if (!prober.isActive(nowNs) || !detector.supports(nodeId, Capability.LINK_STATE)
-            || graph != null && graph.canMergeWith(nodeId)) {
+        if (!prober.isActive(nowNs)
+                || !detector.supports(nodeId, Capability.LINK_STATE)
+                || graph != null && graph.canMergeWith(nodeId)) {
             return true;
         }
         // Once probing has ended, the node would be admitted unchecked.

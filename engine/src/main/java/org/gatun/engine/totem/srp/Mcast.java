@@ -35,14 +35,14 @@ final class Mcast {
      * {@link #isOwed}.
      */
     static final int AGREED = 0;
+
     static final int SAFE = 2;
     private static final int OWED = 4;
 
-    private Mcast() {
-    }
+    private Mcast() {}
 
-    static void write(final MemorySegment s, final long o, final int encapsulated, final int nodeId,
-        final int guarantee) {
+    static void write(
+            final MemorySegment s, final long o, final int encapsulated, final int nodeId, final int guarantee) {
         TotemHeader.write(s, o, TotemHeader.MCAST, encapsulated, nodeId);
         Wire.putInt(s, o + SYSTEM_FROM, nodeId);
         Wire.putInt(s, o + SEQ, 0);
@@ -70,8 +70,13 @@ final class Mcast {
         Wire.putInt(s, o + GUARANTEE, bigEndian ? Integer.reverseBytes(guarantee) : guarantee);
     }
 
-    static void stamp(final MemorySegment s, final long o, final int seq, final int thisSeqno, final int rep,
-        final long ringSeq) {
+    static void stamp(
+            final MemorySegment s,
+            final long o,
+            final int seq,
+            final int thisSeqno,
+            final int rep,
+            final long ringSeq) {
         Wire.putInt(s, o + SEQ, seq);
         Wire.putInt(s, o + THIS_SEQNO, thisSeqno);
         setRing(s, o, rep, ringSeq);

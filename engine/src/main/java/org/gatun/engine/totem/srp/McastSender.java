@@ -28,6 +28,7 @@ final class McastSender {
     private final VisitBudget budget;
     /** True during service synchronisation, when only the synchronisation queue is sent. */
     private boolean waitingTransAck = true;
+
     private MessageRestart restart = MessageRestart.NONE;
     private int claimed = FrameStore.NONE;
     /**
@@ -37,6 +38,7 @@ final class McastSender {
     private boolean yielding;
     /** The token's seq at the end of the last visit. */
     private int seqAtLastVisit;
+
     private int idleVisits;
     private int globalSeqno;
     private boolean sentNew;
@@ -98,8 +100,12 @@ final class McastSender {
         if (claimed == FrameStore.NONE) {
             throw new IllegalStateException("no frame was claimed");
         }
-        Mcast.write(frames.segment(claimed), frames.offset(claimed), TotemHeader.NOT_ENCAPSULATED, ring.myId, isSafe
-            ? Mcast.SAFE : Mcast.AGREED);
+        Mcast.write(
+                frames.segment(claimed),
+                frames.offset(claimed),
+                TotemHeader.NOT_ENCAPSULATED,
+                ring.myId,
+                isSafe ? Mcast.SAFE : Mcast.AGREED);
         frames.setLength(claimed, Mcast.LENGTH + payloadLength);
         sendQueue().add(frames.compact(claimed));
         claimed = FrameStore.NONE;
@@ -126,8 +132,13 @@ final class McastSender {
      * @param mayHaveBeenHeld whether the token may have been held since the last visit
      */
     void beginVisit(final OrfToken token, final boolean mayHaveBeenHeld, final long nowNs) {
-        budget.begin(ring.parameters().maxMessages(), ring.network.receiveBufferBytes(),
-            Integer.divideUnsigned(token.tokenSeq, ring.newMembers().size()), token.backlog != pbl, mayHaveBeenHeld, nowNs);
+        budget.begin(
+                ring.parameters().maxMessages(),
+                ring.network.receiveBufferBytes(),
+                Integer.divideUnsigned(token.tokenSeq, ring.newMembers().size()),
+                token.backlog != pbl,
+                mayHaveBeenHeld,
+                nowNs);
         idleVisits = token.seq == seqAtLastVisit ? Math.min(IDLE_VISITS, idleVisits + 1) : 0;
     }
 
@@ -161,7 +172,8 @@ final class McastSender {
         int i = 0;
         while (i < token.entries && served < allowed) {
             final int handle = ring.isMyRing(token.entryRep[i], token.entryRing[i])
-                ? receiveWindow.frame(token.entrySeq[i]) : FrameStore.NONE;
+                    ? receiveWindow.frame(token.entrySeq[i])
+                    : FrameStore.NONE;
             if (handle == FrameStore.NONE) {
                 i++;
                 continue;
@@ -190,8 +202,10 @@ final class McastSender {
         final boolean recovering = ring.state() == RingState.RECOVERY;
         // Recovery may use the whole sort queue: it may have to carry a full window of old messages, and nothing is
         // freed until it completes.
-        final int edge =
-            receiveWindow.lastReleased() + SortQueue.SIZE - left - (recovering ? 0 : ring.parameters().windowSize());
+        final int edge = receiveWindow.lastReleased()
+                + SortQueue.SIZE
+                - left
+                - (recovering ? 0 : ring.parameters().windowSize());
         if (SequenceNumbers.less(edge, token.seq)) {
             left = 0;
         }
@@ -254,8 +268,12 @@ final class McastSender {
         final int length = Mcast.LENGTH + restart.nextLength();
         final int handle = budget.tryConsume(length) ? frames.allocate(length) : FrameStore.NONE;
         if (handle != FrameStore.NONE) {
-            Mcast.write(frames.segment(handle), frames.offset(handle), TotemHeader.NOT_ENCAPSULATED, ring.myId,
-                Mcast.AGREED);
+            Mcast.write(
+                    frames.segment(handle),
+                    frames.offset(handle),
+                    TotemHeader.NOT_ENCAPSULATED,
+                    ring.myId,
+                    Mcast.AGREED);
             restart.writeNext(frames.segment(handle), frames.offset(handle) + Mcast.LENGTH);
             ring.counters.mcastTx++;
         }
@@ -309,10 +327,13 @@ final class McastSender {
      */
     int originate(final int low, final int high, final int senders, final boolean mixed) {
         final int range = high - low;
-        yielding = (long)range * senders > SortQueue.SIZE - ring.parameters().windowSize()
-            - ring.parameters().maxMessages();
-        return Integer.compareUnsigned(range, SortQueue.SIZE) >= 0 ? 0
-            : recoveryFrames.originate(low, high, yielding || !mixed);
+        yielding = (long) range * senders
+                > SortQueue.SIZE
+                        - ring.parameters().windowSize()
+                        - ring.parameters().maxMessages();
+        return Integer.compareUnsigned(range, SortQueue.SIZE) >= 0
+                ? 0
+                : recoveryFrames.originate(low, high, yielding || !mixed);
     }
 
     /** Returns whether this node still has old-ring messages to retransmit. */

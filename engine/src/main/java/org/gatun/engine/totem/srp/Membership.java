@@ -19,6 +19,7 @@ final class Membership {
      * corrupt frame cannot exhaust the number space.
      */
     private static final long RING_SEQ_HIGH = 1L << 62;
+
     private static final long RING_SEQ_NEAR = 1L << 40;
     private static final long RING_SEQ_HIGHEST = RING_SEQ_HIGH + (RING_SEQ_HIGH >> 1);
     /**
@@ -57,6 +58,7 @@ final class Membership {
     private final NodeSet consensus = new NodeSet();
     /** The nodes that have sent a leave message since the last ring was installed. */
     private final NodeSet leaving = new NodeSet();
+
     private final NodeSet candidates = new NodeSet();
     private final NodeSet excluded = new NodeSet();
     /** The capabilities that all nodes of the installed ring and of the current gather support. */
@@ -65,10 +67,12 @@ final class Membership {
     private long gatherStartNs;
     /** The last ring sequence number rejected as implausible, or 0 if none was. */
     private long rejectedRingSeq;
+
     private boolean failedToReceive;
     private long lastJoinNs;
     /** True for one join interval from {@link #resumedNs}, while the backlog of a pause is read. */
     private boolean ignoresJoins;
+
     private long resumedNs;
     /**
      * Set after the lists overflowed. Until a ring is installed, nodes that are only mentioned in other nodes' joins
@@ -141,7 +145,7 @@ final class Membership {
     private void startGather(final boolean tokenLost, final long nowNs) {
         final long tokenNs = ring.parameters().token() * 1_000_000L;
         detector.startTimeouts(
-            nowNs - (tokenLost ? tokenNs : Math.clamp(nowNs - ring.counters.lastTokenRxNs, 0, tokenNs)));
+                nowNs - (tokenLost ? tokenNs : Math.clamp(nowNs - ring.counters.lastTokenRxNs, 0, tokenNs)));
         if (usesLinkState()) {
             linkState.onGatherStart(tokenLost, nowNs);
         }
@@ -156,8 +160,10 @@ final class Membership {
         if (pause == 0 && (ring.state() == RingState.OPERATIONAL || nowNs - lastJoinNs >= JOIN_BATCH_MS * 1_000_000L)) {
             sendJoinNow(nowNs);
         } else if (!ring.timers.isArmed(RingTimers.SEND_JOIN)) {
-            ring.timers.arm(RingTimers.SEND_JOIN, pause == 0 ? JOIN_BATCH_MS : ring.options.random().applyAsInt(pause),
-                nowNs);
+            ring.timers.arm(
+                    RingTimers.SEND_JOIN,
+                    pause == 0 ? JOIN_BATCH_MS : ring.options.random().applyAsInt(pause),
+                    nowNs);
         }
     }
 
@@ -170,8 +176,8 @@ final class Membership {
     }
 
     private int encodeJoin(final boolean leave, final NodeSet proc) {
-        return Envelope.appendCapabilities(joinBytes,
-            Join.encode(joinBytes, leave, ring.myId, ring.seq(), proc, failedList), capabilities);
+        return Envelope.appendCapabilities(
+                joinBytes, Join.encode(joinBytes, leave, ring.myId, ring.seq(), proc, failedList), capabilities);
     }
 
     void sendLeave() {
@@ -212,7 +218,7 @@ final class Membership {
         // Spare members until the link-state timeout: a member that is cut off still follows the rules of the installed
         // ring.
         final boolean sparesMembers =
-            ring.supports(Capability.LINK_STATE) && !failedToReceive && !detector.hasTimeoutElapsed(nowNs);
+                ring.supports(Capability.LINK_STATE) && !failedToReceive && !detector.hasTimeoutElapsed(nowNs);
         for (int i = 0; i < procList.size(); i++) {
             final int id = procList.get(i);
             if (!consensus.contains(id) && !(sparesMembers && ring.members().contains(id))) {
@@ -305,7 +311,7 @@ final class Membership {
     private void applyExclusions(final GatherReason reason, final long nowNs) {
         linkState.exclude(procList, excluded);
         if (!excluded.isEqualTo(failedList)
-            && (ring.state() != RingState.RECOVERY || excluded.intersects(ring.newMembers()))) {
+                && (ring.state() != RingState.RECOVERY || excluded.intersects(ring.newMembers()))) {
             failedList.set(excluded);
             enterGather(reason, nowNs);
         }
@@ -315,8 +321,11 @@ final class Membership {
         if (isForming()) {
             ring.counters.rxMsgDropped++;
         } else {
-            onForeignFrame(systemFrom, GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL,
-                GatherReason.FOREIGN_MESSAGE_IN_GATHER, nowNs);
+            onForeignFrame(
+                    systemFrom,
+                    GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL,
+                    GatherReason.FOREIGN_MESSAGE_IN_GATHER,
+                    nowNs);
         }
     }
 
@@ -329,8 +338,8 @@ final class Membership {
         }
     }
 
-    private void onForeignFrame(final int systemFrom, final GatherReason inOperational, final GatherReason inGather,
-        final long nowNs) {
+    private void onForeignFrame(
+            final int systemFrom, final GatherReason inOperational, final GatherReason inGather, final long nowNs) {
         if (isUnconfigured(systemFrom) || !admits(systemFrom, nowNs)) {
             return;
         }
@@ -366,8 +375,8 @@ final class Membership {
         }
         switch (ring.state()) {
             case OPERATIONAL -> {
-                final boolean stale = ring.members().contains(join.systemFrom)
-                    && Long.compareUnsigned(join.ringSeq, ring.seq()) < 0;
+                final boolean stale =
+                        ring.members().contains(join.systemFrom) && Long.compareUnsigned(join.ringSeq, ring.seq()) < 0;
                 if (!stale && !join.failed.contains(ring.myId)) {
                     process(nowNs);
                 }
@@ -423,8 +432,8 @@ final class Membership {
         if (isPlausible(ringSeq)) {
             return true;
         }
-        final boolean isRepeated = ringSeq > 0 && ringSeq < RING_SEQ_HIGHEST
-            && Math.abs(ringSeq - rejectedRingSeq) <= RING_SEQ_NEAR;
+        final boolean isRepeated =
+                ringSeq > 0 && ringSeq < RING_SEQ_HIGHEST && Math.abs(ringSeq - rejectedRingSeq) <= RING_SEQ_NEAR;
         rejectedRingSeq = ringSeq;
         return isRepeated;
     }
@@ -482,7 +491,8 @@ final class Membership {
                 return;
             }
         } else if (!(join.proc.isSubsetOf(procList) && join.failed.isSubsetOf(failedList))
-            && !failedList.contains(from) && from != ring.myId) {
+                && !failedList.contains(from)
+                && from != ring.myId) {
             // This node's own joins carry nothing new, and a forged one must not make it fail itself.
             if (listsClosed) {
                 join.proc.retain(procList);
@@ -686,8 +696,13 @@ final class Membership {
         return oldRing.isOriginOf(incoming, mine) && incoming.aru[mine] == oldRing.aru();
     }
 
-    void onCommitToken(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs,
-        final TokenHandler tokenHandler) {
+    void onCommitToken(
+            final MemorySegment s,
+            final long o,
+            final int length,
+            final boolean bigEndian,
+            final long nowNs,
+            final TokenHandler tokenHandler) {
         if (!incoming.decode(s, o, length, bigEndian) || !isPlausible(incoming.ringSeq)) {
             ring.counters.rxMsgDropped++;
             return;
@@ -695,15 +710,19 @@ final class Membership {
         switch (ring.state()) {
             case GATHER -> {
                 candidates.setDifference(procList, failedList);
-                if (incoming.members.isEqualTo(candidates) && Long.compareUnsigned(incoming.ringSeq, ring.seq()) > 0
-                    && incoming.index < incoming.members.size() && incoming.members.get(incoming.index) == ring.myId) {
+                if (incoming.members.isEqualTo(candidates)
+                        && Long.compareUnsigned(incoming.ringSeq, ring.seq()) > 0
+                        && incoming.index < incoming.members.size()
+                        && incoming.members.get(incoming.index) == ring.myId) {
                     token.decode(s, o, length, bigEndian);
                     enterCommit(nowNs);
                 }
             }
             case COMMIT -> {
-                if (ring.isMyRing(incoming.ringRep, incoming.ringSeq) && incoming.index == incoming.members.size()
-                    && incoming.members.isEqualTo(ring.newMembers()) && isOwnEntryIntact()) {
+                if (ring.isMyRing(incoming.ringRep, incoming.ringSeq)
+                        && incoming.index == incoming.members.size()
+                        && incoming.members.isEqualTo(ring.newMembers())
+                        && isOwnEntryIntact()) {
                     token.decode(s, o, length, bigEndian);
                     sendToken(nowNs);
                     tokenHandler.beginRing();
@@ -716,8 +735,7 @@ final class Membership {
                     tokenHandler.originate(nowNs);
                 }
             }
-            default -> {
-            }
+            default -> {}
         }
     }
 

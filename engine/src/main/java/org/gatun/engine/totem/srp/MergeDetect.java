@@ -19,8 +19,7 @@ final class MergeDetect {
     private static final int RING_REP = 17;
     private static final int RING_SEQ = 21;
 
-    private MergeDetect() {
-    }
+    private MergeDetect() {}
 
     /** Encodes a message at the start of the segment and returns its length. */
     static int encode(final MemorySegment s, final int nodeId, final int rep, final long ringSeq) {

@@ -11,8 +11,7 @@ public interface MessageRestart {
     /** A no-op implementation for a ring without a group layer, whose packets are never fragments. */
     MessageRestart NONE = new MessageRestart() {
         @Override
-        public void onDequeued(final MemorySegment packet, final long offset) {
-        }
+        public void onDequeued(final MemorySegment packet, final long offset) {}
 
         @Override
         public int nextLength() {

@@ -13,6 +13,7 @@ final class NodeSet {
      * The same ids in ascending order, for the membership test on every frame and the set comparisons on every join.
      */
     private final int[] sorted = new int[MAX];
+
     private int size;
 
     int size() {
@@ -90,8 +91,8 @@ final class NodeSet {
      * Copies, in order, the ids whose presence in {@code other} equals {@code contained}, and returns how many were
      * copied.
      */
-    private static int copyIf(final int[] from, final int length, final int[] to, final NodeSet other,
-        final boolean contained) {
+    private static int copyIf(
+            final int[] from, final int length, final int[] to, final NodeSet other, final boolean contained) {
         int copied = 0;
         for (int i = 0; i < length; i++) {
             if (other.contains(from[i]) == contained) {

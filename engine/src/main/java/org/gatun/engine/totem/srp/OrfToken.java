@@ -84,7 +84,7 @@ final class OrfToken {
         retransFlg = Wire.getInt(s, o + RETRANS_FLG, bigEndian);
         entries = count;
         for (int i = 0; i < count; i++) {
-            final long entry = o + LENGTH + (long)i * ENTRY_LENGTH;
+            final long entry = o + LENGTH + (long) i * ENTRY_LENGTH;
             entryRep[i] = Wire.getInt(s, entry, bigEndian);
             entryRing[i] = Wire.getLong(s, entry + 4, bigEndian);
             entrySeq[i] = Wire.getInt(s, entry + 12, bigEndian);
@@ -107,7 +107,7 @@ final class OrfToken {
         Wire.putInt(s, RETRANS_FLG, retransFlg);
         Wire.putInt(s, ENTRIES, entries);
         for (int i = 0; i < entries; i++) {
-            final long entry = LENGTH + (long)i * ENTRY_LENGTH;
+            final long entry = LENGTH + (long) i * ENTRY_LENGTH;
             Wire.putInt(s, entry, entryRep[i]);
             Wire.putLong(s, entry + 4, entryRing[i]);
             Wire.putInt(s, entry + 12, entrySeq[i]);

@@ -29,6 +29,7 @@ final class Prober {
     private static final int ACTIVE_TIMEOUTS = 2;
     /** Relayed advertisements keep a probe within the minimum MTU of IPv6, with headers and encryption. */
     private static final int RELAY_LIMIT = 1100;
+
     private static final int ADVERTISEMENTS = Envelope.BODY + Integer.BYTES;
     private static final long NANOS_PER_MS = 1_000_000;
 
@@ -41,6 +42,7 @@ final class Prober {
     private final NodeSet changedOrigins = new NodeSet();
     /** Members that the installed ring has just evicted. */
     private final NodeSet evicted = new NodeSet();
+
     private LinkStateAdvertisement sent;
     private long sentNs;
     private long activeUntilNs;
@@ -102,8 +104,8 @@ final class Prober {
             if (at == ADVERTISEMENTS) {
                 changed |= detector.onProbe(received, nowNs);
                 final long wantedNs = Integer.toUnsignedLong(Wire.getInt(s, o + Envelope.BODY, big)) * NANOS_PER_MS;
-                activeUntilNs = nowNs + Math.max(activeUntilNs - nowNs,
-                    Math.min(wantedNs, ACTIVE_TIMEOUTS * consensusNs()));
+                activeUntilNs =
+                        nowNs + Math.max(activeUntilNs - nowNs, Math.min(wantedNs, ACTIVE_TIMEOUTS * consensusNs()));
             }
             at += received.length();
         } while (at < length);
@@ -129,14 +131,15 @@ final class Prober {
         final List<LinkStateAdvertisement> relayed = new ArrayList<>(recent);
         relayed.removeIf(other -> !isMissedByAny(other.origin(), recent));
         final boolean changed = !own.hasSameContent(sent)
-            || relayed.stream().anyMatch(other -> changedOrigins.contains(other.origin()));
+                || relayed.stream().anyMatch(other -> changedOrigins.contains(other.origin()));
         // Under back pressure a probe would only lengthen the queue.
         if ((changed || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isBackPressured()) {
             send(own, relayed, nowNs);
         }
         changedOrigins.clear();
-        recent.removeIf(other -> !isPeer(other.origin()) || detector.departed().contains(other.origin())
-            || detector.isDuplicate(other.origin(), nowNs));
+        recent.removeIf(other -> !isPeer(other.origin())
+                || detector.departed().contains(other.origin())
+                || detector.isDuplicate(other.origin(), nowNs));
         recent.add(own);
         return recent;
     }
@@ -146,8 +149,11 @@ final class Prober {
      * all members when it ends for the one with the earliest last token.
      */
     private boolean hasTimedOutAMember(final LinkStateAdvertisement other) {
-        return other.ringSeq() == installedSeq && other.has(ring.myId, MEMBER) && other.links().keySet().stream()
-            .anyMatch(nodeId -> other.has(nodeId, MEMBER) && other.has(nodeId, SILENCE_TIMEOUT | LOSS_TIMEOUT));
+        return other.ringSeq() == installedSeq
+                && other.has(ring.myId, MEMBER)
+                && other.links().keySet().stream()
+                        .anyMatch(nodeId ->
+                                other.has(nodeId, MEMBER) && other.has(nodeId, SILENCE_TIMEOUT | LOSS_TIMEOUT));
     }
 
     /** Returns the time until the next periodic probe; zero or less if it is due. */
@@ -168,11 +174,14 @@ final class Prober {
         final SortedMap<Integer, Integer> links = new TreeMap<>();
         for (int i = 0; i < described.size(); i++) {
             final int nodeId = described.get(i);
-            links.put(nodeId, detector.status(nodeId, nowNs).ordinal() | timeouts(nodeId, known, nowNs)
-                | (ring.members().contains(nodeId) ? member : 0));
+            links.put(
+                    nodeId,
+                    detector.status(nodeId, nowNs).ordinal()
+                            | timeouts(nodeId, known, nowNs)
+                            | (ring.members().contains(nodeId) ? member : 0));
         }
-        return new LinkStateAdvertisement(ring.myId, incarnation, sent == null ? 0 : sent.sequence() + 1, installedSeq,
-            links);
+        return new LinkStateAdvertisement(
+                ring.myId, incarnation, sent == null ? 0 : sent.sequence() + 1, installedSeq, links);
     }
 
     /**
@@ -187,7 +196,7 @@ final class Prober {
             return 0;
         }
         return (detector.untilSilenceTimeoutNs(nodeId, nowNs) <= 0 ? SILENCE_TIMEOUT : 0)
-            | (detector.untilLossTimeoutNs(nodeId, nowNs) <= 0 ? LOSS_TIMEOUT : 0);
+                | (detector.untilLossTimeoutNs(nodeId, nowNs) <= 0 ? LOSS_TIMEOUT : 0);
     }
 
     private void send(final LinkStateAdvertisement own, final List<LinkStateAdvertisement> others, final long nowNs) {
@@ -210,7 +219,8 @@ final class Prober {
 
     private static boolean isMissedByAny(final int origin, final List<LinkStateAdvertisement> receivers) {
         return receivers.stream()
-            .anyMatch(receiver -> receiver.origin() != origin && !receiver.status(origin).isAtLeast(PeerStatus.USABLE));
+                .anyMatch(receiver ->
+                        receiver.origin() != origin && !receiver.status(origin).isAtLeast(PeerStatus.USABLE));
     }
 
     /** Announces this node with a frame that makes no ring gather. */

@@ -16,10 +16,12 @@ final class ReceiveWindow {
     private SortQueue recovery;
     /** All received up to: the highest sequence number with no gap before it. */
     private int myAru;
+
     private int highSeqReceived;
     private int highDelivered;
     /** The sequence number up to which all members are known to have every message. */
     private int safeEnd;
+
     private int lastReleased;
 
     ReceiveWindow(final RingContext ring, final RecoveryFrames recoveryFrames) {
@@ -184,11 +186,17 @@ final class ReceiveWindow {
                 return;
             }
             highDelivered = seq;
-            if (senders != null && !senders.contains(Mcast.systemFrom(s, o, bigEndian)) && !Mcast.isOwed(s, o, bigEndian)) {
+            if (senders != null
+                    && !senders.contains(Mcast.systemFrom(s, o, bigEndian))
+                    && !Mcast.isOwed(s, o, bigEndian)) {
                 continue;
             }
-            ring.listener.onDeliver(TotemHeader.nodeId(s, o, bigEndian), s, o + Mcast.LENGTH,
-                frames.length(handle) - Mcast.LENGTH, bigEndian);
+            ring.listener.onDeliver(
+                    TotemHeader.nodeId(s, o, bigEndian),
+                    s,
+                    o + Mcast.LENGTH,
+                    frames.length(handle) - Mcast.LENGTH,
+                    bigEndian);
         }
     }
 

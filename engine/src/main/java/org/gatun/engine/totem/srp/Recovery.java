@@ -14,6 +14,7 @@ final class Recovery {
     private final OldRingState oldRing;
     /** The transitional members: those that move from this node's old ring to the new one. */
     private final NodeSet transMembers = new NodeSet();
+
     private final NodeSet left = new NodeSet();
     private final NodeSet joined = new NodeSet();
     private final NodeSet failed = new NodeSet();
@@ -22,6 +23,7 @@ final class Recovery {
      * safe messages up to it.
      */
     private int highDelivered;
+
     private int capabilities;
     private int installSeq;
     private int retransFlgCount;
@@ -126,8 +128,9 @@ final class Recovery {
      * Otherwise they are dropped, as in C corosync.
      */
     void abort() {
-        if (ring.supports(Capability.SAFE_DELIVERY) && retransFlgCount >= 2
-            && SequenceNumbers.lessOrEqual(installSeq, receiveWindow.aru())) {
+        if (ring.supports(Capability.SAFE_DELIVERY)
+                && retransFlgCount >= 2
+                && SequenceNumbers.lessOrEqual(installSeq, receiveWindow.aru())) {
             receiveWindow.keepRecovered(transMembers);
         }
     }

@@ -25,6 +25,7 @@ final class RecoveryFrames {
      * modulo the window size.
      */
     private final int[] carried = new int[SortQueue.SIZE];
+
     private final boolean[] isHeader = new boolean[SortQueue.SIZE];
     /**
      * Whether another member has already retransmitted a message, indexed by old sequence number modulo the window
@@ -33,6 +34,7 @@ final class RecoveryFrames {
     private final boolean[] retransmitted = new boolean[SortQueue.SIZE];
     /** Rebuilt frames that the transport may read until the next flush. */
     private final FrameQueue borrowed = new FrameQueue(BORROWED_CAPACITY);
+
     private int next;
     private int remaining;
     private boolean skipsResent;
@@ -147,8 +149,12 @@ final class RecoveryFrames {
         }
         final int frame = copyWithHeaderSpace(old.get(carried[seq & MASK]));
         if (frame != FrameStore.NONE) {
-            MemorySegment.copy(frames.segment(kept), frames.offset(kept), frames.segment(frame),
-                frames.offset(frame), Mcast.LENGTH);
+            MemorySegment.copy(
+                    frames.segment(kept),
+                    frames.offset(kept),
+                    frames.segment(frame),
+                    frames.offset(frame),
+                    Mcast.LENGTH);
         }
         return frame;
     }
@@ -194,8 +200,12 @@ final class RecoveryFrames {
         final int frame = borrowed.isFull() ? FrameStore.NONE : frames.allocateUrgent(length);
         if (frame != FrameStore.NONE) {
             borrowed.add(frame);
-            MemorySegment.copy(frames.segment(message), frames.offset(message), frames.segment(frame),
-                frames.offset(frame) + Mcast.LENGTH, length - Mcast.LENGTH);
+            MemorySegment.copy(
+                    frames.segment(message),
+                    frames.offset(message),
+                    frames.segment(frame),
+                    frames.offset(frame) + Mcast.LENGTH,
+                    length - Mcast.LENGTH);
         }
         return frame;
     }
@@ -216,12 +226,14 @@ final class RecoveryFrames {
     private boolean carriesOld(final MemorySegment s, final long frame, final int frameLength) {
         final long o = frame + Mcast.LENGTH;
         final int length = frameLength - Mcast.LENGTH;
-        if (length < Mcast.LENGTH || !TotemHeader.isValid(s, o, length)
-            || TotemHeader.type(s, o) != TotemHeader.MCAST) {
+        if (length < Mcast.LENGTH
+                || !TotemHeader.isValid(s, o, length)
+                || TotemHeader.type(s, o) != TotemHeader.MCAST) {
             return false;
         }
         final boolean bigEndian = TotemHeader.isBigEndian(s, o);
-        return oldRing.is(Mcast.ringRep(s, o, bigEndian), Mcast.ringSeq(s, o, bigEndian)) && old.inRange(Mcast.seq(s, o, bigEndian));
+        return oldRing.is(Mcast.ringRep(s, o, bigEndian), Mcast.ringSeq(s, o, bigEndian))
+                && old.inRange(Mcast.seq(s, o, bigEndian));
     }
 
     private static int innerSeq(final MemorySegment s, final long frame) {

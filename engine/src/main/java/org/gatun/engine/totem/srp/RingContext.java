@@ -43,8 +43,14 @@ final class RingContext {
     private int capabilities;
     private long peerHeardNs;
 
-    RingContext(final TotemParameters parameters, final TotemTransport transport, final RingIdStore store,
-        final RingListener listener, final RingCounters counters, final RingTrace trace, final RingOptions options) {
+    RingContext(
+            final TotemParameters parameters,
+            final TotemTransport transport,
+            final RingIdStore store,
+            final RingListener listener,
+            final RingCounters counters,
+            final RingTrace trace,
+            final RingOptions options) {
         this.parameters = parameters;
         this.transport = transport;
         this.network = options.network();
@@ -124,8 +130,9 @@ final class RingContext {
      * others, whose ring would gather for each of them and then time out. It therefore sends only beacons and probes.
      */
     boolean isIsolated(final long nowNs) {
-        return newMembers.size() == 1 && Capability.LINK_STATE.isIn(ownCapabilities)
-            && nowNs - peerHeardNs >= parameters.consensus() * 1_000_000L;
+        return newMembers.size() == 1
+                && Capability.LINK_STATE.isIn(ownCapabilities)
+                && nowNs - peerHeardNs >= parameters.consensus() * 1_000_000L;
     }
 
     boolean isRep() {

@@ -76,7 +76,7 @@ public final class RingCounters {
             return 0;
         }
         final int oldest = (latest - recorded + 1 + TOKENS) % TOKENS;
-        return (int)((rxNs[latest] - rxNs[oldest]) / (recorded - 1) / 1_000_000);
+        return (int) ((rxNs[latest] - rxNs[oldest]) / (recorded - 1) / 1_000_000);
     }
 
     /** Returns the mean time from receiving to forwarding a token, in milliseconds ({@code avg_token_workload}). */
@@ -85,7 +85,7 @@ public final class RingCounters {
         for (int i = 0; i < recorded; i++) {
             sum += txNs[i] - rxNs[i];
         }
-        return recorded == 0 ? 0 : (int)(sum / recorded / 1_000_000);
+        return recorded == 0 ? 0 : (int) (sum / recorded / 1_000_000);
     }
 
     /** Returns the mean backlog over the last 100 tokens, in messages ({@code avg_backlog_calc}). */
@@ -94,16 +94,16 @@ public final class RingCounters {
         for (int i = 0; i < recorded; i++) {
             sum += backlogs[i];
         }
-        return recorded == 0 ? 0 : (int)(sum / recorded);
+        return recorded == 0 ? 0 : (int) (sum / recorded);
     }
 
     /** Sets all counters to zero, as {@code stats.clear.totem} does. */
     public void clear() {
         orfTokenTx = orfTokenRx = membMergeDetectTx = membMergeDetectRx = membJoinTx = membJoinRx = 0;
-        mcastTx = mcastRetx = mcastRx = membCommitTokenTx = membCommitTokenRx =
-            tokenHoldCancelTx = tokenHoldCancelRx = 0;
-        operationalEntered = operationalTokenLost = gatherEntered = gatherTokenLost =
-            commitEntered = commitTokenLost = 0;
+        mcastTx =
+                mcastRetx = mcastRx = membCommitTokenTx = membCommitTokenRx = tokenHoldCancelTx = tokenHoldCancelRx = 0;
+        operationalEntered =
+                operationalTokenLost = gatherEntered = gatherTokenLost = commitEntered = commitTokenLost = 0;
         recoveryEntered = recoveryTokenLost = consensusTimeouts = rxMsgDropped = 0;
         continuousGather = 0;
         tokenRotations.clear();

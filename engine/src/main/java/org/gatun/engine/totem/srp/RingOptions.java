@@ -19,13 +19,19 @@ import org.gatun.engine.totem.TotemNetwork;
  * @param network the management side of the transport
  * @param capabilities the extensions that this node offers. With none, its frames are those of C corosync.
  * @param exitNotice the notice that will be sent when this engine has exited, or {@code null} if none will be
- * @param onEarlyDelivery called when messages have been delivered before the ring's slower network sends, so that clients
- *     can be woken early
+ * @param onEarlyDelivery called when messages have been delivered before the ring's slower network sends, so that
+ *     clients can be woken early
  */
-public record RingOptions(Arena arena, IntUnaryOperator random, int firstSeq, TotemNetwork network,
-    Set<Capability> capabilities, ExitNotice exitNotice, Runnable onEarlyDelivery) {
+public record RingOptions(
+        Arena arena,
+        IntUnaryOperator random,
+        int firstSeq,
+        TotemNetwork network,
+        Set<Capability> capabilities,
+        ExitNotice exitNotice,
+        Runnable onEarlyDelivery) {
     /** Options with all capabilities, no exit notice of this node, and no network or client callbacks. */
     public RingOptions(final Arena arena, final IntUnaryOperator random, final int firstSeq) {
-        this(arena, random, firstSeq, TotemNetwork.NONE, EnumSet.allOf(Capability.class), null, () -> { });
+        this(arena, random, firstSeq, TotemNetwork.NONE, EnumSet.allOf(Capability.class), null, () -> {});
     }
 }

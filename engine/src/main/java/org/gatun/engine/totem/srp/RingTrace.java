@@ -50,8 +50,7 @@ public interface RingTrace {
     void badFrame(int length);
 
     /** Reports a valid exit notice. The member is excluded without waiting for any timeout. */
-    default void memberExited(final int nodeId) {
-    }
+    default void memberExited(final int nodeId) {}
 
     /**
      * Reports that the set of dead or lossy links between running nodes has changed and has since been stable for a
@@ -60,58 +59,49 @@ public interface RingTrace {
      * @param pairs the links, such as {@code 1-3 2-4}, or an empty string if none remain
      * @param clique the nodes of this node's clique
      */
-    default void linksMissing(final String pairs, final String clique) {
-    }
+    default void linksMissing(final String pairs, final String clique) {}
 
     /** Reports that two running hosts send probes with the same node id. */
-    default void duplicateNode(final int nodeId) {
-    }
+    default void duplicateNode(final int nodeId) {}
 
     /** Reports a node id conflict that the transport has observed and logged. */
-    default void idConflict(final IdConflict kind, final int nodeId) {
-    }
+    default void idConflict(final IdConflict kind, final int nodeId) {}
 
     /** A trace that ignores all events. */
     RingTrace NONE = new RingTrace() {
         @Override
-        public void ringIdLoaded(final RingId ringId) {
-        }
+        public void ringIdLoaded(final RingId ringId) {}
 
         @Override
-        public void stateEntered(final RingState state, final GatherReason reason, final RingId ringId) {
-        }
+        public void stateEntered(final RingState state, final GatherReason reason, final RingId ringId) {}
 
         @Override
-        public void membershipFormed(final RingId ringId, final int[] members, final int[] joined, final int[] left,
-            final int[] failedToAnnounce) {
-        }
+        public void membershipFormed(
+                final RingId ringId,
+                final int[] members,
+                final int[] joined,
+                final int[] left,
+                final int[] failedToAnnounce) {}
 
         @Override
-        public void tokenWarning(final long sinceLastTokenMs, final int tokenTimeoutMs) {
-        }
+        public void tokenWarning(final long sinceLastTokenMs, final int tokenTimeoutMs) {}
 
         @Override
-        public void tokenLost(final RingState state) {
-        }
+        public void tokenLost(final RingState state) {}
 
         @Override
-        public void pauseDetected(final long pauseMs) {
-        }
+        public void pauseDetected(final long pauseMs) {}
 
         @Override
-        public void failedToReceive() {
-        }
+        public void failedToReceive() {}
 
         @Override
-        public void retransmitList(final int[] sequences, final int count) {
-        }
+        public void retransmitList(final int[] sequences, final int count) {}
 
         @Override
-        public void recoveryOriginates(final int messages) {
-        }
+        public void recoveryOriginates(final int messages) {}
 
         @Override
-        public void badFrame(final int length) {
-        }
+        public void badFrame(final int length) {}
     };
 }

@@ -11,8 +11,7 @@ public final class SequenceNumbers {
     private static final int THRESHOLD = 0x8000_0000;
     private static final int SHIFT = 0x1_0000;
 
-    private SequenceNumbers() {
-    }
+    private SequenceNumbers() {}
 
     /** Returns whether {@code a} precedes {@code b}. */
     public static boolean less(final int a, final int b) {

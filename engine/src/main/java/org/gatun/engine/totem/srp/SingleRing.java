@@ -43,8 +43,14 @@ public final class SingleRing implements TokenHolder {
     private boolean gatherForced;
 
     /** Creates a ring, which stays inactive until {@link #start} and the first interface report. */
-    public SingleRing(final TotemParameters parameters, final TotemTransport transport, final RingIdStore store,
-        final RingListener listener, final RingCounters counters, final RingTrace trace, final RingOptions options) {
+    public SingleRing(
+            final TotemParameters parameters,
+            final TotemTransport transport,
+            final RingIdStore store,
+            final RingListener listener,
+            final RingCounters counters,
+            final RingTrace trace,
+            final RingOptions options) {
         this.ring = new RingContext(parameters, transport, store, listener, counters, trace, options);
         final RecoveryFrames recoveryFrames = new RecoveryFrames(ring);
         this.receiveWindow = new ReceiveWindow(ring, recoveryFrames);
@@ -149,7 +155,8 @@ public final class SingleRing implements TokenHolder {
         final boolean bigEndian = TotemHeader.isBigEndian(s, o);
         // The header of a leave has no node ID.
         return TotemHeader.type(s, o) == TotemHeader.JOIN && length >= Join.LENGTH
-            ? Wire.getInt(s, o + TotemHeader.LENGTH, bigEndian) : TotemHeader.nodeId(s, o, bigEndian);
+                ? Wire.getInt(s, o + TotemHeader.LENGTH, bigEndian)
+                : TotemHeader.nodeId(s, o, bigEndian);
     }
 
     @Override
@@ -164,10 +171,13 @@ public final class SingleRing implements TokenHolder {
 
     @Override
     public boolean isHealthyMember(final int nodeId) {
-        return ring.state() == RingState.OPERATIONAL && ring.members().contains(nodeId) && tokenHandler.isAruAdvancing();
+        return ring.state() == RingState.OPERATIONAL
+                && ring.members().contains(nodeId)
+                && tokenHandler.isAruAdvancing();
     }
 
-    private void onMcast(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
+    private void onMcast(
+            final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
         if (length < Mcast.LENGTH || length > FrameStore.FRAME_MAX) {
             ring.counters.rxMsgDropped++;
             return;
@@ -235,7 +245,8 @@ public final class SingleRing implements TokenHolder {
     /** Returns the earliest timer deadline, or {@code nowNs} if work is already pending. */
     public long nextDeadlineNs(final long nowNs) {
         return ring.loopBack.isEmpty() && !gatherForced && !tokenHandler.isResuming()
-            ? ring.timers.next(nowNs + 3_600_000_000_000L) : nowNs;
+                ? ring.timers.next(nowNs + 3_600_000_000_000L)
+                : nowNs;
     }
 
     /**
@@ -350,8 +361,9 @@ public final class SingleRing implements TokenHolder {
 
     @Override
     public boolean expectsToken(final long nowNs, final long withinNs) {
-        return ring.state() == RingState.OPERATIONAL && !tokenHandler.isHoldExpected()
-            && nowNs - ring.counters.lastTokenRxNs < withinNs;
+        return ring.state() == RingState.OPERATIONAL
+                && !tokenHandler.isHoldExpected()
+                && nowNs - ring.counters.lastTokenRxNs < withinNs;
     }
 
     /** Returns true if every member of the last installed ring supports the capability. */

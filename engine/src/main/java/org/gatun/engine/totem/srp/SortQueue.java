@@ -9,6 +9,7 @@ import java.util.Arrays;
 final class SortQueue {
     /** Window size in sequence numbers. */
     static final int SIZE = 16_384;
+
     private static final int MASK = SIZE - 1;
 
     private final FrameStore store;

@@ -18,10 +18,12 @@ final class TokenHandler {
     private final TokenRelay relay;
     /** Members of this ring that get no more hand-offs, because one had to be relayed. */
     private final NodeSet noHandOff = new NodeSet();
+
     private final OrfToken token;
     private final MemorySegment control;
     /** The sequence number of the last token that this node accepted. */
     private int myTokenSeq = -1;
+
     private int lastSeq;
     /**
      * Number of visits in which a lost message is requested, retransmitted and confirmed. Token holds are limited so
@@ -33,11 +35,13 @@ final class TokenHandler {
     private int seqUnchanged;
     /** The token's aru when it last arrived. The next field is its aru when it last left. */
     private int lastAru;
+
     private int passedAru;
     /** Consecutive visits on which the aru was unchanged and below the token's seq. */
     private int aruCount;
     /** Time since which the aru has been stalled. */
     private long aruSinceNs;
+
     private boolean callbackRequested;
     /** Time at which the token was last forwarded. */
     private long passedNs;
@@ -50,8 +54,12 @@ final class TokenHandler {
     /** The caller's permission to linger, consumed by the next visit. */
     private boolean lingerAllowed;
 
-    TokenHandler(final RingContext ring, final ReceiveWindow receiveWindow, final McastSender sender, final Membership membership,
-        final Recovery recovery) {
+    TokenHandler(
+            final RingContext ring,
+            final ReceiveWindow receiveWindow,
+            final McastSender sender,
+            final Membership membership,
+            final Recovery recovery) {
         this.ring = ring;
         this.receiveWindow = receiveWindow;
         this.sender = sender;
@@ -113,8 +121,8 @@ final class TokenHandler {
         final int limit = ring.parameters().seqnoUnchangedConst();
         // Another node may hold the token on this rotation.
         holdExpected = seqUnchanged >= limit;
-        final boolean isHolder =
-            seqUnchanged > limit && (ring.state() == RingState.OPERATIONAL ? isPreferredHolder(nowNs) : ring.isRep());
+        final boolean isHolder = seqUnchanged > limit
+                && (ring.state() == RingState.OPERATIONAL ? isPreferredHolder(nowNs) : ring.isRep());
         if (!ring.isMyRing(token.ringRep, token.ringSeq)) {
             heartbeat(!isHolder, nowNs);
             return;
@@ -146,9 +154,10 @@ final class TokenHandler {
             return ring.isRep();
         }
         final boolean heldElsewhere = nowNs - passedNs > ring.parameters().hold() * 1_000_000L / 2;
-        return !heldElsewhere && (ring.isRep()
-            ? wokeLast || seqUnchanged > ring.parameters().seqnoUnchangedConst() + 1
-            : wokeLast && !missedHoldCancel && token.aru == token.seq);
+        return !heldElsewhere
+                && (ring.isRep()
+                        ? wokeLast || seqUnchanged > ring.parameters().seqnoUnchangedConst() + 1
+                        : wokeLast && !missedHoldCancel && token.aru == token.seq);
     }
 
     private boolean isInRing() {
@@ -201,8 +210,9 @@ final class TokenHandler {
             aruSinceNs = nowNs;
         }
         // A busy ring uses up the visits in a fraction of the token timeout, and no shorter outage may evict a node.
-        if (aruCount > ring.parameters().failRecvConst() && token.aruAddr == ring.myId
-            && nowNs - aruSinceNs >= ring.parameters().token() * 1_000_000L) {
+        if (aruCount > ring.parameters().failRecvConst()
+                && token.aruAddr == ring.myId
+                && nowNs - aruSinceNs >= ring.parameters().token() * 1_000_000L) {
             ring.transport.flush();
             lastToken.enter(TokenState.NONE);
             membership.failedToReceive(nowNs);
@@ -226,7 +236,7 @@ final class TokenHandler {
             endVisit(idle ? TokenState.HELD_IDLE : TokenState.HELD, nowNs);
         } else {
             final boolean soleSender =
-                ring.state() == RingState.OPERATIONAL && sender.areOthersIdle() && token.entries == 0;
+                    ring.state() == RingState.OPERATIONAL && sender.areOthersIdle() && token.entries == 0;
             endVisit(soleSender && shouldLinger() ? TokenState.LINGERING : TokenState.PASSED, nowNs);
         }
         ring.counters.tokenSent();
@@ -254,8 +264,9 @@ final class TokenHandler {
      */
     private int holdMs(final long nowNs) {
         final int hold = ring.parameters().hold();
-        return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL ? hold
-            : Math.clamp((nowNs - aruSinceNs) / (RETRANSMIT_VISITS * 1_000_000), 1, hold);
+        return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL
+                ? hold
+                : Math.clamp((nowNs - aruSinceNs) / (RETRANSMIT_VISITS * 1_000_000), 1, hold);
     }
 
     /**
@@ -267,12 +278,18 @@ final class TokenHandler {
     private int paceMs(final long nowNs) {
         final TotemParameters p = ring.parameters();
         final int unpaced = p.failRecvConst() / 2;
-        if (aruCount <= unpaced || aruCount > p.failRecvConst() || token.aruAddr == ring.myId
-            || ring.state() != RingState.OPERATIONAL || ring.capabilities() != 0) {
+        if (aruCount <= unpaced
+                || aruCount > p.failRecvConst()
+                || token.aruAddr == ring.myId
+                || ring.state() != RingState.OPERATIONAL
+                || ring.capabilities() != 0) {
             return 0;
         }
-        final long dueMs = (long)p.token() * (aruCount - unpaced) / (p.failRecvConst() - unpaced);
-        return Math.clamp(dueMs - (nowNs - aruSinceNs) / 1_000_000, 0, p.hold() / ring.members().size());
+        final long dueMs = (long) p.token() * (aruCount - unpaced) / (p.failRecvConst() - unpaced);
+        return Math.clamp(
+                dueMs - (nowNs - aruSinceNs) / 1_000_000,
+                0,
+                p.hold() / ring.members().size());
     }
 
     private boolean endsRecovery(final boolean holds) {
@@ -379,8 +396,10 @@ final class TokenHandler {
     private void updateAru() {
         // Only the node that lowered the aru may raise it. If aru_addr is not a member, the token was corrupted and no
         // node would ever raise it.
-        if (SequenceNumbers.less(receiveWindow.aru(), token.aru) || token.aruAddr == ring.myId || token.aruAddr == 0
-            || !ring.newMembers().contains(token.aruAddr)) {
+        if (SequenceNumbers.less(receiveWindow.aru(), token.aru)
+                || token.aruAddr == ring.myId
+                || token.aruAddr == 0
+                || !ring.newMembers().contains(token.aruAddr)) {
             token.aru = receiveWindow.aru();
             token.aruAddr = token.aru == token.seq ? 0 : ring.myId;
         }
@@ -429,7 +448,8 @@ final class TokenHandler {
         }
     }
 
-    void onHoldCancel(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
+    void onHoldCancel(
+            final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
         if (!isHoldCancelOfThisRing(s, o, length, bigEndian)) {
             return;
         }
@@ -443,7 +463,8 @@ final class TokenHandler {
         endHold(requester, nowNs);
     }
 
-    private boolean isHoldCancelOfThisRing(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
+    private boolean isHoldCancelOfThisRing(
+            final MemorySegment s, final long o, final int length, final boolean bigEndian) {
         if (length < HoldCancel.LENGTH) {
             ring.counters.rxMsgDropped++;
             return false;
@@ -469,9 +490,12 @@ final class TokenHandler {
      * control must count its messages.
      */
     private void handOffIfPossible(final int requester, final long nowNs) {
-        if (lastToken.state().isHeldIdle() && ring.state() == RingState.OPERATIONAL
-            && ring.supports(Capability.TOKEN_HAND_OFF) && ring.members().contains(requester)
-            && requester != ring.successor() && !noHandOff.contains(requester)) {
+        if (lastToken.state().isHeldIdle()
+                && ring.state() == RingState.OPERATIONAL
+                && ring.supports(Capability.TOKEN_HAND_OFF)
+                && ring.members().contains(requester)
+                && requester != ring.successor()
+                && !noHandOff.contains(requester)) {
             lastToken.handOff(requester);
             sendToken(nowNs);
             armRelayTimer(nowNs);
@@ -518,24 +542,33 @@ final class TokenHandler {
         }
     }
 
-    void onMergeDetect(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
+    void onMergeDetect(
+            final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
         final int systemFrom = length < MergeDetect.LENGTH ? 0 : MergeDetect.systemFrom(s, o, bigEndian);
         if (systemFrom == 0) {
             ring.counters.rxMsgDropped++;
             return;
         }
         if (!ring.isMyRing(MergeDetect.ringRep(s, o, bigEndian), MergeDetect.ringSeq(s, o, bigEndian))) {
-            membership.onForeignMergeDetect(systemFrom,
-                Envelope.capabilities(s, o + MergeDetect.LENGTH, length - MergeDetect.LENGTH, bigEndian), nowNs);
+            membership.onForeignMergeDetect(
+                    systemFrom,
+                    Envelope.capabilities(s, o + MergeDetect.LENGTH, length - MergeDetect.LENGTH, bigEndian),
+                    nowNs);
         }
     }
 
     void onMergeTimer(final long nowNs) {
-        if (ring.state() == RingState.OPERATIONAL && ring.isRep() && !ring.transport.isBackPressured()
-            && !ring.isIsolated(nowNs)) {
+        if (ring.state() == RingState.OPERATIONAL
+                && ring.isRep()
+                && !ring.transport.isBackPressured()
+                && !ring.isIsolated(nowNs)) {
             ring.counters.membMergeDetectTx++;
-            ring.multicastControl(control, Envelope.appendCapabilities(control,
-                MergeDetect.encode(control, ring.myId, ring.rep(), ring.seq()), ring.capabilities()));
+            ring.multicastControl(
+                    control,
+                    Envelope.appendCapabilities(
+                            control,
+                            MergeDetect.encode(control, ring.myId, ring.rep(), ring.seq()),
+                            ring.capabilities()));
         }
     }
 

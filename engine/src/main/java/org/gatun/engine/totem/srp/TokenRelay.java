@@ -20,6 +20,7 @@ final class TokenRelay {
     private static final int RING_SEQ = TARGET + 8;
     /** Offset of the content in the frame. */
     static final int CONTENT = TARGET + 16;
+
     private static final int LENGTH_MAX = CONTENT + OrfToken.LENGTH_MAX;
 
     private final RingContext ring;
@@ -42,9 +43,10 @@ final class TokenRelay {
 
     /** Returns whether a received relay frame is well formed and addressed to a member of this ring. */
     boolean isValid(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
-        return length <= LENGTH_MAX && TotemHeader.isValid(s, o + CONTENT, length - CONTENT)
-            && ring.isMyRing(Wire.getInt(s, o + RING_REP, bigEndian), Wire.getLong(s, o + RING_SEQ, bigEndian))
-            && ring.newMembers().contains(Wire.getInt(s, o + TARGET, bigEndian));
+        return length <= LENGTH_MAX
+                && TotemHeader.isValid(s, o + CONTENT, length - CONTENT)
+                && ring.isMyRing(Wire.getInt(s, o + RING_REP, bigEndian), Wire.getLong(s, o + RING_SEQ, bigEndian))
+                && ring.newMembers().contains(Wire.getInt(s, o + TARGET, bigEndian));
     }
 
     /**

@@ -25,8 +25,9 @@ final class TokenTimers {
     }
 
     private void armWarning(final long nowNs) {
-        final long periodMs = (long)ring.parameters().tokenWarning() * ring.parameters().token() / 100;
-        ring.timers.arm(RingTimers.TOKEN_WARNING, Math.max(1, (int)periodMs), nowNs);
+        final long periodMs =
+                (long) ring.parameters().tokenWarning() * ring.parameters().token() / 100;
+        ring.timers.arm(RingTimers.TOKEN_WARNING, Math.max(1, (int) periodMs), nowNs);
     }
 
     void onWarning(final long nowNs) {

@@ -32,11 +32,10 @@ final class TotemHeader {
 
     private static final int SWAPPED_MAGIC = 0x70C0;
 
-    private TotemHeader() {
-    }
+    private TotemHeader() {}
 
-    static void write(final MemorySegment s, final long offset, final int type, final int encapsulated,
-        final int nodeId) {
+    static void write(
+            final MemorySegment s, final long offset, final int type, final int encapsulated, final int nodeId) {
         Wire.putShort(s, offset, MAGIC);
         Wire.putByte(s, offset + 2, VERSION);
         Wire.putByte(s, offset + 3, type);

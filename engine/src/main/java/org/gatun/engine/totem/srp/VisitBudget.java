@@ -21,12 +21,14 @@ final class VisitBudget {
      * can be timed.
      */
     private static final int ROTATIONS = 64;
+
     private static final int EMPTY = 2;
     /**
      * Maximum ratio of a loaded to an empty rotation time while other nodes have a backlog. The next constant applies
      * when none has.
      */
     private static final int STRETCH = 2;
+
     private static final int STRETCH_ALONE = 16;
 
     private final int frameLength;
@@ -54,10 +56,16 @@ final class VisitBudget {
      * @param receiveBufferBytes the bytes that other nodes can safely buffer
      * @param rotation the rotation count, which is the same on all nodes
      * @param othersHaveBacklog whether other nodes had a backlog at their last visits
-     * @param mayHaveBeenHeld whether the token may have been held since the last visit, which makes the elapsed time meaningless
+     * @param mayHaveBeenHeld whether the token may have been held since the last visit, which makes the elapsed time
+     *     meaningless
      */
-    void begin(final int maxMessages, final int receiveBufferBytes, final int rotation, final boolean othersHaveBacklog,
-        final boolean mayHaveBeenHeld, final long nowNs) {
+    void begin(
+            final int maxMessages,
+            final int receiveBufferBytes,
+            final int rotation,
+            final boolean othersHaveBacklog,
+            final boolean mayHaveBeenHeld,
+            final long nowNs) {
         final int minBytes = maxMessages * PACKET;
         final int phase = Integer.remainderUnsigned(rotation, ROTATIONS);
         final long elapsedNs = nowNs - visitedNs;
@@ -71,7 +79,8 @@ final class VisitBudget {
         } else if (phase > EMPTY && elapsedNs > (othersHaveBacklog ? STRETCH : STRETCH_ALONE) * emptyNs) {
             bytes = Math.max(minBytes, bytes / 2);
         } else if (phase > EMPTY && exhausted) {
-            bytes = (int)Math.max(minBytes, Math.min(2L * bytes, Math.min(receiveBufferBytes, (long)maxMessages * frameLength)));
+            bytes = (int) Math.max(
+                    minBytes, Math.min(2L * bytes, Math.min(receiveBufferBytes, (long) maxMessages * frameLength)));
         }
         first = mayHaveBeenHeld || phase >= EMPTY;
         left = first ? bytes : PACKET;

@@ -12,10 +12,9 @@ final class Wire {
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final ValueLayout.OfShort SHORT =
-        ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+            ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-    private Wire() {
-    }
+    private Wire() {}
 
     static int getInt(final MemorySegment segment, final long offset, final boolean bigEndian) {
         final int value = segment.get(INT, offset);
@@ -40,7 +39,7 @@ final class Wire {
     }
 
     static void putShort(final MemorySegment segment, final long offset, final int value) {
-        segment.set(SHORT, offset, (short)value);
+        segment.set(SHORT, offset, (short) value);
     }
 
     static int getByte(final MemorySegment segment, final long offset) {
@@ -48,6 +47,6 @@ final class Wire {
     }
 
     static void putByte(final MemorySegment segment, final long offset, final int value) {
-        segment.set(ValueLayout.JAVA_BYTE, offset, (byte)value);
+        segment.set(ValueLayout.JAVA_BYTE, offset, (byte) value);
     }
 }

@@ -102,8 +102,8 @@ public final class ReceiveBatch {
     public int segmentLength(final int index) {
         final long control = (long) CONTROL * index;
         if (MessageHeaders.controlLength(vector, header(index)) >= CONTROL_DATA + Integer.BYTES
-            && controls.get(ValueLayout.JAVA_INT, control + 8) == SocketOptions.IPPROTO_UDP
-            && controls.get(ValueLayout.JAVA_INT, control + 12) == SocketOptions.UDP_GRO) {
+                && controls.get(ValueLayout.JAVA_INT, control + 8) == SocketOptions.IPPROTO_UDP
+                && controls.get(ValueLayout.JAVA_INT, control + 12) == SocketOptions.UDP_GRO) {
             return Math.max(1, controls.get(ValueLayout.JAVA_INT, control + CONTROL_DATA));
         }
         return Math.max(1, length(index));

@@ -37,6 +37,7 @@ public final class SendBatch {
     private static final int SEGMENTED_MAX = 65_000;
     /** Maximum segment length in bytes. Segmentation requires that each frame fits in one Ethernet packet. */
     private static final int SEGMENT_LENGTH_MAX = 1472;
+
     private static final int CONTROL_SPACE = 24;
     /**
      * Number of messages sent without segmentation before it is retried. This amortizes the cost of a rejected call.
@@ -67,12 +68,16 @@ public final class SendBatch {
     private int groupMessages;
     /** Index of the first unsent message. */
     private int next;
+
     private boolean backPressured;
     private int retries;
 
     /** Creates a batch whose native buffers come from the given allocator. */
-    public SendBatch(final SegmentAllocator allocator, final SendCounters counters, final FailureListener failureListener,
-        final SocketErrors errors) {
+    public SendBatch(
+            final SegmentAllocator allocator,
+            final SendCounters counters,
+            final FailureListener failureListener,
+            final SocketErrors errors) {
         this.vector = allocator.allocate((long) MESSAGES * MessageHeaders.MMSGHDR_SIZE, 64);
         this.iovecs = allocator.allocate((long) CAPACITY * MessageHeaders.IOVEC_SIZE, 64);
         this.controls = allocator.allocate((long) CAPACITY * CONTROL_SPACE, 8);
@@ -102,7 +107,10 @@ public final class SendBatch {
         return Math.min(CAPACITY, MESSAGES / Math.max(1, receivers));
     }
 
-    /** Appends a frame for all destinations. Requires {@link #remainingCapacity} to be positive and no token in the batch. */
+    /**
+     * Appends a frame for all destinations. Requires {@link #remainingCapacity} to be positive and no token in the
+     * batch.
+     */
     public void addFrame(final MemorySegment frame, final long offset, final int length) {
         append(frame, offset, length);
         frames = count;
@@ -133,7 +141,8 @@ public final class SendBatch {
      * retransmission.
      *
      * @return false if the socket buffer or the interface queue is full. The unsent messages and the memory they refer
-     *     to must then be kept until {@link #resume} or {@link #discardPending}, and nothing may be added in the meantime
+     *     to must then be kept until {@link #resume} or {@link #discardPending}, and nothing may be added in the
+     *     meantime
      */
     public boolean flush(final int fd) {
         final int runs = planRuns();
@@ -206,16 +215,23 @@ public final class SendBatch {
             int end = at + 1;
             if (length <= segmentLengthMax) {
                 int total = length;
-                while (end < frames && end - at < SEGMENTS_MAX && lengths[end] <= length && lengths[end - 1] == length
-                    && total + lengths[end] <= SEGMENTED_MAX) {
+                while (end < frames
+                        && end - at < SEGMENTS_MAX
+                        && lengths[end] <= length
+                        && lengths[end - 1] == length
+                        && total + lengths[end] <= SEGMENTED_MAX) {
                     total += lengths[end++];
                 }
             }
             runStarts[runs] = at;
             runCounts[runs] = end - at;
             if (end - at > 1) {
-                final long data = MessageHeaders.setControlHeader(controls, (long) runs * CONTROL_SPACE,
-                    SocketOptions.IPPROTO_UDP, SocketOptions.UDP_SEGMENT, Short.BYTES);
+                final long data = MessageHeaders.setControlHeader(
+                        controls,
+                        (long) runs * CONTROL_SPACE,
+                        SocketOptions.IPPROTO_UDP,
+                        SocketOptions.UDP_SEGMENT,
+                        Short.BYTES);
                 controls.set(ValueLayout.JAVA_SHORT, data, (short) length);
             }
             runs++;
@@ -231,8 +247,8 @@ public final class SendBatch {
         }
         final long header = (long) messages * MessageHeaders.MMSGHDR_SIZE;
         MessageHeaders.setName(vector, header, address, addressLength);
-        MessageHeaders.setIovecs(vector, header, iovecs.address() + (long) start * MessageHeaders.IOVEC_SIZE,
-            iovecCount);
+        MessageHeaders.setIovecs(
+                vector, header, iovecs.address() + (long) start * MessageHeaders.IOVEC_SIZE, iovecCount);
         if (iovecCount > 1) {
             MessageHeaders.setControl(vector, header, controls.address() + (long) run * CONTROL_SPACE, CONTROL_SPACE);
         } else {

@@ -7,9 +7,9 @@ import org.gatun.natives.linux.MessageHeaders;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * Drains the error queue of a socket with {@link UdpSockets#enableErrorQueue}. While the queue is not empty, epoll reports the
- * socket as ready, and each entry makes one call fail. The entries are not inspected, because anyone can forge ICMP
- * errors. Allocates nothing after construction. Confined to the ring thread.
+ * Drains the error queue of a socket with {@link UdpSockets#enableErrorQueue}. While the queue is not empty, epoll
+ * reports the socket as ready, and each entry makes one call fail. The entries are not inspected, because anyone can
+ * forge ICMP errors. Allocates nothing after construction. Confined to the ring thread.
  */
 public final class SocketErrors {
     /**
@@ -17,13 +17,14 @@ public final class SocketErrors {
      * fails forever.
      */
     static final int ERRORS_MAX = 16;
+
     private static final int READS_MAX = 64;
 
     /** A {@code msghdr} without any buffers. */
     private final MemorySegment header;
 
     public SocketErrors(final SegmentAllocator allocator) {
-        header = allocator.allocate(MessageHeaders.MSGHDR_SIZE, 8).fill((byte)0);
+        header = allocator.allocate(MessageHeaders.MSGHDR_SIZE, 8).fill((byte) 0);
     }
 
     /**

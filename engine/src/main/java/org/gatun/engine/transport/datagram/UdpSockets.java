@@ -25,13 +25,14 @@ public final class UdpSockets {
     /** Scratch buffer that receives the first bytes of discarded datagrams. */
     private static final MemorySegment DISCARDED = Arena.global().allocate(Long.BYTES);
 
-    private UdpSockets() {
-    }
+    private UdpSockets() {}
 
     /** Creates an unbound, non-blocking UDP socket. */
     public static int open(final boolean ipv6) {
-        return Sockets.socket(ipv6 ? Sockets.AF_INET6 : Sockets.AF_INET,
-            Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, SocketOptions.IPPROTO_UDP);
+        return Sockets.socket(
+                ipv6 ? Sockets.AF_INET6 : Sockets.AF_INET,
+                Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC,
+                SocketOptions.IPPROTO_UDP);
     }
 
     /**
@@ -69,8 +70,8 @@ public final class UdpSockets {
     }
 
     /**
-     * Returns whether the address is not assigned to this host. A socket with {@link #setDontFragmentAndFreeBind} can bind to such an
-     * address, but receives nothing.
+     * Returns whether the address is not assigned to this host. A socket with {@link #setDontFragmentAndFreeBind} can
+     * bind to such an address, but receives nothing.
      */
     public static boolean isNonLocal(final InetAddress address) {
         final int fd = open(address instanceof Inet6Address);
@@ -120,12 +121,12 @@ public final class UdpSockets {
         if (ipv6) {
             Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_V6ONLY, 1);
             Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_FREEBIND, 1);
-            Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MTU_DISCOVER,
-                SocketOptions.IP_PMTUDISC_PROBE);
+            Sockets.setsockopt(
+                    fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MTU_DISCOVER, SocketOptions.IP_PMTUDISC_PROBE);
         } else {
             Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_FREEBIND, 1);
-            Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MTU_DISCOVER,
-                SocketOptions.IP_PMTUDISC_PROBE);
+            Sockets.setsockopt(
+                    fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MTU_DISCOVER, SocketOptions.IP_PMTUDISC_PROBE);
         }
     }
 
@@ -177,16 +178,16 @@ public final class UdpSockets {
     public static int configureMulticastSend(final int fd, final InetAddress local, final int index, final int ttl) {
         if (local instanceof Inet6Address) {
             return firstError(
-                Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MULTICAST_IF, index),
-                Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MULTICAST_HOPS, ttl),
-                Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MULTICAST_LOOP, 0));
+                    Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MULTICAST_IF, index),
+                    Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MULTICAST_HOPS, ttl),
+                    Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MULTICAST_LOOP, 0));
         }
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment address = arena.allocateFrom(ValueLayout.JAVA_BYTE, local.getAddress());
             return firstError(
-                Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MULTICAST_IF, address),
-                Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MULTICAST_TTL, ttl),
-                Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MULTICAST_LOOP, 0));
+                    Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MULTICAST_IF, address),
+                    Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MULTICAST_TTL, ttl),
+                    Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MULTICAST_LOOP, 0));
         }
     }
 

@@ -34,6 +34,7 @@ final class CbcHmacCipher implements FrameCrypto {
     private final byte[] hash;
     /** The secret block, followed by the frame being sealed. */
     private final byte[] plaintext = new byte[KnetFrame.DATAGRAM_MAX + 2 * BLOCK];
+
     private final byte[] decrypted = new byte[KnetFrame.DATAGRAM_MAX];
 
     /**
@@ -45,8 +46,13 @@ final class CbcHmacCipher implements FrameCrypto {
      * @param random fills an array with cryptographically secure random bytes
      * @throws GeneralSecurityException if the provider does not support the cipher or the hash
      */
-    CbcHmacCipher(final CryptoProvider provider, final String cipherName, final String hashName, final byte[] key,
-        final Consumer<byte[]> random) throws GeneralSecurityException {
+    CbcHmacCipher(
+            final CryptoProvider provider,
+            final String cipherName,
+            final String hashName,
+            final byte[] key,
+            final Consumer<byte[]> random)
+            throws GeneralSecurityException {
         final byte[] secret = new byte[BLOCK];
         random.accept(secret);
         System.arraycopy(secret, 0, plaintext, 0, BLOCK);
@@ -71,7 +77,7 @@ final class CbcHmacCipher implements FrameCrypto {
             final int padding = BLOCK - length % BLOCK;
             body = BLOCK + length + padding;
             System.arraycopy(frame, 0, plaintext, BLOCK, length);
-            Arrays.fill(plaintext, BLOCK + length, body, (byte)padding);
+            Arrays.fill(plaintext, BLOCK + length, body, (byte) padding);
             encryption.update(plaintext, body, sealed);
         }
         hmac.compute(sealed, body, hash);

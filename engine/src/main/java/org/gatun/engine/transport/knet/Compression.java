@@ -31,7 +31,8 @@ import org.gatun.engine.config.KnetSettings;
 final class Compression {
     /** Algorithm names, indexed by their id on the wire. */
     private static final List<String> METHODS =
-        List.of("none", "zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd");
+            List.of("none", "zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd");
+
     private static final int ZLIB = 1;
     private static final int LZ4 = 2;
     private static final int LZ4HC = 3;
@@ -49,6 +50,7 @@ final class Compression {
     private final Counts received;
     /** Allocated on first use, like {@link #packed}: most clusters do not compress. */
     private byte[] clear;
+
     private byte[] packed;
     private MemorySegment packedSegment;
     private long uncompressed;
@@ -228,9 +230,11 @@ final class Compression {
      */
     private boolean hasSecondBzip2(final int length) {
         for (int i = 1; i <= length - BZIP2_SIGNATURE; i++) {
-            if (packed[i] == 'B' && packed[i + 1] == 'Z' && packed[i + 2] == 'h'
-                && (packed[i + 4] == 0x31 && packed[i + 5] == 0x41 && packed[i + 6] == 0x59
-                    || packed[i + 4] == 0x17 && packed[i + 5] == 0x72 && packed[i + 6] == 0x45)) {
+            if (packed[i] == 'B'
+                    && packed[i + 1] == 'Z'
+                    && packed[i + 2] == 'h'
+                    && (packed[i + 4] == 0x31 && packed[i + 5] == 0x41 && packed[i + 6] == 0x59
+                            || packed[i + 4] == 0x17 && packed[i + 5] == 0x72 && packed[i + 6] == 0x45)) {
                 return true;
             }
         }

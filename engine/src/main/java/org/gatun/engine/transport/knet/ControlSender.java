@@ -43,12 +43,12 @@ final class ControlSender {
     long ping(final PeerLink link, final boolean timed, final long nowNs) {
         final long sentNs = link.health.ping(nowNs);
         KnetFrame.putHeader(frame, KnetFrame.PING, nodeId);
-        frame[KnetFrame.LINK] = (byte)link.number();
+        frame[KnetFrame.LINK] = (byte) link.number();
         KnetFrame.putLong(frame, KnetFrame.TIME, sentNs);
         KnetFrame.putLong(frame, KnetFrame.INSTANCE, instance);
         // Sequence number 0 announces that this node has started, until the peer has replied.
         KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, timed && !link.peer.knowsThisNode ? 0 : sequence);
-        frame[KnetFrame.TIMED] = (byte)(timed ? 1 : 0);
+        frame[KnetFrame.TIMED] = (byte) (timed ? 1 : 0);
         if (send(link, Kind.PING, KnetFrame.PING_LENGTH) != SendResult.BACK_PRESSURED) {
             link.backoff.reset();
         } else if (timed) {
@@ -65,9 +65,9 @@ final class ControlSender {
     SendResult probe(final PeerLink link, final int length) {
         final int clear = keys.inUse().payloadOf(length) + KnetFrame.PING_LENGTH;
         KnetFrame.putHeader(frame, KnetFrame.PROBE, nodeId);
-        frame[KnetFrame.LINK] = (byte)link.number();
+        frame[KnetFrame.LINK] = (byte) link.number();
         KnetFrame.putShort(frame, KnetFrame.PROBE_SIZE, length);
-        Arrays.fill(frame, KnetFrame.PROBE_LENGTH, clear, (byte)0);
+        Arrays.fill(frame, KnetFrame.PROBE_LENGTH, clear, (byte) 0);
         return send(link, Kind.PMTU, clear);
     }
 
@@ -75,8 +75,8 @@ final class ControlSender {
         echo(link, probe, KnetFrame.PROBE_REPLY, Kind.PMTU, KnetFrame.PROBE_LENGTH);
     }
 
-    private SendResult echo(final PeerLink link, final byte[] request, final int type, final Kind kind,
-        final int length) {
+    private SendResult echo(
+            final PeerLink link, final byte[] request, final int type, final Kind kind, final int length) {
         System.arraycopy(request, 0, frame, 0, length);
         KnetFrame.putHeader(frame, type, nodeId);
         return send(link, kind, length);

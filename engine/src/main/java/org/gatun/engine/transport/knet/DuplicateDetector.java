@@ -49,15 +49,18 @@ final class DuplicateDetector {
     boolean onPing(final PeerLink link, final byte[] ping, final TotemInput input, final long nowNs) {
         final long sender = KnetFrame.instance(ping);
         final long seconds = sender == KnetFrame.NO_INSTANCE
-            ? Integer.reverseBytes((int)(KnetFrame.getLong(ping, KnetFrame.TIME) >>> Integer.SIZE))
-            : KnetFrame.getLong(ping, KnetFrame.TIME) / NANOS_PER_S;
+                ? Integer.reverseBytes((int) (KnetFrame.getLong(ping, KnetFrame.TIME) >>> Integer.SIZE))
+                : KnetFrame.getLong(ping, KnetFrame.TIME) / NANOS_PER_S;
         final boolean otherInstance = pinged && sender != instance;
         final boolean clockRegressed = pinged && sender == instance && clockSeconds - seconds >= CLOCK_REGRESSION_S;
         if ((clockRegressed || otherInstance && sender == previousInstance) && alternations.add(nowNs)) {
             input.onDuplicate(link.peer.nodeId, nowNs);
             if (alternations.logLimit.permits(nowNs)) {
-                LOG.warn("Possible duplicate of node {}: pings from {} on link {} alternate between two senders",
-                    link.peer.nodeId, AddressText.of(link.destination), link.number());
+                LOG.warn(
+                        "Possible duplicate of node {}: pings from {} on link {} alternate between two senders",
+                        link.peer.nodeId,
+                        AddressText.of(link.destination),
+                        link.number());
                 input.onIdConflict(IdConflict.TWO_SENDERS, link.peer.nodeId);
             }
         }
@@ -73,8 +76,10 @@ final class DuplicateDetector {
     /** Records a pong for a ping that another process has sent under this node's id. */
     void onForeignPong(final PeerLink link, final long nowNs) {
         if (foreignPongs.add(nowNs) && foreignPongs.logLimit.permits(nowNs)) {
-            LOG.warn("Possible duplicate of this node: node {} on link {} replies to pings that another process sent",
-                link.peer.nodeId, link.number());
+            LOG.warn(
+                    "Possible duplicate of this node: node {} on link {} replies to pings that another process sent",
+                    link.peer.nodeId,
+                    link.number());
         }
     }
 }

@@ -19,6 +19,7 @@ final class FrameReceiver {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
     /** Number of undecryptable datagrams before an error is logged. A few are normal during key rotation. */
     private static final int DECRYPT_FAILURE_LOG_THRESHOLD = 16;
+
     private static final long LOG_INTERVAL_NS = 10_000_000_000L;
 
     private final LinkTable table;
@@ -36,8 +37,13 @@ final class FrameReceiver {
     private final RateLimiter decryptFailureLogLimit = new RateLimiter(LOG_INTERVAL_NS);
     private final RateLimiter rejectedLogLimit = new RateLimiter(LOG_INTERVAL_NS);
 
-    FrameReceiver(final SegmentAllocator memory, final LinkTable table, final KeyRing keys,
-        final LinkMonitor monitor, final Compression compression, final KnetProtocol.ChannelListener listener) {
+    FrameReceiver(
+            final SegmentAllocator memory,
+            final LinkTable table,
+            final KeyRing keys,
+            final LinkMonitor monitor,
+            final Compression compression,
+            final KnetProtocol.ChannelListener listener) {
         this.table = table;
         this.keys = keys;
         this.monitor = monitor;
@@ -68,18 +74,21 @@ final class FrameReceiver {
     }
 
     /** Processes one received datagram. */
-    void onDatagram(final MemorySegment bytes, final long offset, final int length, final Endpoint source,
-        final long nowNs) {
+    void onDatagram(
+            final MemorySegment bytes, final long offset, final int length, final Endpoint source, final long nowNs) {
         if (length > KnetFrame.DATAGRAM_MAX) {
             dropped++;
             return;
         }
         final int decodedLength = keys.open(bytes, offset, length, frame);
         final KnetPeer peer = decodedLength > KnetFrame.LINK && frame[0] == KnetFrame.VERSION
-            ? table.peer(KnetFrame.node(frame)) : null;
-        final PeerLink link = peer == null ? null : KnetFrame.type(frame) == KnetFrame.DATA
-            ? linkFrom(peer, source)
-            : linkOf(peer, frame[KnetFrame.LINK], source);
+                ? table.peer(KnetFrame.node(frame))
+                : null;
+        final PeerLink link = peer == null
+                ? null
+                : KnetFrame.type(frame) == KnetFrame.DATA
+                        ? linkFrom(peer, source)
+                        : linkOf(peer, frame[KnetFrame.LINK], source);
         if (link == null) {
             dropped++;
             // Without encryption every datagram passes decryption, so an encrypted one shows up as an unknown peer.
@@ -89,24 +98,28 @@ final class FrameReceiver {
             if (decodedLength < 0) {
                 logDecryptFailure(source, nowNs);
             } else if (peer != null && KnetFrame.type(frame) != KnetFrame.DATA && rejectedLogLimit.permits(nowNs)) {
-                LOG.warn("rx: Packet rejected from {} ({} similar messages suppressed)", sender(source),
-                    rejectedLogLimit.takeSuppressed());
+                LOG.warn(
+                        "rx: Packet rejected from {} ({} similar messages suppressed)",
+                        sender(source),
+                        rejectedLogLimit.takeSuppressed());
             }
             return;
         }
-        link.counters.received(switch (KnetFrame.type(frame)) {
-            case KnetFrame.PING -> Kind.PING;
-            case KnetFrame.PONG -> Kind.PONG;
-            case KnetFrame.DATA -> Kind.DATA;
-            default -> Kind.PMTU;
-        }, length);
+        link.counters.received(
+                switch (KnetFrame.type(frame)) {
+                    case KnetFrame.PING -> Kind.PING;
+                    case KnetFrame.PONG -> Kind.PONG;
+                    case KnetFrame.DATA -> Kind.DATA;
+                    default -> Kind.PMTU;
+                },
+                length);
         if (!dispatch(link, decodedLength, nowNs)) {
             dropped++;
         }
     }
 
-    private void keepIfFromPeer(final MemorySegment bytes, final long offset, final int length, final Endpoint source,
-        final long nowNs) {
+    private void keepIfFromPeer(
+            final MemorySegment bytes, final long offset, final int length, final Endpoint source, final long nowNs) {
         for (int i = 0; i < table.peers().size(); i++) {
             final PeerLink link = linkFrom(table.peers().get(i), source);
             if (link != null) {
@@ -121,7 +134,10 @@ final class FrameReceiver {
         if (decryptFailures >= DECRYPT_FAILURE_LOG_THRESHOLD && decryptFailureLogLimit.permits(nowNs)) {
             // Same wording as libknet, which administrators search for.
             LOG.error("crypto: Digest does not match. Check crypto key and configuration.");
-            LOG.error("rx: Unable to decrypt packet from {} ({} packets since the last report)", sender(source), decryptFailures);
+            LOG.error(
+                    "rx: Unable to decrypt packet from {} ({} packets since the last report)",
+                    sender(source),
+                    decryptFailures);
             decryptFailures = 0;
         }
     }

@@ -18,6 +18,7 @@ final class FrameSender {
      * window.
      */
     private static final int SEQUENCE_ANNOUNCE_INTERVAL = 8191;
+
     private static final int MAX_SEQUENCE = 65_535;
 
     private final int nodeId;
@@ -35,11 +36,13 @@ final class FrameSender {
     private final KnetPeer[] receivers = new KnetPeer[DatagramBatch.CAPACITY];
     /** Loopback counters. libknet counts each broadcast as also sent to the local node. */
     private final LinkCounters loopbackCounters = new LinkCounters();
+
     private int queuedCount;
     /** Index of the first queued message that has not been sealed. */
     private int next;
     /** Messages below this index no longer refer to a caller's bytes. */
     private int copied;
+
     private MemorySegment backlog = MemorySegment.ofArray(new byte[0]);
     private int backlogUsed;
     private boolean backPressured;
@@ -47,8 +50,15 @@ final class FrameSender {
     private int sequence;
 
     /** @param frame scratch space of {@link KnetFrame#DATAGRAM_MAX} bytes, which {@code control} may share */
-    FrameSender(final SegmentAllocator memory, final int nodeId, final LinkTable table, final KeyRing keys,
-        final LinkMonitor monitor, final ControlSender control, final Compression compression, final byte[] frame) {
+    FrameSender(
+            final SegmentAllocator memory,
+            final int nodeId,
+            final LinkTable table,
+            final KeyRing keys,
+            final LinkMonitor monitor,
+            final ControlSender control,
+            final Compression compression,
+            final byte[] frame) {
         this.sealedBuffer = memory.allocate(BUFFER_SIZE, 64);
         this.frame = frame;
         this.control = control;
@@ -75,7 +85,7 @@ final class FrameSender {
         queued[queuedCount] = bytes;
         offsets[queuedCount] = offset;
         lengths[queuedCount] = length;
-        channels[queuedCount] = (byte)channel;
+        channels[queuedCount] = (byte) channel;
         receivers[queuedCount++] = to;
     }
 
@@ -93,8 +103,12 @@ final class FrameSender {
         return false;
     }
 
-    private void seal(final KnetPeer to, final byte channel, final MemorySegment message, final long messageOffset,
-        final int messageLength) {
+    private void seal(
+            final KnetPeer to,
+            final byte channel,
+            final MemorySegment message,
+            final long messageOffset,
+            final int messageLength) {
         if (to == null) {
             loopbackCounters.sent(LinkCounters.Kind.DATA, messageLength);
         }
@@ -115,15 +129,15 @@ final class FrameSender {
         }
         KnetFrame.putHeader(frame, KnetFrame.DATA, nodeId);
         KnetFrame.putShort(frame, KnetFrame.SEQUENCE, sequence);
-        frame[KnetFrame.BROADCAST] = (byte)(to == null ? 1 : 0);
-        frame[KnetFrame.FRAGMENTS] = (byte)fragments;
-        frame[KnetFrame.METHOD] = (byte)(compressed > 0 ? compression.method() : 0);
+        frame[KnetFrame.BROADCAST] = (byte) (to == null ? 1 : 0);
+        frame[KnetFrame.FRAGMENTS] = (byte) fragments;
+        frame[KnetFrame.METHOD] = (byte) (compressed > 0 ? compression.method() : 0);
         frame[KnetFrame.CHANNEL] = channel;
         for (int i = 0; i < fragments; i++) {
             final int part = Math.min(payload, length - i * payload);
-            frame[KnetFrame.FRAGMENT] = (byte)(fragments == 1 ? 0 : i + 1);
-            MemorySegment.copy(bytes, ValueLayout.JAVA_BYTE, offset + (long)i * payload,
-                frame, KnetFrame.PAYLOAD, part);
+            frame[KnetFrame.FRAGMENT] = (byte) (fragments == 1 ? 0 : i + 1);
+            MemorySegment.copy(
+                    bytes, ValueLayout.JAVA_BYTE, offset + (long) i * payload, frame, KnetFrame.PAYLOAD, part);
             queue(to, keys.seal(frame, KnetFrame.PAYLOAD + part, sealedBuffer, used));
         }
     }
@@ -142,7 +156,9 @@ final class FrameSender {
             final LinkSocket socket = table.socket(link);
             if (socket != null) {
                 final DatagramBatch batch = socket.batch;
-                final int capacity = Math.min(DatagramBatch.CAPACITY, socket.port.batchCapacity(table.peers().size()));
+                final int capacity = Math.min(
+                        DatagramBatch.CAPACITY,
+                        socket.port.batchCapacity(table.peers().size()));
                 fits &= batch.size() + fragments <= capacity && (to != null || batch.size() == batch.broadcastCount());
             }
         }
@@ -202,7 +218,8 @@ final class FrameSender {
         for (int i = Math.max(next, copied); i < queuedCount; i++) {
             if (backlog.byteSize() - backlogUsed < lengths[i]) {
                 // Earlier messages stay in the old segment.
-                backlog = MemorySegment.ofArray(new byte[Math.max(2 * (int)backlog.byteSize(), KnetFrame.MESSAGE_MAX)]);
+                backlog =
+                        MemorySegment.ofArray(new byte[Math.max(2 * (int) backlog.byteSize(), KnetFrame.MESSAGE_MAX)]);
                 backlogUsed = 0;
             }
             MemorySegment.copy(queued[i], offsets[i], backlog, backlogUsed, lengths[i]);

@@ -29,8 +29,10 @@ public final class JavaCrypto implements CryptoProvider {
     public BlockCipher cipher(final boolean encrypts, final byte[] key) throws GeneralSecurityException {
         final String name = "AES/CBC/NoPadding";
         final Cipher cipher = provider == null ? Cipher.getInstance(name) : Cipher.getInstance(name, provider);
-        cipher.init(encrypts ? Cipher.ENCRYPT_MODE : Cipher.DECRYPT_MODE, new SecretKeySpec(key, "AES"),
-            new IvParameterSpec(new byte[BLOCK]));
+        cipher.init(
+                encrypts ? Cipher.ENCRYPT_MODE : Cipher.DECRYPT_MODE,
+                new SecretKeySpec(key, "AES"),
+                new IvParameterSpec(new byte[BLOCK]));
         return (from, length, to) -> update(cipher, from, length, to);
     }
 
@@ -38,7 +40,8 @@ public final class JavaCrypto implements CryptoProvider {
         try {
             final int done = cipher.update(from, 0, length, to, 0);
             if (done != length) {
-                throw new IllegalStateException("the cipher returned fewer bytes than expected: length=" + length + ", done=" + done);
+                throw new IllegalStateException(
+                        "the cipher returned fewer bytes than expected: length=" + length + ", done=" + done);
             }
         } catch (final ShortBufferException e) {
             throw new IllegalStateException("the buffers must fit the largest datagram", e);
@@ -55,8 +58,9 @@ public final class JavaCrypto implements CryptoProvider {
             case "sha512" -> "SHA-512";
             default -> throw new GeneralSecurityException("unknown hash: " + name);
         };
-        final MessageDigest digest = provider == null ? MessageDigest.getInstance(digestName)
-            : MessageDigest.getInstance(digestName, provider);
+        final MessageDigest digest = provider == null
+                ? MessageDigest.getInstance(digestName)
+                : MessageDigest.getInstance(digestName, provider);
         return new Hmac(digest, digest.getDigestLength() > SHORT_BLOCK_RESULT_MAX ? LONG_BLOCK : SHORT_BLOCK, key);
     }
 

@@ -23,26 +23,29 @@ final class KeyRing implements KeyRotation {
     private final Consumer<byte[]> random;
     /** One array for both directions: a provider may cache its view of the array that it saw last. */
     private final byte[] datagram = new byte[KnetFrame.DATAGRAM_MAX + CbcHmacCipher.MAX_OVERHEAD];
+
     private int index = 1;
     private CryptoSettings settings;
     private Prepared prepared;
     private FrameCrypto newest;
     /** The previous cipher, or {@code null} once all nodes use the newest. */
     private FrameCrypto previous;
+
     private boolean sealsWithNewest = true;
     /** Whether the last frame was opened with the newest settings while they were not active. */
     private boolean openedAhead;
+
     private int generation;
     private final SampledTimer sealTiming;
     private final SampledTimer openTiming;
     private long sealed;
     /** Total number of bytes that sealing has added to frames. */
     private long overheadBytes;
+
     private long opened;
 
     /** The cipher that {@link #prepare} created for the next {@link #load}. */
-    private record Prepared(CryptoSettings settings, FrameCrypto crypto) {
-    }
+    private record Prepared(CryptoSettings settings, FrameCrypto crypto) {}
 
     /** @throws GeneralSecurityException if the provider does not support the cipher or the hash */
     KeyRing(final KnetPorts ports, final CryptoSettings settings) throws GeneralSecurityException {
@@ -62,7 +65,7 @@ final class KeyRing implements KeyRotation {
         try {
             return new CbcHmacCipher(provider, requested.cipher(), requested.hash(), key, random);
         } finally {
-            Arrays.fill(key, (byte)0);
+            Arrays.fill(key, (byte) 0);
         }
     }
 
@@ -101,8 +104,12 @@ final class KeyRing implements KeyRotation {
         sealsWithNewest = false;
         generation++;
         index = LAST_INDEX + 1 - index;
-        LOG.info("kronosnet crypto reconfigured on index {}: {}/{}/{}", index, requested.model(),
-            requested.cipher(), requested.hash());
+        LOG.info(
+                "kronosnet crypto reconfigured on index {}: {}/{}/{}",
+                index,
+                requested.model(),
+                requested.cipher(),
+                requested.hash());
         return LoadResult.LOADED;
     }
 
@@ -149,7 +156,8 @@ final class KeyRing implements KeyRotation {
             case "tx_crypt_packets" -> sealed;
             case "tx_crypt_byte_overhead" -> overheadBytes;
             case "rx_crypt_packets" -> opened;
-            default -> (name.startsWith("tx_") ? sealTiming : openTiming).statistic(name.substring(name.lastIndexOf('_') + 1));
+            default ->
+                (name.startsWith("tx_") ? sealTiming : openTiming).statistic(name.substring(name.lastIndexOf('_') + 1));
         };
     }
 

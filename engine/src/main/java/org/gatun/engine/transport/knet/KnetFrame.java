@@ -66,10 +66,12 @@ final class KnetFrame {
     static final int MESSAGE_MAX = 65_536;
     /** Maximum datagram length in bytes, before or after sealing. */
     static final int DATAGRAM_MAX = 65_536;
+
     static final int FRAGMENTS_MAX = 254;
     static final int CHANNELS = 32;
     /** The channel that carries Totem messages. */
     static final int RING = 0;
+
     static final int LINKS = 8;
 
     /** The instance id of a libknet node. */
@@ -77,13 +79,12 @@ final class KnetFrame {
     /** Set in every instance id. No {@code tv_nsec} has both bits, in either byte order. */
     static final long INSTANCE_MARK = 1L << 56 | 1L;
 
-    private KnetFrame() {
-    }
+    private KnetFrame() {}
 
     /** Writes the common six-byte header. */
     static void putHeader(final byte[] frame, final int type, final int nodeId) {
         frame[0] = VERSION;
-        frame[TYPE] = (byte)type;
+        frame[TYPE] = (byte) type;
         putShort(frame, NODE, nodeId);
         frame[4] = 0;
         frame[5] = 0;
@@ -108,8 +109,8 @@ final class KnetFrame {
     }
 
     static void putShort(final byte[] bytes, final int offset, final int value) {
-        bytes[offset] = (byte)(value >>> 8);
-        bytes[offset + 1] = (byte)value;
+        bytes[offset] = (byte) (value >>> 8);
+        bytes[offset + 1] = (byte) value;
     }
 
     /** Reads a big-endian long. */
@@ -124,7 +125,7 @@ final class KnetFrame {
     /** Writes a big-endian long. */
     static void putLong(final byte[] bytes, final int offset, final long value) {
         for (int i = 0; i < Long.BYTES; i++) {
-            bytes[offset + i] = (byte)(value >>> 8 * (Long.BYTES - 1 - i));
+            bytes[offset + i] = (byte) (value >>> 8 * (Long.BYTES - 1 - i));
         }
     }
 }

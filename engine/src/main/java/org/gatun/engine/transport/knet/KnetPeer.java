@@ -12,6 +12,7 @@ final class KnetPeer {
     final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
     /** The links selected for the next message. The first {@link #selectedCount} entries are valid. */
     final PeerLink[] selectedLinks = new PeerLink[KnetFrame.LINKS];
+
     int selectedCount;
     /** Whether the peer has replied to a ping that announced this node's restart. */
     boolean knowsThisNode;
@@ -19,6 +20,7 @@ final class KnetPeer {
     boolean usesLibknet;
     /** The link state that {@link LinkMonitor} last logged for this peer. */
     int loggedLinks = -1;
+
     private int lastTimed;
     private int lastUntimed;
     private boolean dataSinceTimed;

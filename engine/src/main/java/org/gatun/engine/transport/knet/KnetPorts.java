@@ -13,6 +13,9 @@ import java.util.function.LongSupplier;
  * @param random fills an array with unpredictable bytes; also called by the thread that prepares a key
  * @param stopwatch nanoseconds, used only for the statistics of encryption and compression
  */
-public record KnetPorts(DatagramNetwork network, SegmentAllocator memory, CryptoProvider crypto,
-    Consumer<byte[]> random, LongSupplier stopwatch) {
-}
+public record KnetPorts(
+        DatagramNetwork network,
+        SegmentAllocator memory,
+        CryptoProvider crypto,
+        Consumer<byte[]> random,
+        LongSupplier stopwatch) {}

@@ -12,8 +12,8 @@ import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.transport.FrameTarget;
-import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.KeyRotation;
+import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.TransportFailedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +54,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     private final TotemSettings initialSettings;
     private TotemInput input;
     private int linkRecoveryMs;
-    private ChannelListener channelListener = (channel, bytes, offset, length) -> { };
+    private ChannelListener channelListener = (channel, bytes, offset, length) -> {};
     private boolean reported;
     private long resumeNs;
     private long nowNs;
@@ -86,7 +86,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     /** Returns the exception for a crypto provider that is missing or lacks an algorithm. */
     public static TransportFailedException cryptoUnavailable(final GeneralSecurityException cause) {
         return new TransportFailedException(
-            "cannot initialize the configured totem.crypto_cipher and totem.crypto_hash: " + cause.getMessage());
+                "cannot initialize the configured totem.crypto_cipher and totem.crypto_hash: " + cause.getMessage());
     }
 
     /** Opens the links. The first {@link #doWork} reports to the ring that the interface is up. */
@@ -109,8 +109,11 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
         for (final LinkSettings link : settings.links()) {
             LOG.info("Configuring link {}", link.link());
             if (link.bindAddress() != null) {
-                LOG.info("Configured link number {}: local addr: {}, port={}", link.link(),
-                    AddressText.of(link.bindAddress()), link.port());
+                LOG.info(
+                        "Configured link number {}: local addr: {}, port={}",
+                        link.link(),
+                        AddressText.of(link.bindAddress()),
+                        link.port());
             }
         }
         table.apply(settings, nowNs);
@@ -125,8 +128,8 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     }
 
     /** Handles a datagram from any link. The bytes may be anything; they and {@code source} are not retained. */
-    public void onDatagram(final MemorySegment bytes, final long offset, final int length, final Endpoint source,
-        final long now) {
+    public void onDatagram(
+            final MemorySegment bytes, final long offset, final int length, final Endpoint source, final long now) {
         nowNs = now;
         if (ExitNotice.matches(bytes, offset, length)) {
             // Sent in clear from any address; the ring authenticates it.

@@ -8,7 +8,12 @@ import java.util.Arrays;
  */
 final class LinkCounters {
     /** The datagram category. {@code PMTU} covers MTU probes and their replies. */
-    enum Kind { DATA, PING, PONG, PMTU }
+    enum Kind {
+        DATA,
+        PING,
+        PONG,
+        PMTU
+    }
 
     private static final int KINDS = Kind.values().length;
 

@@ -37,6 +37,7 @@ final class LinkHealth {
     private static final long BACKOFF_STEP_NS = 1_000_000_000L;
     /** libknet checks for timeouts with this period, so it may keep a link up for this much longer. */
     private static final long LIBKNET_TICK_NS = 200_000_000L;
+
     private static final long NANOS_PER_MS = 1_000_000;
     private static final long NANOS_PER_US = 1_000;
 
@@ -60,6 +61,7 @@ final class LinkHealth {
     private long lastReceiveNs;
     /** Duration of the silence that preceded the last datagram, in nanoseconds. */
     private long silenceNs;
+
     private boolean pingImmediately;
     private boolean extraPingUsed;
     private boolean paced;

@@ -22,10 +22,14 @@ final class LinkMonitor {
     private final Supplier<TotemInput> input;
     /** The most recent time passed in by a caller, in nanoseconds. */
     private long nowNs;
+
     private long nextNs;
 
-    LinkMonitor(final LinkTable table, final ControlSender control, final MtuProber prober,
-        final Supplier<TotemInput> input) {
+    LinkMonitor(
+            final LinkTable table,
+            final ControlSender control,
+            final MtuProber prober,
+            final Supplier<TotemInput> input) {
         this.table = table;
         this.control = control;
         this.prober = prober;
@@ -139,8 +143,11 @@ final class LinkMonitor {
             if (up == 0) {
                 LOG.warn("host: host: {} has no active links", peer.nodeId);
             } else if (isPassive) {
-                LOG.info("host: host: {} (passive) best link: {} (pri: {})", peer.nodeId,
-                    peer.selectedLinks[0].number(), peer.selectedLinks[0].priority());
+                LOG.info(
+                        "host: host: {} (passive) best link: {} (pri: {})",
+                        peer.nodeId,
+                        peer.selectedLinks[0].number(),
+                        peer.selectedLinks[0].priority());
             } else {
                 LOG.info("host: host: {} has {} active links", peer.nodeId, up);
             }

@@ -44,7 +44,8 @@ final class LinkSocket {
     }
 
     boolean matches(final LinkSettings other) {
-        return other.link() == settings.link() && other.port() == settings.port()
-            && address().equals(other.bindAddress());
+        return other.link() == settings.link()
+                && other.port() == settings.port()
+                && address().equals(other.bindAddress());
     }
 }

@@ -23,9 +23,11 @@ final class LinkTable {
     private final InetAddress[] addresses = new InetAddress[KnetFrame.LINKS];
     /** Indexed by link number. */
     private final LinkSocket[] sockets = new LinkSocket[KnetFrame.LINKS];
+
     private final List<KnetPeer> peers = new ArrayList<>();
     /** Reassembly buffers of removed peers, kept for reuse because the allocator cannot free them. */
     private final Queue<Reassembly> spareReassemblies = new ArrayDeque<>();
+
     private volatile List<PeerLink> links = List.of();
     private LinkPolicy policy = LinkPolicy.PASSIVE;
     private boolean allLinks;
@@ -119,7 +121,8 @@ final class LinkTable {
     private void apply(final NodeEntry node, final List<LinkSettings> configured, final long nowNs) {
         KnetPeer peer = peer(node.nodeId());
         if (peer == null) {
-            peer = new KnetPeer(node.nodeId(), spareReassemblies.isEmpty() ? new Reassembly(memory) : spareReassemblies.remove());
+            peer = new KnetPeer(
+                    node.nodeId(), spareReassemblies.isEmpty() ? new Reassembly(memory) : spareReassemblies.remove());
             peers.add(peer);
         }
         final PeerLink[] before = peer.links.clone();
@@ -131,7 +134,7 @@ final class LinkTable {
             }
             if (sockets[settings.link()] == null) {
                 sockets[settings.link()] =
-                    new LinkSocket(settings, network.open(settings), new DatagramBatch(this::onSendFailure));
+                        new LinkSocket(settings, network.open(settings), new DatagramBatch(this::onSendFailure));
             }
             final PeerLink old = before[settings.link()];
             if (old != null && old.socket == sockets[settings.link()] && old.destination.equals(destination)) {
@@ -139,7 +142,7 @@ final class LinkTable {
                 peer.links[settings.link()] = old;
             } else {
                 peer.links[settings.link()] =
-                    new PeerLink(peer, settings, sockets[settings.link()], destination, nowNs);
+                        new PeerLink(peer, settings, sockets[settings.link()], destination, nowNs);
             }
         }
     }

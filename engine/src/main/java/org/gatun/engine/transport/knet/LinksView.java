@@ -26,10 +26,15 @@ final class LinksView implements KnetLinks {
      * only the loopback link.
      */
     private List<PeerLink> cachedLinks;
+
     private List<KnetLink> all = List.of();
 
-    LinksView(final int localNodeId, final LinkTable table, final KeyRing keys, final Compression compression,
-        final LinkCounters loopbackCounters) {
+    LinksView(
+            final int localNodeId,
+            final LinkTable table,
+            final KeyRing keys,
+            final Compression compression,
+            final LinkCounters loopbackCounters) {
         this.loopback = new KnetLink(localNodeId, 0);
         this.table = table;
         this.keys = keys;
@@ -62,16 +67,23 @@ final class LinksView implements KnetLinks {
     @Override
     public boolean isReachable(final int nodeId) {
         return nodeId == loopback.nodeId()
-            || table.links().stream().anyMatch(link -> link.peer.nodeId == nodeId && link.health.isUp());
+                || table.links().stream().anyMatch(link -> link.peer.nodeId == nodeId && link.health.isUp());
     }
 
     @Override
     public LinkState state(final KnetLink link) {
         final PeerLink found = find(link);
         if (found != null) {
-            return new LinkState(link.nodeId(), link.link(), true, found.health.isUp(), false,
-                found.health.statistic("latency_ave"), mtu(found), AddressText.of(found.socket.address()),
-                AddressText.of(found.destination));
+            return new LinkState(
+                    link.nodeId(),
+                    link.link(),
+                    true,
+                    found.health.isUp(),
+                    false,
+                    found.health.statistic("latency_ave"),
+                    mtu(found),
+                    AddressText.of(found.socket.address()),
+                    AddressText.of(found.destination));
         }
         if (!link.equals(loopback)) {
             return null;
@@ -89,18 +101,22 @@ final class LinksView implements KnetLinks {
     public long statistic(final KnetLink link, final String name) {
         final PeerLink found = find(link);
         if (found == null) {
-            return !link.equals(loopback) ? 0 : switch (name) {
-                case "enabled", "connected" -> 1;
-                case "mtu" -> LOOPBACK_MTU;
-                default -> name.startsWith("tx_") ? loopbackCounters.statistic(name) : 0;
-            };
+            return !link.equals(loopback)
+                    ? 0
+                    : switch (name) {
+                        case "enabled", "connected" -> 1;
+                        case "mtu" -> LOOPBACK_MTU;
+                        default -> name.startsWith("tx_") ? loopbackCounters.statistic(name) : 0;
+                    };
         }
         return switch (name) {
             case "enabled" -> 1;
             case "connected" -> found.health.isUp() ? 1 : 0;
             case "mtu" -> mtu(found);
-            default -> name.startsWith("tx_") || name.startsWith("rx_")
-                ? found.counters.statistic(name) : found.health.statistic(name);
+            default ->
+                name.startsWith("tx_") || name.startsWith("rx_")
+                        ? found.counters.statistic(name)
+                        : found.health.statistic(name);
         };
     }
 

@@ -94,8 +94,12 @@ final class MtuProber {
         final int before = link.loggedMtu > 0 ? link.loggedMtu : crypto.payloadOf(PathMtuDiscovery.DATAGRAM_MIN);
         link.loggedMtu = crypto.payloadOf(link.mtu.length());
         if (link.loggedMtu != before) {
-            LOG.info("pmtud: PMTUD link change for host: {} link: {} from {} to {}", link.peer.nodeId,
-                link.number(), before, link.loggedMtu);
+            LOG.info(
+                    "pmtud: PMTUD link change for host: {} link: {} from {} to {}",
+                    link.peer.nodeId,
+                    link.number(),
+                    before,
+                    link.loggedMtu);
         }
         final int least = crypto.payloadOf(table.maxDatagramLength());
         if (least != loggedMtu) {
@@ -106,9 +110,14 @@ final class MtuProber {
 
     /** Uses libknet's wording, which administrators search for, but with the size of the lost probe. */
     private static void logBlackHole(final PeerLink link, final int length) {
-        LOG.warn("pmtud: possible MTU misconfiguration detected. kernel is sending packets of {} bytes to host {} link {} but the other node is not"
-            + " acknowledging packets of this size.", length + link.headerBytes(), link.peer.nodeId, link.number());
-        LOG.warn("pmtud: This can be caused by this node interface MTU too big or a network device that does not support or has been misconfigured"
-            + " to manage MTU of this size, or packet loss. knet will continue to run but performances might be affected.");
+        LOG.warn(
+                "pmtud: possible MTU misconfiguration detected. kernel is sending packets of {} bytes to host {} link {} but the other node is not"
+                        + " acknowledging packets of this size.",
+                length + link.headerBytes(),
+                link.peer.nodeId,
+                link.number());
+        LOG.warn(
+                "pmtud: This can be caused by this node interface MTU too big or a network device that does not support or has been misconfigured"
+                        + " to manage MTU of this size, or packet loss. knet will continue to run but performances might be affected.");
     }
 }

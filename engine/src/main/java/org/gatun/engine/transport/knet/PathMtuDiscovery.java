@@ -23,9 +23,11 @@ final class PathMtuDiscovery {
     private int step;
     /** The size being probed in bytes, or {@link #IDLE}. */
     private int probeLength = IDLE;
+
     private int losses;
     /** The first size in this search whose probes were sent but lost; 0 if none, or {@link #REPORTED} once reported. */
     private int lost;
+
     private boolean isSent;
     private long trailingPingNs;
     private long nextNs;
@@ -188,7 +190,8 @@ final class PathMtuDiscovery {
 
     private boolean continueSearch() {
         if (smallestFailing - largestWorking > step) {
-            final boolean isConfirmed = largestWorking == length && largestWorking > DATAGRAM_MIN && smallestFailing > DATAGRAM_MAX;
+            final boolean isConfirmed =
+                    largestWorking == length && largestWorking > DATAGRAM_MIN && smallestFailing > DATAGRAM_MAX;
             tryLength(isConfirmed ? largestWorking + step : (largestWorking + smallestFailing) / 2);
             return false;
         }

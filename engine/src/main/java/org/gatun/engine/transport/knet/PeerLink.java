@@ -16,6 +16,7 @@ final class PeerLink {
     final DuplicateDetector duplicates = new DuplicateDetector();
     /** The local socket used for sending. */
     final LinkSocket socket;
+
     final InetAddress destination;
     final Endpoint endpoint;
     /** The retry backoff for back-pressured pings and pongs. */
@@ -24,10 +25,15 @@ final class PeerLink {
     int loggedMtu;
     /** A ping whose pong was back-pressured, or {@code null}. */
     byte[] unansweredPing;
+
     private LinkSettings settings;
 
-    PeerLink(final KnetPeer peer, final LinkSettings settings, final LinkSocket socket, final InetAddress destination,
-        final long nowNs) {
+    PeerLink(
+            final KnetPeer peer,
+            final LinkSettings settings,
+            final LinkSocket socket,
+            final InetAddress destination,
+            final long nowNs) {
         this.peer = peer;
         this.settings = settings;
         this.socket = socket;

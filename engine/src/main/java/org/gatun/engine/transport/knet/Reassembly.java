@@ -7,8 +7,8 @@ import java.util.Arrays;
 
 /**
  * Reassembles one peer's fragmented messages. Fragments may arrive in any order, and all but the last have the same
- * length. At most {@value #MAX_INCOMPLETE_MESSAGES} messages can be incomplete; beyond that the oldest is dropped and left to Totem's
- * retransmission. Not thread-safe.
+ * length. At most {@value #MAX_INCOMPLETE_MESSAGES} messages can be incomplete; beyond that the oldest is dropped and
+ * left to Totem's retransmission. Not thread-safe.
  */
 final class Reassembly {
     /** Maximum number of incomplete messages. */
@@ -102,12 +102,14 @@ final class Reassembly {
         private long number;
         /** The order in which this message was started, used for eviction. */
         private long startOrder;
+
         private int fragments;
         private int missing;
         private byte method;
         private byte channel;
         /** Length of every fragment except the last, or 0 if not yet known. */
         private int length;
+
         private int lastLength;
         private long lastOffset;
 
@@ -129,13 +131,15 @@ final class Reassembly {
         boolean add(final int fragment, final byte[] frame, final int payload) {
             final boolean last = fragment == fragments;
             final int size = last ? length : payload;
-            if (present[fragment] || (frame[KnetFrame.FRAGMENTS] & 0xff) != fragments
-                || frame[KnetFrame.METHOD] != method
-                || frame[KnetFrame.CHANNEL] != channel || !last && length != 0 && payload != length
-                || !areLengthsValid(size, last ? payload : lastLength)) {
+            if (present[fragment]
+                    || (frame[KnetFrame.FRAGMENTS] & 0xff) != fragments
+                    || frame[KnetFrame.METHOD] != method
+                    || frame[KnetFrame.CHANNEL] != channel
+                    || !last && length != 0 && payload != length
+                    || !areLengthsValid(size, last ? payload : lastLength)) {
                 return false;
             }
-            long offset = (long)(fragment - 1) * size;
+            long offset = (long) (fragment - 1) * size;
             if (last) {
                 lastLength = payload;
                 // While the fragment size is unknown, store the last fragment at the end of the buffer.
@@ -157,11 +161,11 @@ final class Reassembly {
 
         /** Moves the last fragment to its final position and returns the message length. */
         int finish() {
-            final long end = (long)(fragments - 1) * length;
+            final long end = (long) (fragments - 1) * length;
             if (lastOffset != end) {
                 MemorySegment.copy(bytes, lastOffset, bytes, end, lastLength);
             }
-            return (int)end + lastLength;
+            return (int) end + lastLength;
         }
     }
 }

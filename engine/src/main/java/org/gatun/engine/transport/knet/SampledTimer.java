@@ -3,8 +3,8 @@ package org.gatun.engine.transport.knet;
 import java.util.function.LongSupplier;
 
 /**
- * Minimum, maximum and mean duration of an operation. Only one call in {@value #SAMPLE_INTERVAL} is timed, because reading the
- * clock twice per call would add noticeable overhead. Not thread-safe.
+ * Minimum, maximum and mean duration of an operation. Only one call in {@value #SAMPLE_INTERVAL} is timed, because
+ * reading the clock twice per call would add noticeable overhead. Not thread-safe.
  */
 final class SampledTimer {
     private static final int SAMPLE_INTERVAL = 16;

@@ -16,6 +16,7 @@ final class SequenceWindow {
     private final long[] seen = new long[SIZE / Long.SIZE];
     /** The highest extended sequence number. Its low 16 bits are the number on the wire. */
     private long highest;
+
     private boolean empty = true;
 
     /**
@@ -24,7 +25,7 @@ final class SequenceWindow {
      * @return the extended sequence number, which does not wrap
      */
     long advanceTo(final int sequence) {
-        final int ahead = (short)(sequence - (int)highest);
+        final int ahead = (short) (sequence - (int) highest);
         if (empty || ahead > SIZE || ahead < -SIZE) {
             restart(sequence);
             return highest;
@@ -38,7 +39,8 @@ final class SequenceWindow {
     }
 
     /**
-     * Returns whether the message with this extended sequence number (see {@link #advanceTo}) has not been received yet.
+     * Returns whether the message with this extended sequence number (see {@link #advanceTo}) has not been received
+     * yet.
      */
     boolean isNew(final long number) {
         return (seen[wordIndex(number)] & bit(number)) == 0;
@@ -63,7 +65,7 @@ final class SequenceWindow {
     }
 
     private static int wordIndex(final long number) {
-        return (int)(number % SIZE) / Long.SIZE;
+        return (int) (number % SIZE) / Long.SIZE;
     }
 
     private static long bit(final long number) {

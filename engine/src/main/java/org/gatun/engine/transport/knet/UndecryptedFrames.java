@@ -28,10 +28,14 @@ final class UndecryptedFrames {
      *
      * @param source is retained
      */
-    void add(final MemorySegment datagram, final long offset, final int length, final Endpoint source,
-        final long nowNs) {
+    void add(
+            final MemorySegment datagram,
+            final long offset,
+            final int length,
+            final Endpoint source,
+            final long nowNs) {
         if (length <= LENGTH_MAX && !replaying) {
-            MemorySegment.copy(datagram, offset, bytes, (long)next * LENGTH_MAX, length);
+            MemorySegment.copy(datagram, offset, bytes, (long) next * LENGTH_MAX, length);
             lengths[next] = length;
             receivedNs[next] = nowNs;
             sources[next] = source;
@@ -47,7 +51,7 @@ final class UndecryptedFrames {
             final Endpoint source = sources[slot];
             sources[slot] = null;
             if (source != null && nowNs - receivedNs[slot] < AGE_MAX_NS) {
-                receiver.onDatagram(bytes, (long)slot * LENGTH_MAX, lengths[slot], source, nowNs);
+                receiver.onDatagram(bytes, (long) slot * LENGTH_MAX, lengths[slot], source, nowNs);
             }
         }
         replaying = false;

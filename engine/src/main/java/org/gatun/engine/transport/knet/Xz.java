@@ -33,11 +33,11 @@ final class Xz {
      * Thresholds of a chunk's control byte, in this order: decoder reset, reset with new properties, compressed chunk.
      */
     private static final int RESET = 0xa0;
+
     private static final int PROPERTIES = 0xc0;
     private static final int COMPRESSED = 0x80;
 
-    private Xz() {
-    }
+    private Xz() {}
 
     static OutputStream newOutputStream(final OutputStream to, final int level) throws IOException {
         final LZMA2Options options = new LZMA2Options(level);
@@ -51,8 +51,8 @@ final class Xz {
             throw new CorruptedInputException("expected an xz block with a single filter");
         }
         checkChunks(from, BLOCK + header, length);
-        return new LZMA2InputStream(new ByteArrayInputStream(from, BLOCK + header, length - BLOCK - header),
-            KnetFrame.MESSAGE_MAX);
+        return new LZMA2InputStream(
+                new ByteArrayInputStream(from, BLOCK + header, length - BLOCK - header), KnetFrame.MESSAGE_MAX);
     }
 
     /**
@@ -76,8 +76,11 @@ final class Xz {
             }
             resetSeen |= control >= RESET;
             final int size = control >= COMPRESSED ? at + 3 : at + 1;
-            at = size + 2 + (control >= PROPERTIES ? 1 : 0) + 1
-                + ((from[size] & 0xff) << Byte.SIZE | from[size + 1] & 0xff);
+            at = size
+                    + 2
+                    + (control >= PROPERTIES ? 1 : 0)
+                    + 1
+                    + ((from[size] & 0xff) << Byte.SIZE | from[size + 1] & 0xff);
         }
     }
 }

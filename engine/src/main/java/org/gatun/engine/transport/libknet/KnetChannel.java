@@ -30,12 +30,13 @@ final class KnetChannel {
      * all map to the same cache set.
      */
     private static final int STRIDE = SLOT + 26 * 64;
+
     private static final int RECEIVE_BATCH_SIZE = RingTransport.BATCH;
     private static final int SEND_BATCH_SIZE = 256;
     private static final int PARTS = 3;
     private static final int FLAGS = Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL;
     private static final int NODE_ID = 5;
-    private static final short MAGIC = (short)0xC070;
+    private static final short MAGIC = (short) 0xC070;
     private static final int DISCARD_MAX = 65_536;
 
     private final int nodeId;
@@ -55,22 +56,23 @@ final class KnetChannel {
      * overtake them.
      */
     private boolean framesAhead;
+
     private int count;
     private int next;
 
     KnetChannel(final SegmentAllocator allocator, final int nodeId, final KnetCounters counters) {
         this.nodeId = nodeId;
         this.counters = counters;
-        this.area = allocator.allocate((long)STRIDE * RECEIVE_BATCH_SIZE, 64);
-        this.received = allocator.allocate((long)MessageHeaders.MMSGHDR_SIZE * RECEIVE_BATCH_SIZE, 64);
-        this.sending = allocator.allocate((long)MessageHeaders.MMSGHDR_SIZE * SEND_BATCH_SIZE, 64);
-        this.sendingParts = allocator.allocate((long)MessageHeaders.IOVEC_SIZE * PARTS * SEND_BATCH_SIZE, 64);
-        this.targets = allocator.allocate((long)Integer.BYTES * SEND_BATCH_SIZE, 4);
+        this.area = allocator.allocate((long) STRIDE * RECEIVE_BATCH_SIZE, 64);
+        this.received = allocator.allocate((long) MessageHeaders.MMSGHDR_SIZE * RECEIVE_BATCH_SIZE, 64);
+        this.sending = allocator.allocate((long) MessageHeaders.MMSGHDR_SIZE * SEND_BATCH_SIZE, 64);
+        this.sendingParts = allocator.allocate((long) MessageHeaders.IOVEC_SIZE * PARTS * SEND_BATCH_SIZE, 64);
+        this.targets = allocator.allocate((long) Integer.BYTES * SEND_BATCH_SIZE, 4);
         this.discardArea = allocator.allocate(64);
         this.token = allocator.allocate(SLOT, 64);
-        final MemorySegment parts = allocator.allocate((long)MessageHeaders.IOVEC_SIZE * RECEIVE_BATCH_SIZE, 64);
+        final MemorySegment parts = allocator.allocate((long) MessageHeaders.IOVEC_SIZE * RECEIVE_BATCH_SIZE, 64);
         for (int i = 0; i < RECEIVE_BATCH_SIZE; i++) {
-            final long part = (long)MessageHeaders.IOVEC_SIZE * i;
+            final long part = (long) MessageHeaders.IOVEC_SIZE * i;
             MessageHeaders.setIovec(parts, part, area, slot(i), SLOT);
             MessageHeaders.setIovecs(received, header(i), parts.address() + part, 1);
         }
@@ -86,10 +88,16 @@ final class KnetChannel {
         knet = newKnet;
         fd = newFd;
         final ProgramBuilder ownFrame =
-            new ProgramBuilder().loadWord(NODE_ID).dropIf(SocketFilter.BPF_JEQ, Integer.reverseBytes(nodeId));
-        final ProgramBuilder frame = new ProgramBuilder().loadHalf(0).when(SocketFilter.BPF_JEQ, inNetworkOrder(MAGIC), ownFrame);
-        return SocketFilter.attach(fd,
-            new ProgramBuilder().loadLength().when(SocketFilter.BPF_JGE, FrameTarget.END, frame).accept().program());
+                new ProgramBuilder().loadWord(NODE_ID).dropIf(SocketFilter.BPF_JEQ, Integer.reverseBytes(nodeId));
+        final ProgramBuilder frame =
+                new ProgramBuilder().loadHalf(0).when(SocketFilter.BPF_JEQ, inNetworkOrder(MAGIC), ownFrame);
+        return SocketFilter.attach(
+                fd,
+                new ProgramBuilder()
+                        .loadLength()
+                        .when(SocketFilter.BPF_JGE, FrameTarget.END, frame)
+                        .accept()
+                        .program());
     }
 
     /** Detaches from the handle. Later sends are dropped, and nothing more is received. */
@@ -119,12 +127,16 @@ final class KnetChannel {
             return;
         }
         final long part = begin();
-        final long targetOffset = (long)Integer.BYTES * queued;
+        final long targetOffset = (long) Integer.BYTES * queued;
         targets.set(ValueLayout.JAVA_INT, targetOffset, target);
         MessageHeaders.setIovec(sendingParts, part, frame, offset, FrameTarget.OFFSET);
         MessageHeaders.setIovec(sendingParts, part + MessageHeaders.IOVEC_SIZE, targets, targetOffset, Integer.BYTES);
-        MessageHeaders.setIovec(sendingParts, part + 2 * MessageHeaders.IOVEC_SIZE, frame,
-            offset + FrameTarget.END, length - FrameTarget.END);
+        MessageHeaders.setIovec(
+                sendingParts,
+                part + 2 * MessageHeaders.IOVEC_SIZE,
+                frame,
+                offset + FrameTarget.END,
+                length - FrameTarget.END);
         end(part, PARTS);
         framesAhead = false;
     }
@@ -158,7 +170,7 @@ final class KnetChannel {
             return 0;
         }
         count = taken;
-        for (next = 0; next < count;) {
+        for (next = 0; next < count; ) {
             final int i = next++;
             counters.received++;
             input.onFrame(area, slot(i), MessageHeaders.transferred(received, i), nowNs);
@@ -194,7 +206,7 @@ final class KnetChannel {
         if (queued == SEND_BATCH_SIZE) {
             flush();
         }
-        return (long)MessageHeaders.IOVEC_SIZE * PARTS * queued;
+        return (long) MessageHeaders.IOVEC_SIZE * PARTS * queued;
     }
 
     private void end(final long part, final int parts) {
@@ -203,10 +215,10 @@ final class KnetChannel {
     }
 
     private static long slot(final int index) {
-        return (long)STRIDE * index;
+        return (long) STRIDE * index;
     }
 
     private static long header(final int index) {
-        return (long)MessageHeaders.MMSGHDR_SIZE * index;
+        return (long) MessageHeaders.MMSGHDR_SIZE * index;
     }
 }

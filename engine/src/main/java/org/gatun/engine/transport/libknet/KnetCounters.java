@@ -8,8 +8,7 @@ public final class KnetCounters {
     long sent;
     long sendFailures;
 
-    KnetCounters() {
-    }
+    KnetCounters() {}
 
     /** Returns the number of frames passed to the ring. */
     public long received() {

@@ -62,7 +62,7 @@ final class KnetLogReader implements AutoCloseable {
 
     private void run() {
         try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment messages = arena.allocate((long)KnetLog.SIZE * MESSAGES);
+            final MemorySegment messages = arena.allocate((long) KnetLog.SIZE * MESSAGES);
             final MemorySegment poll = arena.allocate(Files.POLLFD_SIZE, Integer.BYTES);
             Files.setPollFd(poll, 0, readFd, Files.POLLIN);
             long read = -Errno.EAGAIN;

@@ -51,6 +51,7 @@ final class KnetPacketFilter {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
     /** Length of the UDP header, which a socket filter sees before the payload. */
     private static final int UDP = 8;
+
     private static final int DATA = 0x00;
     private static final int PING = 0x81;
     private static final int PONG = 0x82;
@@ -64,6 +65,7 @@ final class KnetPacketFilter {
      * 1.25 copies 66586 bytes.
      */
     private static final int COMPRESSED_MIN = 2;
+
     private static final int PING_SIZE = 26;
     private static final int PMTUD_SIZE = 9;
     private static final int LINKS = 8;
@@ -82,6 +84,7 @@ final class KnetPacketFilter {
     private long[] program;
     /** The local socket addresses of the links. */
     private final Set<InetSocketAddress> sources = new HashSet<>();
+
     private boolean plaintext;
 
     /** @param acceptsZstd whether this node's compression model is zstd */
@@ -90,23 +93,51 @@ final class KnetPacketFilter {
     }
 
     static long[] program(final boolean acceptsZstd) {
-        final ProgramBuilder fragment = new ProgramBuilder().loadByte(FRAGMENT_AT).require(BPF_JGE, 1).copyToX()
-            .loadByte(FRAGMENTS_AT).dropIf(BPF_JGT, FRAGMENTS_MAX).requireX(BPF_JGE)
-            .loadLength().subtract(UDP + DATA_HEADER).multiplyByX().dropIf(BPF_JGT, MESSAGE_MAX);
-        final ProgramBuilder data = new ProgramBuilder().loadLength().dropIf(BPF_JGT, UDP + DATA_HEADER + MESSAGE_MAX)
-            .require(BPF_JGT, UDP + DATA_HEADER)
-            .loadByte(CHANNEL_AT).dropIf(BPF_JGE, CHANNELS)
-            .loadByte(COMPRESSION_AT).dropIf(BPF_JGE, acceptsZstd ? COMPRESSIONS : ZSTD)
-            .loadByte(FRAGMENTS_AT).when(BPF_JGT, 1, fragment)
-            .loadByte(COMPRESSION_AT).when(BPF_JEQ, 0, new ProgramBuilder())
-            .loadLength().require(BPF_JGE, UDP + DATA_HEADER + COMPRESSED_MIN);
-        final ProgramBuilder ping = new ProgramBuilder().loadByte(LINK_AT).dropIf(BPF_JGE, LINKS).loadLength()
-            .require(BPF_JEQ, UDP + PING_SIZE);
-        final ProgramBuilder pmtud = new ProgramBuilder().loadByte(LINK_AT).dropIf(BPF_JGE, LINKS).loadLength()
-            .require(BPF_JGE, UDP + PMTUD_SIZE);
-        return new ProgramBuilder().loadByte(UDP).require(BPF_JEQ, VERSION)
-            .loadByte(TYPE_AT).when(BPF_JEQ, DATA, data).when(BPF_JEQ, PING, ping).when(BPF_JEQ, PONG, ping)
-            .when(BPF_JEQ, PMTUD, pmtud).when(BPF_JEQ, PMTUD_REPLY, pmtud).program();
+        final ProgramBuilder fragment = new ProgramBuilder()
+                .loadByte(FRAGMENT_AT)
+                .require(BPF_JGE, 1)
+                .copyToX()
+                .loadByte(FRAGMENTS_AT)
+                .dropIf(BPF_JGT, FRAGMENTS_MAX)
+                .requireX(BPF_JGE)
+                .loadLength()
+                .subtract(UDP + DATA_HEADER)
+                .multiplyByX()
+                .dropIf(BPF_JGT, MESSAGE_MAX);
+        final ProgramBuilder data = new ProgramBuilder()
+                .loadLength()
+                .dropIf(BPF_JGT, UDP + DATA_HEADER + MESSAGE_MAX)
+                .require(BPF_JGT, UDP + DATA_HEADER)
+                .loadByte(CHANNEL_AT)
+                .dropIf(BPF_JGE, CHANNELS)
+                .loadByte(COMPRESSION_AT)
+                .dropIf(BPF_JGE, acceptsZstd ? COMPRESSIONS : ZSTD)
+                .loadByte(FRAGMENTS_AT)
+                .when(BPF_JGT, 1, fragment)
+                .loadByte(COMPRESSION_AT)
+                .when(BPF_JEQ, 0, new ProgramBuilder())
+                .loadLength()
+                .require(BPF_JGE, UDP + DATA_HEADER + COMPRESSED_MIN);
+        final ProgramBuilder ping = new ProgramBuilder()
+                .loadByte(LINK_AT)
+                .dropIf(BPF_JGE, LINKS)
+                .loadLength()
+                .require(BPF_JEQ, UDP + PING_SIZE);
+        final ProgramBuilder pmtud = new ProgramBuilder()
+                .loadByte(LINK_AT)
+                .dropIf(BPF_JGE, LINKS)
+                .loadLength()
+                .require(BPF_JGE, UDP + PMTUD_SIZE);
+        return new ProgramBuilder()
+                .loadByte(UDP)
+                .require(BPF_JEQ, VERSION)
+                .loadByte(TYPE_AT)
+                .when(BPF_JEQ, DATA, data)
+                .when(BPF_JEQ, PING, ping)
+                .when(BPF_JEQ, PONG, ping)
+                .when(BPF_JEQ, PMTUD, pmtud)
+                .when(BPF_JEQ, PMTUD_REPLY, pmtud)
+                .program();
     }
 
     /** Sets whether this node's compression model is zstd. */
@@ -133,15 +164,16 @@ final class KnetPacketFilter {
 
     private void apply() {
         try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(DESCRIPTORS);
-            Arena arena = Arena.ofConfined()) {
+                Arena arena = Arena.ofConfined()) {
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, Long.BYTES);
             final MemorySegment length = arena.allocate(ValueLayout.JAVA_INT);
             for (final Path descriptor : descriptors) {
                 final int fd = Integer.parseInt(descriptor.getFileName().toString());
-                length.set(ValueLayout.JAVA_INT, 0, (int)address.byteSize());
-                if (Sockets.getsockname(fd, address, length) == 0 && isLinkAddress(address)
-                    && Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_TYPE)
-                    == Sockets.SOCK_DGRAM) {
+                length.set(ValueLayout.JAVA_INT, 0, (int) address.byteSize());
+                if (Sockets.getsockname(fd, address, length) == 0
+                        && isLinkAddress(address)
+                        && Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_TYPE)
+                                == Sockets.SOCK_DGRAM) {
                     apply(fd);
                 }
             }
@@ -153,8 +185,8 @@ final class KnetPacketFilter {
     private boolean isLinkAddress(final MemorySegment address) {
         final int family = SocketAddresses.family(address, 0);
         return (family == Sockets.AF_INET || family == Sockets.AF_INET6)
-            && sources.contains(new InetSocketAddress(SocketAddresses.inet(address, 0),
-            SocketAddresses.port(address, 0)));
+                && sources.contains(
+                        new InetSocketAddress(SocketAddresses.inet(address, 0), SocketAddresses.port(address, 0)));
     }
 
     private void apply(final int fd) {

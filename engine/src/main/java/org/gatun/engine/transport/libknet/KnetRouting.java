@@ -21,20 +21,17 @@ final class KnetRouting implements KnetListener {
     /** A notification from libknet. */
     sealed interface Notification {
         /** A data descriptor failed. */
-        record SocketFailed(int fd, int channel, boolean sending, int result, int errno) implements Notification {
-        }
+        record SocketFailed(int fd, int channel, boolean sending, int result, int errno) implements Notification {}
 
         /** A node became reachable or unreachable. */
-        record Host(int nodeId, boolean reachable) implements Notification {
-        }
+        record Host(int nodeId, boolean reachable) implements Notification {}
 
         /** The data MTU changed. */
-        record Mtu(int bytes) implements Notification {
-        }
+        record Mtu(int bytes) implements Notification {}
     }
 
     private final Queue<Notification> notifications = new ConcurrentLinkedQueue<>();
-    private volatile Runnable wake = () -> { };
+    private volatile Runnable wake = () -> {};
 
     /** Sets the callback that wakes the thread that calls {@link #poll}. */
     void wake(final Runnable callback) {

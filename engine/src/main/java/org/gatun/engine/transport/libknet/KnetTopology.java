@@ -33,7 +33,7 @@ final class KnetTopology {
 
     /** One link to one node, as configured in libknet. */
     private record Path(int nodeId, int link, int transport, InetAddress source, InetAddress destination, int port)
-        implements Comparable<Path> {
+            implements Comparable<Path> {
         @Override
         public int compareTo(final Path other) {
             return link != other.link ? Integer.compare(link, other.link) : Integer.compare(nodeId, other.nodeId);
@@ -75,7 +75,10 @@ final class KnetTopology {
     }
 
     private void publishLinks() {
-        links = paths.stream().map(path -> new KnetLink(path.nodeId, path.link)).sorted().toList();
+        links = paths.stream()
+                .map(path -> new KnetLink(path.nodeId, path.link))
+                .sorted()
+                .toList();
     }
 
     /** Applies a configuration: removes obsolete links, updates the remaining ones and adds new ones. */
@@ -83,8 +86,11 @@ final class KnetTopology {
         for (final LinkSettings link : settings.links()) {
             LOG.info("Configuring link {}", link.link());
             if (link.bindAddress() != null) {
-                LOG.info("Configured link number {}: local addr: {}, port={}", link.link(),
-                    AddressText.of(link.bindAddress()), link.port());
+                LOG.info(
+                        "Configured link number {}: local addr: {}, port={}",
+                        link.link(),
+                        AddressText.of(link.bindAddress()),
+                        link.port());
             }
         }
         desired = desired(settings);
@@ -159,11 +165,14 @@ final class KnetTopology {
                 }
                 if (node.nodeId() != localNodeId) {
                     final int transport = link.knetSctp() ? KnetHandle.TRANSPORT_SCTP : KnetHandle.TRANSPORT_UDP;
-                    desired.put(new Path(node.nodeId(), link.link(), transport, link.bindAddress(),
-                        address, link.port()), link);
+                    desired.put(
+                            new Path(node.nodeId(), link.link(), transport, link.bindAddress(), address, link.port()),
+                            link);
                 } else if (!loopback) {
                     loopback = true;
-                    desired.put(new Path(localNodeId, 0, KnetHandle.TRANSPORT_LOOPBACK, address, address, link.port()), link);
+                    desired.put(
+                            new Path(localNodeId, 0, KnetHandle.TRANSPORT_LOOPBACK, address, address, link.port()),
+                            link);
                 }
             }
         }
@@ -179,9 +188,18 @@ final class KnetTopology {
             linksOfNode.put(node, 0);
             check("knet_host_set_policy", path, knet.setPolicy(node, policy));
         }
-        if (!check("knet_link_set_config", path,
-            knet.setLink(node, path.link, path.transport, path.source, path.destination, path.port, scope(path.source),
-            KnetHandle.LINK_HIGH_PRIORITY))) {
+        if (!check(
+                "knet_link_set_config",
+                path,
+                knet.setLink(
+                        node,
+                        path.link,
+                        path.transport,
+                        path.source,
+                        path.destination,
+                        path.port,
+                        scope(path.source),
+                        KnetHandle.LINK_HIGH_PRIORITY))) {
             removeNodeWithoutLinks(path);
             return;
         }
@@ -198,9 +216,15 @@ final class KnetTopology {
 
     private void tune(final Path path, final LinkSettings link) {
         check("knet_link_set_priority", path, knet.setPriority(path.nodeId, path.link, link.knetPriority()));
-        check("knet_link_set_ping_timers", path,
-            knet.setPingTimers(path.nodeId, path.link, link.knetPingInterval(),
-            link.knetPingTimeout(), link.knetPingPrecision()));
+        check(
+                "knet_link_set_ping_timers",
+                path,
+                knet.setPingTimers(
+                        path.nodeId,
+                        path.link,
+                        link.knetPingInterval(),
+                        link.knetPingTimeout(),
+                        link.knetPingPrecision()));
         check("knet_link_set_pong_count", path, knet.setPongCount(path.nodeId, path.link, link.knetPongCount()));
     }
 
@@ -222,8 +246,13 @@ final class KnetTopology {
 
     private static boolean check(final String call, final Path path, final int result) {
         if (result < 0) {
-            LOG.error("{} of node {} for link {} failed: {} ({})", call, path.nodeId, path.link,
-                Errno.strerror(-result), -result);
+            LOG.error(
+                    "{} of node {} for link {} failed: {} ({})",
+                    call,
+                    path.nodeId,
+                    path.link,
+                    Errno.strerror(-result),
+                    -result);
         }
         return result >= 0;
     }

@@ -47,7 +47,9 @@ final class LibknetKeyRotation implements KeyRotation {
         }
         final int filled = configureSlot(slot, settings);
         final int sealed = filled < 0 ? filled : use(slot);
-        return sealed < 0 ? sealed : logIfFailed("knet_handle_crypto_rx_clear_traffic(DISALLOW)", knet.setClearTraffic(false));
+        return sealed < 0
+                ? sealed
+                : logIfFailed("knet_handle_crypto_rx_clear_traffic(DISALLOW)", knet.setClearTraffic(false));
     }
 
     /** Loads new settings into the inactive slot. The active slot stays in use for sending. */
@@ -67,8 +69,12 @@ final class LibknetKeyRotation implements KeyRotation {
         current = settings;
         previousSlot = activeSlot;
         filter.setPlaintext(false);
-        LOG.info("kronosnet crypto reconfigured on index {}: {}/{}/{}", slot, settings.model(),
-            settings.cipher(), settings.hash());
+        LOG.info(
+                "kronosnet crypto reconfigured on index {}: {}/{}/{}",
+                slot,
+                settings.model(),
+                settings.cipher(),
+                settings.hash());
         return LoadResult.LOADED;
     }
 
@@ -117,12 +123,17 @@ final class LibknetKeyRotation implements KeyRotation {
     private int configureSlot(final int index, final CryptoSettings settings) {
         final byte[] key = settings.key();
         try {
-            LOG.debug("Configuring crypto {}/{}/{} on index {}", settings.model(),
-                settings.cipher(), settings.hash(), index);
-            return logIfFailed("knet_handle_crypto_set_config (index " + index + ")",
-                knet.setCrypto(new KnetCrypto(settings.model(), settings.cipher(), settings.hash(), key), index));
+            LOG.debug(
+                    "Configuring crypto {}/{}/{} on index {}",
+                    settings.model(),
+                    settings.cipher(),
+                    settings.hash(),
+                    index);
+            return logIfFailed(
+                    "knet_handle_crypto_set_config (index " + index + ")",
+                    knet.setCrypto(new KnetCrypto(settings.model(), settings.cipher(), settings.hash(), key), index));
         } finally {
-            Arrays.fill(key, (byte)0);
+            Arrays.fill(key, (byte) 0);
         }
     }
 

@@ -5,8 +5,8 @@ import java.util.List;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.LinkState;
-import org.gatun.natives.knet.KnetStats;
 import org.gatun.natives.knet.KnetHandle;
+import org.gatun.natives.knet.KnetStats;
 
 /**
  * The {@link KnetLinks} view of libknet's link state and statistics. Used by the service thread, except for
@@ -41,9 +41,18 @@ final class LibknetLinks implements KnetLinks {
 
     @Override
     public LinkState state(final KnetLink link) {
-        return !read(link) ? null : new LinkState(link.nodeId(), link.link(), is("enabled"),
-            is("connected"), is("dynconnected"), linkStats.number("latency_ave"), (int)linkStats.number("mtu"),
-            linkStats.text("src_ipaddr"), linkStats.text("dst_ipaddr"));
+        return !read(link)
+                ? null
+                : new LinkState(
+                        link.nodeId(),
+                        link.link(),
+                        is("enabled"),
+                        is("connected"),
+                        is("dynconnected"),
+                        linkStats.number("latency_ave"),
+                        (int) linkStats.number("mtu"),
+                        linkStats.text("src_ipaddr"),
+                        linkStats.text("dst_ipaddr"));
     }
 
     private boolean read(final KnetLink link) {

@@ -8,9 +8,9 @@ import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.NodeEntry;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.transport.nozzle.Nozzle;
 import org.gatun.engine.transport.nozzle.NozzleCarrier;
@@ -111,7 +111,9 @@ public final class LibknetTransport implements RingTransport {
     @Override
     public int doWork(final long nowNs) {
         int work = 0;
-        for (KnetRouting.Notification notification = routing.poll(); notification != null; notification = routing.poll()) {
+        for (KnetRouting.Notification notification = routing.poll();
+                notification != null;
+                notification = routing.poll()) {
             onNotification(notification, nowNs);
             work++;
         }
@@ -158,8 +160,8 @@ public final class LibknetTransport implements RingTransport {
         tune(newSettings);
         setLogLevel();
         if (!knetSettings.compressionModel().equals(before.compressionModel())
-            || knetSettings.compressionLevel() != before.compressionLevel()
-            || knetSettings.compressionThreshold() != before.compressionThreshold()) {
+                || knetSettings.compressionLevel() != before.compressionLevel()
+                || knetSettings.compressionThreshold() != before.compressionThreshold()) {
             final boolean acceptsZstd = knetSettings.compressionModel().equals(KnetPacketFilter.ZSTD_MODEL);
             if (!acceptsZstd) {
                 filter.setAcceptsZstd(false);
@@ -265,8 +267,8 @@ public final class LibknetTransport implements RingTransport {
         try {
             return openHandle(nodeId);
         } catch (final LinuxException e) {
-            throw new TransportFailedException("knet_handle_new failed: " + Errno.strerror(e.errno()) + " (" + e.errno()
-                + ")");
+            throw new TransportFailedException(
+                    "knet_handle_new failed: " + Errno.strerror(e.errno()) + " (" + e.errno() + ")");
         } catch (final UnsatisfiedLinkError e) {
             throw new TransportFailedException("transport: knet cannot load a required library: " + e.getMessage());
         }
@@ -280,7 +282,8 @@ public final class LibknetTransport implements RingTransport {
                 throw e;
             }
             if (!fallbackAllowed) {
-                LOG.error("Cannot get the socket buffer size that knet requires: raise net.core.rmem_max and net.core.wmem_max, or set system.allow_knet_handle_fallback to yes");
+                LOG.error(
+                        "Cannot get the socket buffer size that knet requires: raise net.core.rmem_max and net.core.wmem_max, or set system.allow_knet_handle_fallback to yes");
                 throw e;
             }
             LOG.warn("knet_handle_new failed with large socket buffers, retrying without them");
@@ -291,14 +294,17 @@ public final class LibknetTransport implements RingTransport {
     private void tuneHandle() {
         final KnetSettings knetSettings = settings.knet();
         warn("knet_handle_enable_access_lists", knet.setAccessLists(settings.blockUnlistedIps()));
-        warn("knet_handle_pmtud_setfreq", knet.setMtuInterval((int)knetSettings.pmtudInterval()));
-        warn("knet_handle_pmtud_set", knet.setInterfaceMtu((int)knetSettings.mtu()));
+        warn("knet_handle_pmtud_setfreq", knet.setMtuInterval((int) knetSettings.pmtudInterval()));
+        warn("knet_handle_pmtud_set", knet.setInterfaceMtu((int) knetSettings.mtu()));
     }
 
     private void compress(final KnetSettings knetSettings) {
-        warn("knet_handle_compress",
-            knet.setCompression(knetSettings.compressionModel(), (int)knetSettings.compressionThreshold(),
-            knetSettings.compressionLevel()));
+        warn(
+                "knet_handle_compress",
+                knet.setCompression(
+                        knetSettings.compressionModel(),
+                        (int) knetSettings.compressionThreshold(),
+                        knetSettings.compressionLevel()));
     }
 
     private void setLogLevel() {
@@ -314,19 +320,23 @@ public final class LibknetTransport implements RingTransport {
     private void onNotification(final KnetRouting.Notification notification, final long nowNs) {
         switch (notification) {
             case KnetRouting.Notification.Host host ->
-                LOG.debug("Knet host change callback. nodeid: {} reachable: {}", host.nodeId(),
-                    host.reachable() ? 1 : 0);
+                LOG.debug(
+                        "Knet host change callback. nodeid: {} reachable: {}", host.nodeId(), host.reachable() ? 1 : 0);
             case KnetRouting.Notification.Mtu mtu -> LOG.debug("Knet pMTU change: {}", mtu.bytes());
             case KnetRouting.Notification.SocketFailed failed -> {
                 final boolean full = failed.result() < 0 && failed.errno() == Errno.EAGAIN;
                 // Frames for a device that is down are dropped. This is not an error, because the device may come up
                 // later.
-                final boolean down = failed.channel() == KnetRouting.NOZZLE && !failed.sending() && failed.result() < 0
-                    && failed.errno() == Errno.EIO;
+                final boolean down = failed.channel() == KnetRouting.NOZZLE
+                        && !failed.sending()
+                        && failed.result() < 0
+                        && failed.errno() == Errno.EIO;
                 if (!full && !down) {
-                    LOG.error("Knet data socket failed: channel: {} {}: {}", failed.channel(),
-                        failed.sending() ? "reading" : "writing", failed.result() == 0
-                        ? "end of file" : Errno.strerror(failed.errno()));
+                    LOG.error(
+                            "Knet data socket failed: channel: {} {}: {}",
+                            failed.channel(),
+                            failed.sending() ? "reading" : "writing",
+                            failed.result() == 0 ? "end of file" : Errno.strerror(failed.errno()));
                     if (failed.channel() == KnetRouting.NOZZLE) {
                         nozzle.descriptorFailed(failed.fd());
                     } else {

@@ -16,8 +16,7 @@ public final class EthernetFrame {
     private static final int MAC = 6;
     private static final ValueLayout.OfShort BIG = ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
 
-    private EthernetFrame() {
-    }
+    private EthernetFrame() {}
 
     /**
      * Returns the low 16 bits of the destination node id, {@link #ALL_NODES} for a multicast or broadcast, or

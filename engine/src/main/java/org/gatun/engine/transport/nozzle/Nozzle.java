@@ -22,12 +22,13 @@ public final class Nozzle {
 
     private static final int CLOSE_TIMEOUT_S = 2;
 
-    private final ExecutorService executor =
-        Executors.newSingleThreadExecutor(Thread.ofPlatform().name("nozzle").daemon().factory());
+    private final ExecutorService executor = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("nozzle").daemon().factory());
     private final NozzleCarrier carrier;
     private final int nodeId;
     /** Whether a device has ever been configured. Confined to the calling thread. */
     private boolean everConfigured;
+
     private NozzleSettings current;
     private NozzleDevice device;
     private int fd = -1;
@@ -150,8 +151,9 @@ public final class Nozzle {
             return false;
         }
         LOG.info("Local nozzle IP address is {} / {}", address.ip(), address.prefix());
-        return !failed(device.addAddress(address.ip(), Integer.toString(address.prefix())),
-            "Unable to add set nozzle IP addr to " + address.ip() + '/' + address.prefix());
+        return !failed(
+                device.addAddress(address.ip(), Integer.toString(address.prefix())),
+                "Unable to add set nozzle IP addr to " + address.ip() + '/' + address.prefix());
     }
 
     private boolean start() {

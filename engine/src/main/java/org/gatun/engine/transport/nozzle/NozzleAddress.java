@@ -29,12 +29,14 @@ record NozzleAddress(String ip, int prefix) {
     static String mac(final NozzleSettings settings, final int nodeId) {
         final String configured = settings.macAddress() == null ? DEFAULT_MAC : settings.macAddress();
         if (configured.length() != MAC_LENGTH || !MAC_START.matcher(configured).lookingAt()) {
-            throw new IllegalArgumentException("macaddr for nozzle device is not in the correct format '" + configured
-                + "'");
+            throw new IllegalArgumentException(
+                    "macaddr for nozzle device is not in the correct format '" + configured + "'");
         }
         final HexFormat hex = HexFormat.of();
-        return configured.substring(0, MAC_KEPT) + hex.toHexDigits((byte)(nodeId >> 8)) + ':'
-            + hex.toHexDigits((byte)nodeId);
+        return configured.substring(0, MAC_KEPT)
+                + hex.toHexDigits((byte) (nodeId >> 8))
+                + ':'
+                + hex.toHexDigits((byte) nodeId);
     }
 
     /**
@@ -45,13 +47,15 @@ record NozzleAddress(String ip, int prefix) {
     static NozzleAddress of(final NozzleSettings settings, final int nodeId) {
         final int colons = settings.ipAddress().indexOf("::");
         final int max = colons < 0 ? PREFIX_MAX_IPV4 : PREFIX_MAX_IPV6;
-        final int prefix = (int)LenientNumberParser.integer(settings.ipPrefix()).orElse(0);
+        final int prefix =
+                (int) LenientNumberParser.integer(settings.ipPrefix()).orElse(0);
         if (prefix < PREFIX_MIN || prefix > max) {
-            throw new IllegalArgumentException("nozzle IP address prefix must be >= " + PREFIX_MIN + " and <= "
-                + max + " (got " + prefix + ")");
+            throw new IllegalArgumentException(
+                    "nozzle IP address prefix must be >= " + PREFIX_MIN + " and <= " + max + " (got " + prefix + ")");
         }
-        final String ip = colons < 0 ? ipv4(settings.ipAddress(), prefix, nodeId)
-            : settings.ipAddress().substring(0, colons) + "::" + Integer.toHexString(nodeId);
+        final String ip = colons < 0
+                ? ipv4(settings.ipAddress(), prefix, nodeId)
+                : settings.ipAddress().substring(0, colons) + "::" + Integer.toHexString(nodeId);
         return new NozzleAddress(ip, prefix);
     }
 

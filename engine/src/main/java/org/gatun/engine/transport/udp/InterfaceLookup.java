@@ -12,8 +12,7 @@ public interface InterfaceLookup {
      * @param index the interface index, greater than 0
      * @param up whether the interface is administratively up
      */
-    record LocalInterface(InetAddress address, int index, boolean up) {
-    }
+    record LocalInterface(InetAddress address, int index, boolean up) {}
 
     /**
      * Returns the interface with exactly this address, otherwise the first one whose subnet contains it, otherwise

@@ -31,8 +31,8 @@ final class KernelInterfaces implements InterfaceLookup {
         if (chosen == null) {
             return null;
         }
-        return new LocalInterface(isInLoopbackSubnet(chosen, requested) ? bindAddress : chosen.address(),
-            chosen.index(), chosen.isUp());
+        return new LocalInterface(
+                isInLoopbackSubnet(chosen, requested) ? bindAddress : chosen.address(), chosen.index(), chosen.isUp());
     }
 
     /**
@@ -41,8 +41,9 @@ final class KernelInterfaces implements InterfaceLookup {
      * one, so that several nodes can share a host without extra addresses.
      */
     private static boolean isInLoopbackSubnet(final InterfaceAddress candidate, final byte[] requested) {
-        return candidate.address().isLoopbackAddress() && candidate.prefixLength() < Integer.SIZE
-            && ByteBuffer.wrap(requested).getInt() << candidate.prefixLength() != 0;
+        return candidate.address().isLoopbackAddress()
+                && candidate.prefixLength() < Integer.SIZE
+                && ByteBuffer.wrap(requested).getInt() << candidate.prefixLength() != 0;
     }
 
     private static boolean samePrefix(final byte[] a, final byte[] b, final int bits) {

@@ -22,6 +22,7 @@ final class MemberTable {
     private final int[] nodeIds = new int[MEMBERS_MAX];
     /** The IP addresses as two native-order words each. IPv4 uses only the low word. */
     private final long[] high = new long[MEMBERS_MAX];
+
     private final long[] low = new long[MEMBERS_MAX];
     private final MemorySegment addresses;
     private int port;

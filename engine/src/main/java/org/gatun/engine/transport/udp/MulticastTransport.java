@@ -32,8 +32,10 @@ final class MulticastTransport extends SocketTransport {
     private final ReceiveBatch tokens = new ReceiveBatch(arena);
     private final MemorySegment group = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
     private final MemberTable self = new MemberTable(arena, parameters.port());
-    private final SourceFilter sources =
-        new SourceFilter(parameters.nodeId(), members, nodeId -> input().isHealthyMember(nodeId),
+    private final SourceFilter sources = new SourceFilter(
+            parameters.nodeId(),
+            members,
+            nodeId -> input().isHealthyMember(nodeId),
             nodeId -> input().onIdConflict(IdConflict.UNLISTED_ADDRESS, nodeId));
     private final InetAddress groupAddress;
     private int groupLength;
@@ -143,8 +145,9 @@ final class MulticastTransport extends SocketTransport {
         if (bound < 0) {
             return bound;
         }
-        final int rc = isBroadcast() ? UdpSockets.broadcast(fd)
-            : UdpSockets.join(fd, groupAddress, local.address(), local.index());
+        final int rc = isBroadcast()
+                ? UdpSockets.broadcast(fd)
+                : UdpSockets.join(fd, groupAddress, local.address(), local.index());
         return rc < 0 ? UdpSockets.closeOnError(fd, rc) : fd;
     }
 
@@ -164,10 +167,12 @@ final class MulticastTransport extends SocketTransport {
             return fd;
         }
         UdpSockets.setBufferSizes(fd, BUFFER);
-        final int rc = isBroadcast() ? UdpSockets.broadcast(fd)
-            : UdpSockets.configureMulticastSend(fd, local.address(), local.index(), parameters.ttl());
-        return rc < 0 ? UdpSockets.closeOnError(fd, rc)
-            : UdpSockets.bind(fd, local.address(), parameters.port() - 1, local.index());
+        final int rc = isBroadcast()
+                ? UdpSockets.broadcast(fd)
+                : UdpSockets.configureMulticastSend(fd, local.address(), local.index(), parameters.ttl());
+        return rc < 0
+                ? UdpSockets.closeOnError(fd, rc)
+                : UdpSockets.bind(fd, local.address(), parameters.port() - 1, local.index());
     }
 
     private int openReusable() {

@@ -48,7 +48,11 @@ import org.slf4j.LoggerFactory;
  * blocking the thread. Once the sockets have been open, retries continue every second indefinitely.
  */
 public abstract class SocketTransport implements RingTransport {
-    private enum State { NONE, REGULAR, LOOPBACK }
+    private enum State {
+        NONE,
+        REGULAR,
+        LOOPBACK
+    }
 
     static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
@@ -87,6 +91,7 @@ public abstract class SocketTransport implements RingTransport {
      * segment length.
      */
     private int bytesLeft;
+
     private int currentSegmentLength = 1;
 
     SocketTransport(final UdpTransportParameters parameters, final InterfaceLookup interfaces) {
@@ -95,7 +100,7 @@ public abstract class SocketTransport implements RingTransport {
         this.port = parameters.port();
         this.members = new MemberTable(arena, port);
         this.errors = new SocketErrors(arena);
-        this.sending = new SendBatch(arena, counters.sending, (address, errno) -> { }, errors);
+        this.sending = new SendBatch(arena, counters.sending, (address, errno) -> {}, errors);
         this.blockUnlistedIps = parameters.blockUnlistedIps();
         this.downcheckNs = parameters.downcheckMs() * MS;
         for (final UdpMember member : parameters.members()) {
@@ -111,8 +116,8 @@ public abstract class SocketTransport implements RingTransport {
     /** Like {@link #create(UdpTransportParameters)}, but with the given interface lookup. */
     public static SocketTransport create(final UdpTransportParameters parameters, final InterfaceLookup interfaces) {
         return parameters.mode() == UdpTransportParameters.Mode.UNICAST
-            ? new UnicastTransport(parameters, interfaces)
-            : new MulticastTransport(parameters, interfaces);
+                ? new UnicastTransport(parameters, interfaces)
+                : new MulticastTransport(parameters, interfaces);
     }
 
     /** Starts the transport. The first interface check, which opens the sockets, runs 100 ms later. */
@@ -120,8 +125,10 @@ public abstract class SocketTransport implements RingTransport {
     public final void start(final TotemInput ring, final long nowNs) {
         input = Objects.requireNonNull(ring);
         lastNowNs = nowNs;
-        LOG.info(LogMarkers.NOTICE, "Initializing transport (UDP/IP {}).",
-            parameters.mode() == UdpTransportParameters.Mode.UNICAST ? "Unicast" : "Multicast");
+        LOG.info(
+                LogMarkers.NOTICE,
+                "Initializing transport (UDP/IP {}).",
+                parameters.mode() == UdpTransportParameters.Mode.UNICAST ? "Unicast" : "Multicast");
         scheduleCheck(nowNs + FIRST_CHECK_NS);
     }
 
@@ -251,11 +258,11 @@ public abstract class SocketTransport implements RingTransport {
      * @return false if the table of 384 members is full
      */
     public final boolean addMember(final UdpMember member) {
-        if (UdpTransportParameters.isIpv6(member.address()) != UdpTransportParameters.isIpv6(
-            parameters.bindAddress())) {
+        if (UdpTransportParameters.isIpv6(member.address())
+                != UdpTransportParameters.isIpv6(parameters.bindAddress())) {
             throw new IllegalArgumentException("address family differs from that of the bind address: nodeid="
-                + member.nodeId()
-                + ", address=" + AddressText.of(member.address()));
+                    + member.nodeId()
+                    + ", address=" + AddressText.of(member.address()));
         }
         final InetAddress before = members.addressOf(member.nodeId());
         if (member.address().equals(before)) {
@@ -400,8 +407,7 @@ public abstract class SocketTransport implements RingTransport {
     abstract boolean accepts(ReceiveBatch batch, int index, long nowNs);
 
     /** Called after a reload has removed a node or changed its address. */
-    void onMemberChanged(final int nodeId) {
-    }
+    void onMemberChanged(final int nodeId) {}
 
     final TotemInput input() {
         return input;
@@ -459,7 +465,7 @@ public abstract class SocketTransport implements RingTransport {
             if (batch.isTruncated(i)) {
                 counters.truncated++;
             } else if (ExitNotice.matches(batch.buffer(), batch.offset(i), batch.length(i))
-                || accepts(batch, i, nowNs)) {
+                    || accepts(batch, i, nowNs)) {
                 // An exit notice authenticates itself, and its sender cannot choose its source address.
                 deliver(batch, i, nowNs);
             }
@@ -539,8 +545,8 @@ public abstract class SocketTransport implements RingTransport {
     private void interfaceDown(final long nowNs) {
         if (state == State.NONE && parameters.mode() == UdpTransportParameters.Mode.UNICAST) {
             throw new TransportFailedException(
-                "no local interface that is up has this node's ring0_addr or bindnetaddr: address="
-                + AddressText.of(parameters.bindAddress()));
+                    "no local interface that is up has this node's ring0_addr or bindnetaddr: address="
+                            + AddressText.of(parameters.bindAddress()));
         }
         closeIfOpen();
         bindFailures = 0;
@@ -553,11 +559,15 @@ public abstract class SocketTransport implements RingTransport {
         bindFailures++;
         if (bindFailures > BIND_RETRIES && state == State.NONE) {
             throw new TransportFailedException("cannot open the ring sockets: address=" + AddressText.of(address)
-                + ", port=" + port + ", " + Errno.describe("bind", error));
+                    + ", port=" + port + ", " + Errno.describe("bind", error));
         }
         if (warningLimit.permits(nowNs)) {
-            LOG.warn("Cannot open the ring sockets, will retry: address={}, port={}, attempt={}, {}",
-                AddressText.of(address), port, bindFailures, Errno.describe("bind", error));
+            LOG.warn(
+                    "Cannot open the ring sockets, will retry: address={}, port={}, attempt={}, {}",
+                    AddressText.of(address),
+                    port,
+                    bindFailures,
+                    Errno.describe("bind", error));
         }
         scheduleCheck(nowNs + Math.min(bindFailures, BIND_RETRIES) * BIND_RETRY_NS);
     }

@@ -29,7 +29,11 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the ring thread. Allocates only for a new pair and for a log line.
  */
 final class SourceFilter {
-    private enum State { SUSPECT, ALIAS, DUPLICATE }
+    private enum State {
+        SUSPECT,
+        ALIAS,
+        DUPLICATE
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final long LOG_INTERVAL_NS = 60_000_000_000L;
@@ -53,13 +57,17 @@ final class SourceFilter {
     private final IntPredicate isHealthyMember;
     /** Receives the node id of each logged claim. */
     private final IntConsumer onLogged;
+
     private final List<Claim> claims = new ArrayList<>();
     private final RateLimiter dropLog = new RateLimiter(LOG_INTERVAL_NS);
     private final RateLimiter aliasLog = new RateLimiter(LOG_INTERVAL_NS);
 
     /** @param isHealthyMember see {@link org.gatun.engine.totem.TotemInput#isHealthyMember} */
-    SourceFilter(final int localNodeId, final MemberTable members, final IntPredicate isHealthyMember,
-        final IntConsumer onLogged) {
+    SourceFilter(
+            final int localNodeId,
+            final MemberTable members,
+            final IntPredicate isHealthyMember,
+            final IntConsumer onLogged) {
         this.localNodeId = localNodeId;
         this.members = members;
         this.isHealthyMember = isHealthyMember;
@@ -114,18 +122,26 @@ final class SourceFilter {
             claim.state = State.ALIAS;
             accepted = true;
             if (aliasLog.permits(nowNs)) {
-                LOG.warn("Accepting multicasts from {} that claim to be from node {}, whose address is {}. Possible "
-                    + "causes: NAT, a foreign cluster on this multicast group, or a duplicate node ID ({} similar "
-                    + "messages suppressed)", sourceOf(claim), Integer.toUnsignedString(nodeId), addressOf(nodeId),
-                    aliasLog.takeSuppressed());
+                LOG.warn(
+                        "Accepting multicasts from {} that claim to be from node {}, whose address is {}. Possible "
+                                + "causes: NAT, a foreign cluster on this multicast group, or a duplicate node ID ({} similar "
+                                + "messages suppressed)",
+                        sourceOf(claim),
+                        Integer.toUnsignedString(nodeId),
+                        addressOf(nodeId),
+                        aliasLog.takeSuppressed());
                 onLogged.accept(nodeId);
             }
         }
         if (!accepted && dropLog.permits(nowNs)) {
-            LOG.warn("Dropping multicasts from {} that claim to be from node {}, whose address is {}. Possible "
-                + "causes: a foreign cluster on this multicast group, or a duplicate node ID ({} similar messages "
-                + "suppressed)", sourceOf(claim), Integer.toUnsignedString(nodeId), addressOf(nodeId),
-                dropLog.takeSuppressed());
+            LOG.warn(
+                    "Dropping multicasts from {} that claim to be from node {}, whose address is {}. Possible "
+                            + "causes: a foreign cluster on this multicast group, or a duplicate node ID ({} similar messages "
+                            + "suppressed)",
+                    sourceOf(claim),
+                    Integer.toUnsignedString(nodeId),
+                    addressOf(nodeId),
+                    dropLog.takeSuppressed());
             onLogged.accept(nodeId);
         }
         return accepted;

@@ -14,8 +14,7 @@ public final class TransportCounters {
     long unsent;
     long socketsOpened;
 
-    TransportCounters() {
-    }
+    TransportCounters() {}
 
     /** Returns the number of datagrams passed to the ring. */
     public long received() {

@@ -23,16 +23,16 @@ import org.gatun.engine.config.AddressText;
  * @param ttl the TTL or hop limit for {@code udp} with multicast, 0 to 255
  */
 public record UdpTransportParameters(
-    Mode mode,
-    int link,
-    int nodeId,
-    InetAddress bindAddress,
-    int port,
-    List<UdpMember> members,
-    boolean blockUnlistedIps,
-    int downcheckMs,
-    InetAddress multicastAddress,
-    int ttl) {
+        Mode mode,
+        int link,
+        int nodeId,
+        InetAddress bindAddress,
+        int port,
+        List<UdpMember> members,
+        boolean blockUnlistedIps,
+        int downcheckMs,
+        InetAddress multicastAddress,
+        int ttl) {
 
     /** How a frame is sent to all nodes. */
     public enum Mode {
@@ -53,38 +53,68 @@ public record UdpTransportParameters(
         check(ttl >= 0 && ttl <= 255, "ttl out of range 0..255: ttl=" + ttl);
         check(members.size() <= MemberTable.MEMBERS_MAX, "too many members: members=" + members.size());
         for (final UdpMember member : members) {
-            check(sameFamily(member.address(), bindAddress), "address family differs from that of the bind address: nodeid="
-                + member.nodeId() + ", address=" + AddressText.of(member.address()));
+            check(
+                    sameFamily(member.address(), bindAddress),
+                    "address family differs from that of the bind address: nodeid=" + member.nodeId() + ", address="
+                            + AddressText.of(member.address()));
         }
         if (mode == Mode.MULTICAST) {
             Objects.requireNonNull(multicastAddress);
-            check(multicastAddress.isMulticastAddress() && sameFamily(multicastAddress, bindAddress),
-                "not a multicast address of the bind address's family: mcastaddr=" + AddressText.of(multicastAddress));
+            check(
+                    multicastAddress.isMulticastAddress() && sameFamily(multicastAddress, bindAddress),
+                    "not a multicast address of the bind address's family: mcastaddr="
+                            + AddressText.of(multicastAddress));
         }
-        check(mode != Mode.BROADCAST || !isIpv6(bindAddress), "broadcast needs IPv4: bindnetaddr="
-            + AddressText.of(bindAddress));
+        check(
+                mode != Mode.BROADCAST || !isIpv6(bindAddress),
+                "broadcast needs IPv4: bindnetaddr=" + AddressText.of(bindAddress));
     }
 
     /** Returns parameters for {@code udpu}. */
-    public static UdpTransportParameters unicast(final int nodeId, final InetAddress bindAddress, final int port,
-        final List<UdpMember> members, final boolean blockUnlistedIps, final int downcheckMs) {
-        return new UdpTransportParameters(Mode.UNICAST, 0, nodeId, bindAddress, port, members, blockUnlistedIps,
-            downcheckMs, null, 1);
+    public static UdpTransportParameters unicast(
+            final int nodeId,
+            final InetAddress bindAddress,
+            final int port,
+            final List<UdpMember> members,
+            final boolean blockUnlistedIps,
+            final int downcheckMs) {
+        return new UdpTransportParameters(
+                Mode.UNICAST, 0, nodeId, bindAddress, port, members, blockUnlistedIps, downcheckMs, null, 1);
     }
 
     /** Returns parameters for {@code udp} with a multicast group. */
-    public static UdpTransportParameters multicast(final int nodeId, final InetAddress bindAddress, final int port,
-        final List<UdpMember> members, final boolean blockUnlistedIps, final int downcheckMs,
-        final InetAddress multicastAddress, final int ttl) {
-        return new UdpTransportParameters(Mode.MULTICAST, 0, nodeId, bindAddress, port, members, blockUnlistedIps,
-            downcheckMs, multicastAddress, ttl);
+    public static UdpTransportParameters multicast(
+            final int nodeId,
+            final InetAddress bindAddress,
+            final int port,
+            final List<UdpMember> members,
+            final boolean blockUnlistedIps,
+            final int downcheckMs,
+            final InetAddress multicastAddress,
+            final int ttl) {
+        return new UdpTransportParameters(
+                Mode.MULTICAST,
+                0,
+                nodeId,
+                bindAddress,
+                port,
+                members,
+                blockUnlistedIps,
+                downcheckMs,
+                multicastAddress,
+                ttl);
     }
 
     /** Returns parameters for {@code udp} with {@code broadcast: yes}. */
-    public static UdpTransportParameters broadcast(final int nodeId, final InetAddress bindAddress, final int port,
-        final List<UdpMember> members, final boolean blockUnlistedIps, final int downcheckMs) {
-        return new UdpTransportParameters(Mode.BROADCAST, 0, nodeId, bindAddress, port, members,
-            blockUnlistedIps, downcheckMs, null, 1);
+    public static UdpTransportParameters broadcast(
+            final int nodeId,
+            final InetAddress bindAddress,
+            final int port,
+            final List<UdpMember> members,
+            final boolean blockUnlistedIps,
+            final int downcheckMs) {
+        return new UdpTransportParameters(
+                Mode.BROADCAST, 0, nodeId, bindAddress, port, members, blockUnlistedIps, downcheckMs, null, 1);
     }
 
     static boolean isIpv6(final InetAddress address) {

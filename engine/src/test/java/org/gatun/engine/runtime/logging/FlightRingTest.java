@@ -42,8 +42,8 @@ final class FlightRingTest {
             assertEquals(length, BlackboxFormat.RECORD_FIXED + name + message);
             assertTrue(message <= BlackboxFormat.MESSAGE_MAX);
             records.add(file.get(at + 16) + " " + new String(file.array(), at + 21, name - 1, StandardCharsets.UTF_8)
-                + " "
-                + new String(file.array(), at + 41 + name, message, StandardCharsets.UTF_8).replace('\0', '.'));
+                    + " "
+                    + new String(file.array(), at + 41 + name, message, StandardCharsets.UTF_8).replace('\0', '.'));
             at += (BlackboxFormat.CHUNK_HEADER + length + 3) / 4 * 4;
         }
         return records;

@@ -36,7 +36,8 @@ class LogMessageTest {
     private static List<ClassModel> engine() throws IOException {
         final List<ClassModel> classes = new ArrayList<>();
         try (Stream<Path> files = Files.walk(Path.of("target", "classes"))) {
-            for (final Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
+            for (final Path file :
+                    files.filter(path -> path.toString().endsWith(".class")).toList()) {
                 classes.add(ClassFile.of().parse(file));
             }
         }
@@ -70,13 +71,15 @@ class LogMessageTest {
             if (element instanceof final FieldInstruction field && field.type().equalsString("Lorg/slf4j/Logger;")) {
                 isNext = true;
                 text = "";
-            } else if (isNext && element instanceof final ConstantInstruction constant
-                && constant.constantValue() instanceof final String value) {
+            } else if (isNext
+                    && element instanceof final ConstantInstruction constant
+                    && constant.constantValue() instanceof final String value) {
                 isNext = false;
                 text = value;
             } else if (element instanceof final InvokeInstruction call
-                && call.owner().asInternalName().equals("org/slf4j/Logger")
-                && Set.of("warn", "error").contains(call.name().stringValue()) && isMessageText(text)) {
+                    && call.owner().asInternalName().equals("org/slf4j/Logger")
+                    && Set.of("warn", "error").contains(call.name().stringValue())
+                    && isMessageText(text)) {
                 texts.add(text);
             }
         }
@@ -97,24 +100,35 @@ class LogMessageTest {
     /** Returns whether the constant can produce the template's text, possibly with more appended. */
     private static boolean canProduce(final LogMessage.Template template, final String constant) {
         final String line = template.text().replaceAll("\\{[^}]*}", "7");
-        final String pattern = Stream.of(constant.split(PLACEHOLDER, -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
-        return template.pattern().matcher(sample(constant)).matches() || Pattern.compile(pattern).matcher(line).lookingAt();
+        final String pattern =
+                Stream.of(constant.split(PLACEHOLDER, -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
+        return template.pattern().matcher(sample(constant)).matches()
+                || Pattern.compile(pattern).matcher(line).lookingAt();
     }
 
     @Test
     void shouldListEveryWarningAndError() throws IOException {
         final Set<String> warningsAndErrors = warningsAndErrors();
         assertTrue(warningsAndErrors.size() > 80, warningsAndErrors::toString);
-        assertEquals(List.of(),
-            warningsAndErrors.stream().filter(text -> LogMessage.find(sample(text)) == null).sorted().toList());
+        assertEquals(
+                List.of(),
+                warningsAndErrors.stream()
+                        .filter(text -> LogMessage.find(sample(text)) == null)
+                        .sorted()
+                        .toList());
     }
 
     @Test
     void shouldListNoUnusedMessages() throws IOException {
         final Set<String> constants = constants();
-        assertEquals(List.of(), LogMessage.all().stream().flatMap(message -> message.templates().stream())
-            .filter(template -> !template.isFromC() && constants.stream().noneMatch(constant -> canProduce(template, constant)))
-            .map(LogMessage.Template::text).toList());
+        assertEquals(
+                List.of(),
+                LogMessage.all().stream()
+                        .flatMap(message -> message.templates().stream())
+                        .filter(template -> !template.isFromC()
+                                && constants.stream().noneMatch(constant -> canProduce(template, constant)))
+                        .map(LogMessage.Template::text)
+                        .toList());
     }
 
     @Test
@@ -127,7 +141,7 @@ class LogMessageTest {
     @Test
     void shouldExtractFieldsFromMessage() {
         final LogMessage.Match found =
-            LogMessage.find("A new membership (1.2c) was formed. Members joined: 2 3 left: 4");
+                LogMessage.find("A new membership (1.2c) was formed. Members joined: 2 3 left: 4");
         assertEquals("membership-changed", found.message().id());
         assertEquals("[1.2c, 2 3, 4]", found.fields().values().toString());
         assertNull(LogMessage.find("nothing of the kind"));

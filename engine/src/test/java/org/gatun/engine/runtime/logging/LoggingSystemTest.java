@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 class LoggingSystemTest {
     private static final String TIME =
-        "(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) [0-3]\\d [0-2]\\d:[0-5]\\d:[0-6]\\d";
+            "(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) [0-3]\\d [0-2]\\d:[0-5]\\d:[0-6]\\d";
     private static final Logger CPG = LoggerFactory.getLogger("CPG");
     private static final Logger QUORUM = LoggerFactory.getLogger("QUORUM");
 
@@ -50,8 +50,9 @@ class LoggingSystemTest {
 
     private LoggingSettings settings(final String body) throws ConfigurationException {
         try {
-            final Path file = Files.writeString(directory.resolve("corosync.conf"),
-                "logging {\n" + body.replace('/', '\n').replace("@", directory + "/") + "\n}\n");
+            final Path file = Files.writeString(
+                    directory.resolve("corosync.conf"),
+                    "logging {\n" + body.replace('/', '\n').replace("@", directory + "/") + "\n}\n");
             return LoggingReader.read(ConfigFile.read(file));
         } catch (final IOException e) {
             throw new AssertionError(e);
@@ -59,8 +60,8 @@ class LoggingSystemTest {
     }
 
     private void start(final String body) throws ConfigurationException {
-        logging = LoggingSystem.start(settings(body), "host", stderr,
-            (priority, text) -> syslog.add(priority + " " + text));
+        logging = LoggingSystem.start(
+                settings(body), "host", stderr, (priority, text) -> syslog.add(priority + " " + text));
     }
 
     private String written() {
@@ -73,7 +74,7 @@ class LoggingSystemTest {
         if (logging != null) {
             logging.close();
         }
-        ((LoggerContext)LoggerFactory.getILoggerFactory()).reset();
+        ((LoggerContext) LoggerFactory.getILoggerFactory()).reset();
     }
 
     @Test
@@ -107,8 +108,16 @@ class LoggingSystemTest {
             debug   [CPG   ] 6
             trace   [CPG   ] 7
             """, written());
-        assertEquals(List.of("24   [CPG   ] 1", "25   [CPG   ] 2", "26   [CPG   ] 3",
-            "27   [CPG   ] 4", "30   [CPG   ] 5", "31   [CPG   ] 6", "31   [CPG   ] 7"), syslog);
+        assertEquals(
+                List.of(
+                        "24   [CPG   ] 1",
+                        "25   [CPG   ] 2",
+                        "26   [CPG   ] 3",
+                        "27   [CPG   ] 4",
+                        "30   [CPG   ] 5",
+                        "31   [CPG   ] 6",
+                        "31   [CPG   ] 7"),
+                syslog);
     }
 
     @Test
@@ -148,8 +157,9 @@ class LoggingSystemTest {
     void shouldNameBothWhenAsked() throws ConfigurationException {
         start("timestamp: off/function_name: on/fileline: on");
         CPG.info("text");
-        assertTrue(written().matches("info    \\[CPG   ] LoggingSystemTest\\.java:shouldNameBothWhenAsked:\\d+ text\n"),
-            written());
+        assertTrue(
+                written().matches("info    \\[CPG   ] LoggingSystemTest\\.java:shouldNameBothWhenAsked:\\d+ text\n"),
+                written());
     }
 
     @Test
@@ -165,7 +175,7 @@ class LoggingSystemTest {
     @Test
     void shouldApplySubsystemOverrides() throws ConfigurationException, IOException {
         start("timestamp: off/blackbox: off/to_logfile: yes/logfile: @all"
-            + "/logger_subsys {/subsys: CPG/debug: on/to_stderr: no/to_syslog: no/logfile: @cpg/}");
+                + "/logger_subsys {/subsys: CPG/debug: on/to_stderr: no/to_syslog: no/logfile: @cpg/}");
         CPG.debug("cpg");
         QUORUM.debug("no");
         QUORUM.info("quorum");
@@ -206,11 +216,17 @@ class LoggingSystemTest {
     void shouldRejectSettingsWhenLogFileCannotBeOpened() throws ConfigurationException {
         start("timestamp: off/to_syslog: no");
         final LogTarget common = settings("debug: on").common();
-        final LogTarget target =
-            new LogTarget(true, false, true, directory.resolve("missing").resolve("log").toString(),
-            common.logfilePriority(), common.syslogPriority(), common.syslogFacility(), common.debug());
+        final LogTarget target = new LogTarget(
+                true,
+                false,
+                true,
+                directory.resolve("missing").resolve("log").toString(),
+                common.logfilePriority(),
+                common.syslogPriority(),
+                common.syslogFacility(),
+                common.debug());
         final LoggingSettings bad =
-            new LoggingSettings(LoggingSettings.Timestamp.OFF, false, false, true, target, Map.of(), null);
+                new LoggingSettings(LoggingSettings.Timestamp.OFF, false, false, true, target, Map.of(), null);
         final ConfigurationException e = assertThrows(ConfigurationException.class, () -> logging.check(bad));
         assertEquals(ConfigurationException.EXIT_LOGGING, e.exitStatus());
         assertTrue(e.getMessage().endsWith("No such file or directory"), e.getMessage());
@@ -256,13 +272,19 @@ class LoggingSystemTest {
         CPG.info("first");
         CPG.info("second");
         logging.flush();
-        assertEquals("error   [MAIN  ] Can't write to log file " + log + ": Is a directory. Messages for this output will be dropped until it is writable again\ninfo    [CPG   ] first\ninfo    [CPG   ] second\n", written());
+        assertEquals(
+                "error   [MAIN  ] Can't write to log file " + log
+                        + ": Is a directory. Messages for this output will be dropped until it is writable again\ninfo    [CPG   ] first\ninfo    [CPG   ] second\n",
+                written());
         Files.delete(log);
         CPG.info("third");
         logging.flush();
         assertTrue(Files.readString(log).contains("third"));
-        assertTrue(written().endsWith("third\nwarning [MAIN  ] Dropped 3 log messages for log file " + log
-            + ": the output was too slow or not writable\n"), written());
+        assertTrue(
+                written()
+                        .endsWith("third\nwarning [MAIN  ] Dropped 3 log messages for log file " + log
+                                + ": the output was too slow or not writable\n"),
+                written());
     }
 
     /** A stuck output must not block logging threads, settings changes or the other outputs. */
@@ -275,8 +297,8 @@ class LoggingSystemTest {
                 reader.acquireUninterruptibly();
             }
         };
-        logging = LoggingSystem.start(settings("timestamp: off/syslog_priority: notice"), "host", pipe,
-            (priority, text) -> syslog.add(text));
+        logging = LoggingSystem.start(
+                settings("timestamp: off/syslog_priority: notice"), "host", pipe, (priority, text) -> syslog.add(text));
         for (int i = 0; i < 10_000; i++) {
             CPG.info("line {}", i);
             if (i % 1000 == 0) {
@@ -286,15 +308,19 @@ class LoggingSystemTest {
         logging.apply(settings("timestamp: off/syslog_priority: notice/to_logfile: yes/logfile: @late"));
         CPG.warn("last");
         logging.writeFlightData(directory.resolve("fdata"));
-        assertTrue(Files.readString(directory.resolve("fdata"), StandardCharsets.ISO_8859_1).contains("line 9999"));
+        assertTrue(Files.readString(directory.resolve("fdata"), StandardCharsets.ISO_8859_1)
+                .contains("line 9999"));
         logging.flush();
         assertTrue(Files.readString(directory.resolve("late")).endsWith("last\n"));
         assertEquals(List.of("  [CPG   ] last"), syslog);
         reader.release(Integer.MAX_VALUE);
         logging.flush();
         logging.flush();
-        assertEquals(1, syslog.stream().filter(line -> line.matches(".* Dropped \\d+ log messages for standard error: .*"))
-            .count());
+        assertEquals(
+                1,
+                syslog.stream()
+                        .filter(line -> line.matches(".* Dropped \\d+ log messages for standard error: .*"))
+                        .count());
     }
 
     /** Peers and clients can trigger most messages at will. */
@@ -307,15 +333,20 @@ class LoggingSystemTest {
         }
         CPG.warn("another kind");
         logging.flush();
-        assertEquals(RateLimitedSink.LINES, written().lines().filter(line -> line.contains("flood ")).count());
-        assertEquals(1000, written().lines().filter(line -> line.contains("detail ")).count());
+        assertEquals(
+                RateLimitedSink.LINES,
+                written().lines().filter(line -> line.contains("flood ")).count());
+        assertEquals(
+                1000, written().lines().filter(line -> line.contains("detail ")).count());
         assertTrue(written().endsWith("another kind\n"), written());
     }
 
     private static List<String> json(final Path file) throws IOException {
-        return Files.readAllLines(file).stream().map(line -> line
-            .replaceFirst("^\\{\"time\":\"\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z\",\"node\":\"host\",\"pid\":\\d+,", "{")
-            .replaceFirst(",\"help\":\"[^\"]+\"}$", "}")).toList();
+        return Files.readAllLines(file).stream()
+                .map(line -> line.replaceFirst(
+                                "^\\{\"time\":\"\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z\",\"node\":\"host\",\"pid\":\\d+,", "{")
+                        .replaceFirst(",\"help\":\"[^\"]+\"}$", "}"))
+                .toList();
     }
 
     @Test
@@ -331,12 +362,14 @@ class LoggingSystemTest {
             warning [QUORUM] Token has not been received in 2250 ms
             notice  [QUORUM] A new membership (1.2c) was formed. Members joined: 2 3
             """, written());
-        assertEquals(List.of("{\"priority\":\"info\",\"subsystem\":\"CPG\",\"text\":\"a \\\"quoted\\\"\\nline\"}",
-            "{\"priority\":\"warning\",\"subsystem\":\"QUORUM\",\"text\":\"Token has not been received in 2250 ms\","
-            + "\"id\":\"token-late\",\"fields\":{\"ms\":2250}}",
-            "{\"priority\":\"notice\",\"subsystem\":\"QUORUM\",\"text\":\"A new membership (1.2c) was formed. Members"
-            + " joined: 2 3\",\"id\":\"membership-changed\",\"fields\":{\"ring\":\"1.2c\",\"joined\":[2,3]}}"),
-            json(directory.resolve("json")));
+        assertEquals(
+                List.of(
+                        "{\"priority\":\"info\",\"subsystem\":\"CPG\",\"text\":\"a \\\"quoted\\\"\\nline\"}",
+                        "{\"priority\":\"warning\",\"subsystem\":\"QUORUM\",\"text\":\"Token has not been received in 2250 ms\","
+                                + "\"id\":\"token-late\",\"fields\":{\"ms\":2250}}",
+                        "{\"priority\":\"notice\",\"subsystem\":\"QUORUM\",\"text\":\"A new membership (1.2c) was formed. Members"
+                                + " joined: 2 3\",\"id\":\"membership-changed\",\"fields\":{\"ring\":\"1.2c\",\"joined\":[2,3]}}"),
+                json(directory.resolve("json")));
     }
 
     @Test
@@ -345,8 +378,10 @@ class LoggingSystemTest {
         CPG.error("failed", new IllegalStateException("why"));
         logging.flush();
         final String line = json(directory.resolve("json")).getFirst();
-        assertTrue(line.startsWith("{\"priority\":\"error\",\"subsystem\":\"CPG\",\"text\":\"failed\","
-            + "\"exception\":\"java.lang.IllegalStateException: why\\n"), line);
+        assertTrue(
+                line.startsWith("{\"priority\":\"error\",\"subsystem\":\"CPG\",\"text\":\"failed\","
+                        + "\"exception\":\"java.lang.IllegalStateException: why\\n"),
+                line);
     }
 
     @Test
@@ -360,7 +395,7 @@ class LoggingSystemTest {
     @Test
     void shouldNotCreateLoggersForConfiguredNames() throws ConfigurationException {
         start("timestamp: off/blackbox: off/to_syslog: no/logger_subsys {/subsys: LATE/debug: on/}");
-        assertNull(((LoggerContext)LoggerFactory.getILoggerFactory()).exists("LATE"));
+        assertNull(((LoggerContext) LoggerFactory.getILoggerFactory()).exists("LATE"));
         assertFalse(QUORUM.isDebugEnabled());
         LoggerFactory.getLogger("LATE").debug("shown");
         LoggerFactory.getLogger("LATER").debug("hidden");
@@ -370,10 +405,15 @@ class LoggingSystemTest {
     /** Opening a FIFO that has no reader blocks forever. */
     @Test
     void shouldLimitNumberOfHungLogFiles() throws Exception {
-        final List<String> pipes = IntStream.range(0, 200).mapToObj(i -> "pipe" + i).toList();
-        assertEquals(0, new ProcessBuilder(Stream.concat(Stream.of("mkfifo"), pipes.stream()).toList())
-            .directory(directory.toFile()).start()
-            .waitFor());
+        final List<String> pipes =
+                IntStream.range(0, 200).mapToObj(i -> "pipe" + i).toList();
+        assertEquals(
+                0,
+                new ProcessBuilder(Stream.concat(Stream.of("mkfifo"), pipes.stream())
+                                .toList())
+                        .directory(directory.toFile())
+                        .start()
+                        .waitFor());
         start("timestamp: off/to_syslog: no");
         for (final String pipe : pipes) {
             logging.apply(settings("timestamp: off/to_syslog: no/to_logfile: yes/logfile: @" + pipe));
@@ -381,8 +421,7 @@ class LoggingSystemTest {
         }
         assertTrue(hanging() <= 65, () -> "threads: " + hanging());
         // One output may be just about to hang, so the count is 64 or 65.
-        assertTrue(written().matches("(?s).*: 6[45] previous log files are still blocked on I/O.*"),
-            written());
+        assertTrue(written().matches("(?s).*: 6[45] previous log files are still blocked on I/O.*"), written());
         final List<RandomAccessFile> readers = new ArrayList<>();
         for (final String pipe : pipes) {
             readers.add(new RandomAccessFile(directory.resolve(pipe).toFile(), "rw"));
@@ -402,6 +441,8 @@ class LoggingSystemTest {
     }
 
     private static long hanging() {
-        return Thread.getAllStackTraces().keySet().stream().filter(thread -> thread.getName().contains("pipe")).count();
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().contains("pipe"))
+                .count();
     }
 }

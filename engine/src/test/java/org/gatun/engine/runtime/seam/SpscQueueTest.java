@@ -41,7 +41,7 @@ final class SpscQueueTest {
         queue.onSynchronisation(true);
         queue.onTokenSent();
         queue.onSynchronisation(false);
-        assertEquals(4, queue.poll(recorder, 10, number -> { }));
+        assertEquals(4, queue.poll(recorder, 10, number -> {}));
         assertEquals(List.of("configuration 1.5", "message 7", "synchronisation", "token"), recorder.seen);
         assertTrue(queue.isEmpty());
     }
@@ -56,10 +56,10 @@ final class SpscQueueTest {
         }
         assertTrue(queue.isBacklogged());
         assertEquals(0, queue.drainBacklog());
-        assertEquals(SpscQueue.SLOTS, queue.poll(recorder, count, number -> { }));
+        assertEquals(SpscQueue.SLOTS, queue.poll(recorder, count, number -> {}));
         assertEquals(100, queue.drainBacklog());
         assertFalse(queue.isBacklogged());
-        assertEquals(100, queue.poll(recorder, count, number -> { }));
+        assertEquals(100, queue.poll(recorder, count, number -> {}));
         for (int i = 0; i < count; i++) {
             assertEquals("message " + i, recorder.seen.get(i));
         }
@@ -91,7 +91,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldKeepAMessageAtTheHeadWhileTheSendQueueIsFull() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> { });
+        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> {});
         final Target target = new Target();
         final MemorySegment bytes = arena.allocate(8);
         assertTrue(queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0));
@@ -106,17 +106,18 @@ final class SpscQueueTest {
 
     @Test
     void shouldRejectOversizedMessage() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 22, 100, () -> { });
+        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 22, 100, () -> {});
         final MemorySegment bytes = arena.allocate(2 << 20);
-        assertThrows(IllegalArgumentException.class,
-            () -> queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 2_000_000));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 2_000_000));
         final Target target = new Target();
         assertEquals(0, queue.poll(target, 0, 10, () -> false));
     }
 
     @Test
     void shouldAcceptCommandsWhenFullOfMessages() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> { });
+        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> {});
         final MemorySegment bytes = arena.allocate(8);
         int messages = 0;
         while (queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0)) {
@@ -128,13 +129,14 @@ final class SpscQueueTest {
         }
         final Target target = new Target();
         assertEquals(messages + 2, queue.poll(target, 0, SpscQueue.SLOTS, () -> false));
-        assertEquals(List.of("gather", "callback"),
-            target.seen.stream().filter(seen -> !seen.startsWith("message")).toList());
+        assertEquals(
+                List.of("gather", "callback"),
+                target.seen.stream().filter(seen -> !seen.startsWith("message")).toList());
     }
 
     @Test
     void shouldKeepOlderMessagesOutOfASynchronisation() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> { });
+        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> {});
         final Target target = new Target();
         final MemorySegment bytes = arena.allocate(16);
         queue.multicast(GroupName.SERVICES, bytes, 0, 1, bytes, 0, 0);
@@ -156,7 +158,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldReserveFromPublishedCapacity() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 4_000_000, 4, () -> { });
+        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 4_000_000, 4, () -> {});
         assertEquals(0, queue.reserve(10));
         queue.publishCapacity(2);
         assertEquals(2, queue.reserve(1400));
@@ -185,7 +187,7 @@ final class SpscQueueTest {
         final Thread consumer = new Thread(() -> {
             final Counting counting = new Counting(wrong);
             while (counting.next < count && wrong.get() == null) {
-                if (queue.poll(counting, 64, number -> { }) == 0) {
+                if (queue.poll(counting, 64, number -> {}) == 0) {
                     Thread.onSpinWait();
                 }
             }
@@ -215,14 +217,22 @@ final class SpscQueueTest {
         private final List<String> seen = new ArrayList<>();
 
         @Override
-        public void onPacket(final int nodeId, final MemorySegment message, final long offset, final int length,
-            final boolean foreignOrder) {
+        public void onPacket(
+                final int nodeId,
+                final MemorySegment message,
+                final long offset,
+                final int length,
+                final boolean foreignOrder) {
             seen.add("message " + message.get(ValueLayout.JAVA_INT_UNALIGNED, offset));
         }
 
         @Override
-        public void onConfigurationChange(final boolean transitional, final RingId ringId,
-            final int[] members, final int[] left, final int[] joined) {
+        public void onConfigurationChange(
+                final boolean transitional,
+                final RingId ringId,
+                final int[] members,
+                final int[] left,
+                final int[] joined) {
             seen.add("configuration " + ringId);
         }
 
@@ -246,8 +256,12 @@ final class SpscQueueTest {
         }
 
         @Override
-        public void onPacket(final int nodeId, final MemorySegment message, final long offset, final int length,
-            final boolean foreignOrder) {
+        public void onPacket(
+                final int nodeId,
+                final MemorySegment message,
+                final long offset,
+                final int length,
+                final boolean foreignOrder) {
             final int number = message.get(ValueLayout.JAVA_INT_UNALIGNED, offset);
             if (number != next || length != 4 + number % 2900) {
                 wrong.set("expected " + next + ", number=" + number + ", length=" + length);
@@ -256,8 +270,12 @@ final class SpscQueueTest {
         }
 
         @Override
-        public void onConfigurationChange(final boolean transitional, final RingId ringId,
-            final int[] members, final int[] left, final int[] joined) {
+        public void onConfigurationChange(
+                final boolean transitional,
+                final RingId ringId,
+                final int[] members,
+                final int[] left,
+                final int[] joined) {
             wrong.set("unexpected configuration");
         }
 
@@ -282,9 +300,15 @@ final class SpscQueueTest {
         }
 
         @Override
-        public boolean multicast(final MessageKind kind, final GroupName group,
-            final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-            final long bodyOffset, final int bodyLength) {
+        public boolean multicast(
+                final MessageKind kind,
+                final GroupName group,
+                final MemorySegment head,
+                final long headOffset,
+                final int headLength,
+                final MemorySegment body,
+                final long bodyOffset,
+                final int bodyLength) {
             if (!full) {
                 seen.add((kind == MessageKind.NEW_PACKET ? "apart " : "message ") + (headLength + bodyLength));
             }
@@ -297,8 +321,7 @@ final class SpscQueueTest {
         }
 
         @Override
-        public void release(final int units) {
-        }
+        public void release(final int units) {}
 
         @Override
         public QueueLevel queueLevel() {

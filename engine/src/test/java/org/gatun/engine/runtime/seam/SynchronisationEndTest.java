@@ -26,13 +26,13 @@ final class SynchronisationEndTest {
     private static final byte LAST_OF_SYNCHRONISATION = 0;
 
     private final Arena arena = Arena.ofShared();
-    private final Doorbell doorbell = new Doorbell(() -> { });
+    private final Doorbell doorbell = new Doorbell(() -> {});
     private final DeliveryQueue deliveries = new DeliveryQueue(arena, doorbell);
     private final List<String> seen = new ArrayList<>();
     private final Services services = new Services();
     private final Unpacker unpacker = new Unpacker(services, new GroupCounters());
     private final CommandQueue multicasts =
-        new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> unpacker.onSynchronisation(false));
+            new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> unpacker.onSynchronisation(false));
 
     @BeforeEach
     void beginSynchronisation() {
@@ -49,7 +49,7 @@ final class SynchronisationEndTest {
     private void packet(final int fragmented, final int continuation, final int value) {
         final ByteArrayOutputStream piece = new ByteArrayOutputStream();
         if (continuation == 0) {
-            piece.writeBytes(new byte[] {1, 0, (byte)GroupName.SERVICES.length(), 0});
+            piece.writeBytes(new byte[] {1, 0, (byte) GroupName.SERVICES.length(), 0});
             for (int i = 0; i < GroupName.SERVICES.length(); i++) {
                 piece.write(GroupName.SERVICES.byteAt(i));
             }
@@ -57,7 +57,8 @@ final class SynchronisationEndTest {
         piece.write(value);
         final byte[] bytes = piece.toByteArray();
         final ByteArrayOutputStream packet = new ByteArrayOutputStream();
-        packet.writeBytes(new byte[] {0, 0, 0, 0, (byte)fragmented, (byte)continuation, 1, 0, (byte)bytes.length, 0});
+        packet.writeBytes(
+                new byte[] {0, 0, 0, 0, (byte) fragmented, (byte) continuation, 1, 0, (byte) bytes.length, 0});
         packet.writeBytes(bytes);
         deliveries.onPacket(SENDER, MemorySegment.ofArray(packet.toByteArray()), 0, packet.size(), false);
     }
@@ -91,8 +92,13 @@ final class SynchronisationEndTest {
     /** Completes the synchronisation when its last message is delivered. */
     private final class Services implements GroupListener {
         @Override
-        public void onDeliver(final GroupName group, final int nodeId, final MemorySegment message, final long offset,
-            final int length, final boolean foreignOrder) {
+        public void onDeliver(
+                final GroupName group,
+                final int nodeId,
+                final MemorySegment message,
+                final long offset,
+                final int length,
+                final boolean foreignOrder) {
             final List<Byte> bytes = new ArrayList<>();
             for (int i = 0; i < length; i++) {
                 bytes.add(message.get(ValueLayout.JAVA_BYTE, offset + i));
@@ -104,8 +110,12 @@ final class SynchronisationEndTest {
         }
 
         @Override
-        public void onConfigurationChange(final boolean transitional, final RingId ringId,
-            final int[] members, final int[] left, final int[] joined) {
+        public void onConfigurationChange(
+                final boolean transitional,
+                final RingId ringId,
+                final int[] members,
+                final int[] left,
+                final int[] joined) {
             // The membership does not change in these tests.
         }
 

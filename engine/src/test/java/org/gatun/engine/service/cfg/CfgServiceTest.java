@@ -32,12 +32,17 @@ final class CfgServiceTest {
     private final List<String> steps = new ArrayList<>();
     private final Timers cryptoTimers = new Timers();
     private final Set<Integer> members = new HashSet<>(Set.of(1, 2));
-    private final CryptoChange change =
-        new CryptoChange((EngineControl)Proxy.newProxyInstance(EngineControl.class.getClassLoader(),
-        new Class<?>[] {EngineControl.class}, (proxy, method, arguments) -> {
-            steps.add(String.valueOf(arguments[0]));
-            return null;
-        }), cryptoTimers, () -> members, () -> steps.add("told"));
+    private final CryptoChange change = new CryptoChange(
+            (EngineControl) Proxy.newProxyInstance(
+                    EngineControl.class.getClassLoader(),
+                    new Class<?>[] {EngineControl.class},
+                    (proxy, method, arguments) -> {
+                        steps.add(String.valueOf(arguments[0]));
+                        return null;
+                    }),
+            cryptoTimers,
+            () -> members,
+            () -> steps.add("told"));
     private TestSession session;
 
     @BeforeEach
@@ -96,19 +101,22 @@ final class CfgServiceTest {
 
     @Test
     void shouldMatchCapturedResponses() {
-        assertEquals("0c000000000000002000000000000000010000000000000001000000" + "00000000",
-            hex(call(session, CfgMessages.LOCAL_GET, 16, 0), 0, 32));
-        assertEquals("0b0000000000000030000000000000000100000000000000"
-            + "02000000010000000a4d0002000000000000000000000000",
-            hex(call(session, CfgMessages.GET_NODE_ADDRESSES, 24, 2), 0, 48));
+        assertEquals(
+                "0c000000000000002000000000000000010000000000000001000000" + "00000000",
+                hex(call(session, CfgMessages.LOCAL_GET, 16, 0), 0, 32));
+        assertEquals(
+                "0b0000000000000030000000000000000100000000000000" + "02000000010000000a4d0002000000000000000000000000",
+                hex(call(session, CfgMessages.GET_NODE_ADDRESSES, 24, 2), 0, 48));
         assertEquals("0a4d0001", hex(call(session, CfgMessages.GET_NODE_ADDRESSES, 24, 0), 32, 4));
         final MemorySegment unknown = call(session, CfgMessages.GET_NODE_ADDRESSES, 24, 99);
         assertEquals(32, unknown.byteSize());
         assertEquals(CsError.NOT_EXIST, error(unknown));
-        assertEquals("01000000000000001800000000000000" + "1300000000000000",
-            hex(call(session, CfgMessages.RING_REENABLE, 16, 0), 0, 24));
-        assertEquals("0d000000000000001800000000000000" + "0b00000000000000",
-            hex(call(session, CfgMessages.REPLY_TO_SHUTDOWN, 24, 1), 0, 24));
+        assertEquals(
+                "01000000000000001800000000000000" + "1300000000000000",
+                hex(call(session, CfgMessages.RING_REENABLE, 16, 0), 0, 24));
+        assertEquals(
+                "0d000000000000001800000000000000" + "0b00000000000000",
+                hex(call(session, CfgMessages.REPLY_TO_SHUTDOWN, 24, 1), 0, 24));
     }
 
     @Test
@@ -123,9 +131,11 @@ final class CfgServiceTest {
         Marshal.putInt(request, CfgMessages.NODE_STATUS_VERSION, 1);
         final MemorySegment status = one.call(CfgService.ID, session, request);
         assertEquals(4200, status.byteSize());
-        assertEquals("100000000000000068100000000000000100000000000000"
-            + "01000000020000000100000000000000" + "0101000082050000"
-            + "31302e37372e302e3200", hex(status, 0, 58));
+        assertEquals(
+                "100000000000000068100000000000000100000000000000"
+                        + "01000000020000000100000000000000" + "0101000082050000"
+                        + "31302e37372e302e3200",
+                hex(status, 0, 58));
         Marshal.putInt(request, CfgMessages.ARGUMENT, 99);
         assertEquals(CsError.FAILED_OPERATION, error(one.call(CfgService.ID, session, request)));
         Marshal.putInt(request, CfgMessages.NODE_STATUS_VERSION, 7);

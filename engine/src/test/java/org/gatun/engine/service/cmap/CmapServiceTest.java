@@ -106,16 +106,18 @@ final class CmapServiceTest {
 
     private List<String> iterate(final String prefix) {
         final MemorySegment init =
-            call(request(CmapMessages.ITERATION_INITIALISE, CmapMessages.KEY_REQUEST_LENGTH, prefix));
+                call(request(CmapMessages.ITERATION_INITIALISE, CmapMessages.KEY_REQUEST_LENGTH, prefix));
         assertEquals(32, init.byteSize());
         final long handle = Marshal.getLong(init, CmapMessages.RESPONSE_HANDLE);
         final List<String> keys = new ArrayList<>();
         MemorySegment next = handleCall(CmapMessages.ITERATION_NEXT, handle);
         while (error(next) == CsError.OK) {
             assertEquals(304, next.byteSize());
-            keys.add(Marshal.getName(next, CmapMessages.NEXT_KEY) + ' ' + Marshal.getU8(next, CmapMessages.NEXT_TYPE)
-                + '/'
-                + Marshal.getLong(next, CmapMessages.NEXT_VALUE_LENGTH));
+            keys.add(Marshal.getName(next, CmapMessages.NEXT_KEY)
+                    + ' '
+                    + Marshal.getU8(next, CmapMessages.NEXT_TYPE)
+                    + '/'
+                    + Marshal.getLong(next, CmapMessages.NEXT_VALUE_LENGTH));
             next = handleCall(CmapMessages.ITERATION_NEXT, handle);
         }
         assertEquals(CsError.NO_SECTIONS, error(next));
@@ -129,36 +131,44 @@ final class CmapServiceTest {
         final List<String> texts = new ArrayList<>();
         for (final MemorySegment event : session.takeEvents()) {
             assertEquals(CmapMessages.TRACK_EVENT, ResponseHeader.id(event, 0));
-            final int newLength = (int)Marshal.getLong(event, CmapMessages.EVENT_NEW_LENGTH);
-            final int oldLength = (int)Marshal.getLong(event, CmapMessages.EVENT_OLD_LENGTH);
+            final int newLength = (int) Marshal.getLong(event, CmapMessages.EVENT_NEW_LENGTH);
+            final int oldLength = (int) Marshal.getLong(event, CmapMessages.EVENT_OLD_LENGTH);
             assertEquals(CmapMessages.EVENT_VALUES + newLength + oldLength, event.byteSize());
             texts.add(Marshal.getLong(event, CmapMessages.EVENT_INSTANCE) + " "
-                + Marshal.getName(event, CmapMessages.EVENT_KEY) + ' '
-                + Marshal.getInt(event, CmapMessages.EVENT_KIND) + ' '
-                + value(event, CmapMessages.EVENT_NEW_TYPE, CmapMessages.EVENT_VALUES, newLength) + " <- "
-                + value(event, CmapMessages.EVENT_OLD_TYPE, CmapMessages.EVENT_VALUES + newLength, oldLength));
+                    + Marshal.getName(event, CmapMessages.EVENT_KEY) + ' '
+                    + Marshal.getInt(event, CmapMessages.EVENT_KIND) + ' '
+                    + value(event, CmapMessages.EVENT_NEW_TYPE, CmapMessages.EVENT_VALUES, newLength) + " <- "
+                    + value(event, CmapMessages.EVENT_OLD_TYPE, CmapMessages.EVENT_VALUES + newLength, oldLength));
         }
         return texts;
     }
 
     private static String value(final MemorySegment event, final int typeOffset, final int offset, final int length) {
         final ValueType type = ValueType.of(Marshal.getU8(event, typeOffset));
-        return type == null ? "none/" + length
-            : Value.fromBytes(type, event.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE)).toString();
+        return type == null
+                ? "none/" + length
+                : Value.fromBytes(type, event.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE))
+                        .toString();
     }
 
     @Test
     void shouldMatchCapturedGetResponse() {
         node.config().put("totem.token", Value.ofU32(1000));
         final byte[] request = new byte[288];
-        System.arraycopy(HexFormat.of()
-            .parseHex("02000000000000002001000000000000" + "0b00000000000000746f74656d2e746f" + "6b656e"), 0, request,
-            0, 35);
+        System.arraycopy(
+                HexFormat.of()
+                        .parseHex("02000000000000002001000000000000" + "0b00000000000000746f74656d2e746f" + "6b656e"),
+                0,
+                request,
+                0,
+                35);
         request[0x118] = 0x10;
         final MemorySegment response = call(MemorySegment.ofArray(request));
-        assertEquals("0200000000000000" + "3800000000000000" + "0100000000000000"
-            + "0400000000000000" + "0600000000000000"
-            + "e8030000000000000000000000000000", HexFormat.of().formatHex(response.toArray(ValueLayout.JAVA_BYTE)));
+        assertEquals(
+                "0200000000000000" + "3800000000000000" + "0100000000000000"
+                        + "0400000000000000" + "0600000000000000"
+                        + "e8030000000000000000000000000000",
+                HexFormat.of().formatHex(response.toArray(ValueLayout.JAVA_BYTE)));
     }
 
     @Test
@@ -178,9 +188,19 @@ final class CmapServiceTest {
 
     @Test
     void shouldSetAllTypesAndRejectInvalidValues() {
-        for (final Value value : List.of(Value.ofI8(-1), Value.ofU8(255), Value.ofI16(-2),
-            Value.ofU16(65535), Value.ofI32(-3), Value.ofU32(7), Value.ofI64(-4), Value.ofU64(-1), Value.ofFloat(1.5f),
-            Value.ofDouble(-2.5), Value.ofString("x"), Value.ofBinary(new byte[] {1, 2, 0}))) {
+        for (final Value value : List.of(
+                Value.ofI8(-1),
+                Value.ofU8(255),
+                Value.ofI16(-2),
+                Value.ofU16(65535),
+                Value.ofI32(-3),
+                Value.ofU32(7),
+                Value.ofI64(-4),
+                Value.ofU64(-1),
+                Value.ofFloat(1.5f),
+                Value.ofDouble(-2.5),
+                Value.ofString("x"),
+                Value.ofBinary(new byte[] {1, 2, 0}))) {
             assertEquals(CsError.OK, set("test.value", value));
             assertEquals(value, node.config().get("test.value"));
         }
@@ -225,7 +245,7 @@ final class CmapServiceTest {
     @Test
     void shouldSendChangeEventsBeforeResponse() {
         final long handle =
-            Marshal.getLong(track("test.", ALL | ConfigMap.TRACK_PREFIX, 77), CmapMessages.RESPONSE_HANDLE);
+                Marshal.getLong(track("test.", ALL | ConfigMap.TRACK_PREFIX, 77), CmapMessages.RESPONSE_HANDLE);
         track("test.b", ConfigMap.TRACK_MODIFY, 78);
         session.order().clear();
         set("test.b", Value.ofU8(1));
@@ -233,8 +253,13 @@ final class CmapServiceTest {
         set("test.b", Value.ofU8(1));
         set("test.b", Value.ofString("x"));
         delete("test.b");
-        assertEquals(List.of("77 test.b 4 1 (u8) <- none/0", "78 test.b 2 x (str) <- 1 (u8)",
-            "77 test.b 2 x (str) <- 1 (u8)", "77 test.b 1 none/0 <- x (str)"), events());
+        assertEquals(
+                List.of(
+                        "77 test.b 4 1 (u8) <- none/0",
+                        "78 test.b 2 x (str) <- 1 (u8)",
+                        "77 test.b 2 x (str) <- 1 (u8)",
+                        "77 test.b 1 none/0 <- x (str)"),
+                events());
         final MemorySegment deleted = handleCall(CmapMessages.TRACK_DELETE, handle);
         assertEquals(77, Marshal.getLong(deleted, CmapMessages.RESPONSE_HANDLE));
         assertEquals(CsError.BAD_HANDLE, error(handleCall(CmapMessages.TRACK_DELETE, handle)));
@@ -319,8 +344,12 @@ final class CmapServiceTest {
         statistic[0] = 6;
         node.manager().doWork(3_000_000_000L);
         node.manager().doWork(4_500_000_000L);
-        assertEquals(List.of("1 stats.x 4 y (str) <- y (str)", "1 stats.x 1 y (str) <- y (str)",
-            "2 stats.srp.mcast_tx 2 6 (u64) <- 6 (u64)"), events());
+        assertEquals(
+                List.of(
+                        "1 stats.x 4 y (str) <- y (str)",
+                        "1 stats.x 1 y (str) <- y (str)",
+                        "2 stats.srp.mcast_tx 2 6 (u64) <- 6 (u64)"),
+                events());
     }
 
     @Test
@@ -348,16 +377,25 @@ final class CmapServiceTest {
         final TestNode listener = new TestNode(ring, 3);
         listener.ring().listener(new GroupListener() {
             @Override
-            public void onDeliver(final GroupName group, final int nodeId,
-                final MemorySegment message, final long offset, final int length, final boolean foreignOrder) {
+            public void onDeliver(
+                    final GroupName group,
+                    final int nodeId,
+                    final MemorySegment message,
+                    final long offset,
+                    final int length,
+                    final boolean foreignOrder) {
                 if (group == GroupName.SERVICES) {
                     sent.add(message.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
                 }
             }
 
             @Override
-            public void onConfigurationChange(final boolean transitional, final RingId ringId,
-                final int[] members, final int[] left, final int[] joined) {
+            public void onConfigurationChange(
+                    final boolean transitional,
+                    final RingId ringId,
+                    final int[] members,
+                    final int[] left,
+                    final int[] joined) {
                 assertEquals(0, left.length);
             }
 
@@ -372,11 +410,13 @@ final class CmapServiceTest {
         ring.run();
         assertEquals(336, sent.get(0).length);
         assertEquals(328, sent.get(1).length);
-        assertEquals("0000000000000000" + "4801000000000000" + "0100000000000000"
-            + "0100000000000000" + "0000000000000000"
-            + "0000000000000000" + "1400000000000000", HexFormat.of().formatHex(Arrays.copyOf(sent.get(1), 56)));
-        assertArrayEquals("totem.config_version".getBytes(StandardCharsets.US_ASCII),
-            Arrays.copyOfRange(sent.get(1), 56, 76));
+        assertEquals(
+                "0000000000000000" + "4801000000000000" + "0100000000000000"
+                        + "0100000000000000" + "0000000000000000"
+                        + "0000000000000000" + "1400000000000000",
+                HexFormat.of().formatHex(Arrays.copyOf(sent.get(1), 56)));
+        assertArrayEquals(
+                "totem.config_version".getBytes(StandardCharsets.US_ASCII), Arrays.copyOfRange(sent.get(1), 56, 76));
     }
 
     @Test
@@ -388,8 +428,8 @@ final class CmapServiceTest {
             random.nextBytes(bytes);
             RequestHeader.put(message, 0, 0, random.nextInt());
             Marshal.putName(message, 48, "totem.config_version");
-            Marshal.putLong(message, 48 + 272,
-                random.nextInt(40) - 20 + (random.nextBoolean() ? Long.MAX_VALUE - 300 : 0));
+            Marshal.putLong(
+                    message, 48 + 272, random.nextInt(40) - 20 + (random.nextBoolean() ? Long.MAX_VALUE - 300 : 0));
             node.manager().onDeliver(GroupName.SERVICES, 4, message, 0, random.nextInt(700), false);
         }
         assertEquals(CsError.OK, set("test.alive", Value.ofU8(1)));

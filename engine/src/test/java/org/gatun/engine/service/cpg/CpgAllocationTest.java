@@ -38,9 +38,15 @@ final class CpgAllocationTest {
         }
 
         @Override
-        public boolean multicast(final MessageKind kind, final GroupName group,
-            final MemorySegment head, final long headOffset, final int headLength, final MemorySegment body,
-            final long bodyOffset, final int bodyLength) {
+        public boolean multicast(
+                final MessageKind kind,
+                final GroupName group,
+                final MemorySegment head,
+                final long headOffset,
+                final int headLength,
+                final MemorySegment body,
+                final long bodyOffset,
+                final int bodyLength) {
             MemorySegment.copy(head, headOffset, buffer, 5, headLength);
             MemorySegment.copy(body, bodyOffset, buffer, 5 + headLength, bodyLength);
             pending = group;
@@ -99,8 +105,8 @@ final class CpgAllocationTest {
     void shouldAllocateNothingPerMessageWhenWarm() {
         final LoopbackRing loop = new LoopbackRing();
         final TestNode environment = new TestNode(new TestRing(), 1);
-        loop.manager = new ServiceManager(loop, new TestSessions(), new ConfigMap(), environment, environment,
-            new StatisticsMap());
+        loop.manager = new ServiceManager(
+                loop, new TestSessions(), new ConfigMap(), environment, environment, new StatisticsMap());
         loop.manager.load(new CpgService());
         loop.manager.onConfigurationChange(true, new RingId(1, 4), new int[0], new int[0], new int[0]);
         loop.manager.onConfigurationChange(false, new RingId(1, 4), new int[] {1}, new int[0], new int[] {1});
@@ -117,7 +123,7 @@ final class CpgAllocationTest {
         send(loop, session, multicast);
 
         final com.sun.management.ThreadMXBean threads =
-            (com.sun.management.ThreadMXBean)ManagementFactory.getThreadMXBean();
+                (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         final long discardedBefore = session.discarded();
         long allocated = Long.MAX_VALUE;
         // JIT compilation can charge allocations to this thread during warm-up, so one allocation-free run is enough.

@@ -82,11 +82,14 @@ final class CpgClient {
         Marshal.putInt(request, CpgMessages.ITERATION_TYPE, type);
         final long handle = Marshal.getLong(call(request), CpgMessages.ITERATION_HANDLE);
         final List<String> entries = new ArrayList<>();
-        for (MemorySegment next = iteration(CpgMessages.ITERATION_NEXT, handle); error(next) == CsError.OK;
-            next = iteration(CpgMessages.ITERATION_NEXT, handle)) {
-            entries.add(name(next, CpgMessages.ITERATION_GROUP) + ' '
-                + Marshal.getInt(next, CpgMessages.ITERATION_NODE_ID) + ':'
-                + Marshal.getInt(next, CpgMessages.ITERATION_PID));
+        for (MemorySegment next = iteration(CpgMessages.ITERATION_NEXT, handle);
+                error(next) == CsError.OK;
+                next = iteration(CpgMessages.ITERATION_NEXT, handle)) {
+            entries.add(name(next, CpgMessages.ITERATION_GROUP)
+                    + ' '
+                    + Marshal.getInt(next, CpgMessages.ITERATION_NODE_ID)
+                    + ':'
+                    + Marshal.getInt(next, CpgMessages.ITERATION_PID));
         }
         entries.add(error(iteration(CpgMessages.ITERATION_FINALISE, handle)).name());
         entries.add(error(iteration(CpgMessages.ITERATION_NEXT, handle)).name());
@@ -136,20 +139,27 @@ final class CpgClient {
                     throw new AssertionError("wrong length: " + event.byteSize());
                 }
                 yield group + " members" + records(event, 0, members, false) + " left"
-                    + records(event, members, left, true)
-                    + " joined" + records(event, members + left, joined, true);
+                        + records(event, members, left, true)
+                        + " joined" + records(event, members + left, joined, true);
             }
-            case CpgMessages.DELIVER_EVENT -> group + " message " + Marshal.getInt(event, CpgMessages.DELIVER_NODE_ID)
-                + ':'
-                + Marshal.getInt(event, CpgMessages.DELIVER_PID) + ' ' + data(event, CpgMessages.DELIVER_DATA,
-                Marshal.getInt(event, CpgMessages.DELIVER_MESSAGE_LENGTH));
-            case CpgMessages.PARTIAL_DELIVER_EVENT -> group + " partial "
-                + Marshal.getInt(event, CpgMessages.PARTIAL_DELIVER_NODE_ID) + ':'
-                + Marshal.getInt(event, CpgMessages.PARTIAL_DELIVER_PID) + ' '
-                + Marshal.getInt(event, CpgMessages.PARTIAL_DELIVER_TYPE) + '/'
-                + Marshal.getInt(event, CpgMessages.PARTIAL_DELIVER_MESSAGE_LENGTH) + ' '
-                + data(event, CpgMessages.PARTIAL_DELIVER_DATA,
-                Marshal.getInt(event, CpgMessages.PARTIAL_DELIVER_FRAGMENT_LENGTH));
+            case CpgMessages.DELIVER_EVENT ->
+                group + " message " + Marshal.getInt(event, CpgMessages.DELIVER_NODE_ID)
+                        + ':'
+                        + Marshal.getInt(event, CpgMessages.DELIVER_PID) + ' '
+                        + data(
+                                event,
+                                CpgMessages.DELIVER_DATA,
+                                Marshal.getInt(event, CpgMessages.DELIVER_MESSAGE_LENGTH));
+            case CpgMessages.PARTIAL_DELIVER_EVENT ->
+                group + " partial "
+                        + Marshal.getInt(event, CpgMessages.PARTIAL_DELIVER_NODE_ID) + ':'
+                        + Marshal.getInt(event, CpgMessages.PARTIAL_DELIVER_PID) + ' '
+                        + Marshal.getInt(event, CpgMessages.PARTIAL_DELIVER_TYPE) + '/'
+                        + Marshal.getInt(event, CpgMessages.PARTIAL_DELIVER_MESSAGE_LENGTH) + ' '
+                        + data(
+                                event,
+                                CpgMessages.PARTIAL_DELIVER_DATA,
+                                Marshal.getInt(event, CpgMessages.PARTIAL_DELIVER_FRAGMENT_LENGTH));
             case CpgMessages.TOTEM_CONFIGURATION_EVENT -> totem(event);
             default -> throw new AssertionError("unknown event: " + ResponseHeader.id(event, 0));
         };
@@ -157,8 +167,9 @@ final class CpgClient {
 
     private static String totem(final MemorySegment event) {
         final StringBuilder text = new StringBuilder("totem ");
-        text.append(Marshal.getInt(event, CpgMessages.TOTEM_RING_NODE_ID)).append('.')
-            .append(Marshal.getLong(event, CpgMessages.TOTEM_RING_SEQUENCE));
+        text.append(Marshal.getInt(event, CpgMessages.TOTEM_RING_NODE_ID))
+                .append('.')
+                .append(Marshal.getLong(event, CpgMessages.TOTEM_RING_SEQUENCE));
         final int count = Marshal.getInt(event, CpgMessages.TOTEM_COUNT);
         if (event.byteSize() != CpgMessages.totemConfigurationLength(count)) {
             throw new AssertionError("wrong length: " + event.byteSize());
@@ -172,10 +183,10 @@ final class CpgClient {
     private static String records(final MemorySegment event, final int first, final int count, final boolean reasons) {
         final List<String> texts = new ArrayList<>();
         for (int i = first; i < first + count; i++) {
-            final long offset = CpgMessages.CONFIGURATION_RECORDS + (long)i * CpgMessages.RECORD_LENGTH;
+            final long offset = CpgMessages.CONFIGURATION_RECORDS + (long) i * CpgMessages.RECORD_LENGTH;
             final int reason = CpgMessages.recordReason(event, offset);
             texts.add(CpgMessages.recordNodeId(event, offset) + ":" + CpgMessages.recordPid(event, offset)
-                + (reasons ? "/" + reason : ""));
+                    + (reasons ? "/" + reason : ""));
             if (!reasons && reason != 0) {
                 throw new AssertionError("member with a reason: " + reason);
             }

@@ -61,11 +61,16 @@ final class CpgServiceTest {
         formRing();
         final TestSession session = one.connect(CpgService.ID, 22882);
         final byte[] join = new byte[168];
-        System.arraycopy(hex("00 00 00 00 00 00 00 00 a8 00 00 00 00 00 00 00 05 00 00 00 00 00 00 00 70 79 67 72 70"),
-            0, join, 0, 29);
+        System.arraycopy(
+                hex("00 00 00 00 00 00 00 00 a8 00 00 00 00 00 00 00 05 00 00 00 00 00 00 00 70 79 67 72 70"),
+                0,
+                join,
+                0,
+                29);
         System.arraycopy(hex("62 59 00 00 00 00 00 00 01 00 00 00 00 00 00 00"), 0, join, 0x98, 16);
-        assertArrayEquals(hex("00 00 00 00 00 00 00 00 18 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00"),
-            one.call(CpgService.ID, session, MemorySegment.ofArray(join)).toArray(ValueLayout.JAVA_BYTE));
+        assertArrayEquals(
+                hex("00 00 00 00 00 00 00 00 18 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00"),
+                one.call(CpgService.ID, session, MemorySegment.ofArray(join)).toArray(ValueLayout.JAVA_BYTE));
         assertTrue(session.takeEvents().isEmpty());
         ring.run();
 
@@ -73,30 +78,48 @@ final class CpgServiceTest {
         assertEquals(2, events.size());
         final byte[] configuration = new byte[232];
         System.arraycopy(
-            hex("04 00 00 00 00 00 00 00 e8 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00 05 00 00 00 00 00 00 00"
-            + "70 79 67 72 70"), 0, configuration, 0, 37);
-        System.arraycopy(hex("01 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00 00 00 00 00 00 00 00 00"
-            + "01 00 00 00 00 00 00 00 62 59 00 00 00 00 00 00 00 00 00 00 00 00 00 00"
-            + "01 00 00 00 00 00 00 00 62 59 00 00 00 00 00 00 01 00 00 00 00 00 00 00"), 0, configuration, 0xa0, 72);
+                hex("04 00 00 00 00 00 00 00 e8 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00 05 00 00 00 00 00 00 00"
+                        + "70 79 67 72 70"),
+                0,
+                configuration,
+                0,
+                37);
+        System.arraycopy(
+                hex("01 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00 00 00 00 00 00 00 00 00"
+                        + "01 00 00 00 00 00 00 00 62 59 00 00 00 00 00 00 00 00 00 00 00 00 00 00"
+                        + "01 00 00 00 00 00 00 00 62 59 00 00 00 00 00 00 01 00 00 00 00 00 00 00"),
+                0,
+                configuration,
+                0xa0,
+                72);
         assertArrayEquals(configuration, events.get(0).toArray(ValueLayout.JAVA_BYTE));
-        assertArrayEquals(hex("0d 00 00 00 00 00 00 00 38 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00"
-            + "01 00 00 00 00 00 00 00 04 00 00 00 00 00 00 00 02 00 00 00 01 00 00 00 02 00 00 00 00 00 00 00"),
-            events.get(1).toArray(ValueLayout.JAVA_BYTE));
+        assertArrayEquals(
+                hex(
+                        "0d 00 00 00 00 00 00 00 38 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00"
+                                + "01 00 00 00 00 00 00 00 04 00 00 00 00 00 00 00 02 00 00 00 01 00 00 00 02 00 00 00 00 00 00 00"),
+                events.get(1).toArray(ValueLayout.JAVA_BYTE));
 
-        one.request(CpgService.ID, session, MemorySegment.ofArray(hex("02 00 00 00 00 00 00 00 2d 00 00 00 00 00 00 00"
-            + "00 00 00 00 00 00 00 00 02 00 00 00 00 00 00 00 05 00 00 00 00 00 00 00 61 62 63 64 65")));
+        one.request(
+                CpgService.ID,
+                session,
+                MemorySegment.ofArray(hex("02 00 00 00 00 00 00 00 2d 00 00 00 00 00 00 00"
+                        + "00 00 00 00 00 00 00 00 02 00 00 00 00 00 00 00 05 00 00 00 00 00 00 00 61 62 63 64 65")));
         assertTrue(session.responses().isEmpty());
         ring.run();
         final byte[] deliver = session.takeEvents().getFirst().toArray(ValueLayout.JAVA_BYTE);
         assertEquals(189, deliver.length);
         assertArrayEquals(hex("05 00 00 00 00 00 00 00 bd 00 00 00 00 00 00 00"), Arrays.copyOf(deliver, 16));
-        assertArrayEquals(hex("05 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00 62 59 00 00 00 00 00 00 61 62 63 64 65"),
-            Arrays.copyOfRange(deliver, 0xa0, 189));
+        assertArrayEquals(
+                hex("05 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00 62 59 00 00 00 00 00 00 61 62 63 64 65"),
+                Arrays.copyOfRange(deliver, 0xa0, 189));
 
-        assertArrayEquals(hex("0c 00 00 00 00 00 00 00 18 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00"),
-            one.call(CpgService.ID, session,
-            MemorySegment.ofArray(hex("08 00 00 00 00 00 00 00 10 00 00 00 00 00 00 00")))
-                .toArray(ValueLayout.JAVA_BYTE));
+        assertArrayEquals(
+                hex("0c 00 00 00 00 00 00 00 18 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00"),
+                one.call(
+                                CpgService.ID,
+                                session,
+                                MemorySegment.ofArray(hex("08 00 00 00 00 00 00 00 10 00 00 00 00 00 00 00")))
+                        .toArray(ValueLayout.JAVA_BYTE));
     }
 
     @Test
@@ -230,7 +253,9 @@ final class CpgServiceTest {
         ring.run();
         formRing();
         final List<String> members = new CpgClient(two, 3).iterate(CpgMessages.ITERATE_ALL, "");
-        assertEquals(CpgExec.LOCAL_MEMBERS_MAX, members.stream().filter(entry -> entry.contains(" 1:")).count());
+        assertEquals(
+                CpgExec.LOCAL_MEMBERS_MAX,
+                members.stream().filter(entry -> entry.contains(" 1:")).count());
     }
 
     @Test
@@ -283,8 +308,8 @@ final class CpgServiceTest {
         ring.install(1, 2);
         ring.run();
 
-        assertEquals(List.of("g members[1:10, 2:20, 2:21] left[] joined[2:21/4, 2:20/4]", "totem 1.16 1 2"),
-            a.events());
+        assertEquals(
+                List.of("g members[1:10, 2:20, 2:21] left[] joined[2:21/4, 2:20/4]", "totem 1.16 1 2"), a.events());
         assertEquals(List.of("g members[1:10, 2:20, 2:21] left[] joined[1:10/4]", "totem 1.16 1 2"), b.events());
     }
 
@@ -317,8 +342,12 @@ final class CpgServiceTest {
         ring.install(1, 2);
         ring.run();
 
-        assertEquals(List.of("g members[1:10, 2:20, 2:99] left[2:98/5] joined[]",
-            "g members[1:10, 2:20] left[2:99/5] joined[]", "totem 1.8 1 2"), a.events());
+        assertEquals(
+                List.of(
+                        "g members[1:10, 2:20, 2:99] left[2:98/5] joined[]",
+                        "g members[1:10, 2:20] left[2:99/5] joined[]",
+                        "totem 1.8 1 2"),
+                a.events());
     }
 
     /** Builds the executive message for a process joining or leaving group "g". */
@@ -361,8 +390,12 @@ final class CpgServiceTest {
         ring.run();
         two.manager().doWork(10_000_000L);
         ring.run();
-        assertEquals(List.of("g members[1:10, 2:20] left[] joined[2:20/4]", "totem 1.12 1 2",
-            "g members[1:10] left[2:20/5] joined[]"), a.events());
+        assertEquals(
+                List.of(
+                        "g members[1:10, 2:20] left[] joined[2:20/4]",
+                        "totem 1.12 1 2",
+                        "g members[1:10] left[2:20/5] joined[]"),
+                a.events());
     }
 
     /**
@@ -375,8 +408,15 @@ final class CpgServiceTest {
         final CpgClient a = joined(one, 10, "g");
         joined(two, 20, "g");
         partitionAndMerge(a, rounds);
-        two.ring().multicast(GroupName.SERVICES, change(CpgExec.LEAVE, 20), 0, CpgExec.JOIN_LENGTH, MemorySegment.NULL,
-            0, 0);
+        two.ring()
+                .multicast(
+                        GroupName.SERVICES,
+                        change(CpgExec.LEAVE, 20),
+                        0,
+                        CpgExec.JOIN_LENGTH,
+                        MemorySegment.NULL,
+                        0,
+                        0);
         ring.run();
         assertEquals(List.of("g 1:10", "OK", "LIBRARY"), new CpgClient(one, 11).iterate(CpgMessages.ITERATE_ALL, ""));
         assertEquals(List.of("g 1:10", "OK", "LIBRARY"), new CpgClient(two, 21).iterate(CpgMessages.ITERATE_ALL, ""));
@@ -421,8 +461,12 @@ final class CpgServiceTest {
         ring.install(1, 2);
         ring.install(1, 2);
         ring.run();
-        assertEquals(List.of("g members[1:10] left[2:20/3] joined[]", "g members[1:10, 2:20] left[] joined[2:20/4]",
-            "totem 1.16 1 2"), a.events());
+        assertEquals(
+                List.of(
+                        "g members[1:10] left[2:20/3] joined[]",
+                        "g members[1:10, 2:20] left[] joined[2:20/4]",
+                        "totem 1.16 1 2"),
+                a.events());
         ring.install(1, 2);
         ring.run();
         assertEquals(List.of("totem 1.20 1 2"), a.events());
@@ -464,8 +508,9 @@ final class CpgServiceTest {
         joined(one, 11, "b");
         joined(one, 13, "a");
         final CpgClient client = joined(two, 10, "b");
-        assertEquals(List.of("a 1:13", "b 1:11", "b 2:10", "b 1:12", "OK", "LIBRARY"),
-            client.iterate(CpgMessages.ITERATE_ALL, ""));
+        assertEquals(
+                List.of("a 1:13", "b 1:11", "b 2:10", "b 1:12", "OK", "LIBRARY"),
+                client.iterate(CpgMessages.ITERATE_ALL, ""));
         assertEquals(List.of("a 0:0", "b 0:0", "OK", "LIBRARY"), client.iterate(CpgMessages.ITERATE_NAMES, ""));
         assertEquals(List.of("a 1:13", "OK", "LIBRARY"), client.iterate(CpgMessages.ITERATE_ONE_GROUP, "a"));
         assertEquals(List.of("OK", "LIBRARY"), client.iterate(CpgMessages.ITERATE_ONE_GROUP, "none"));
@@ -512,7 +557,7 @@ final class CpgServiceTest {
         final MemorySegment message = MemorySegment.ofArray(new byte[2000]);
         final Random random = new Random(7);
         for (int i = 0; i < 20_000; i++) {
-            random.nextBytes((byte[])message.heapBase().orElseThrow());
+            random.nextBytes((byte[]) message.heapBase().orElseThrow());
             RequestHeader.put(message, 0, 0x20000 | random.nextInt(9), random.nextInt());
             Marshal.putInt(message, CpgExec.GROUP, random.nextInt(160) - 10);
             if (random.nextBoolean()) {
@@ -544,7 +589,8 @@ final class CpgServiceTest {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             assertEquals(CsError.OK, alloc(a, file.toString(), 4096));
             assertFalse(Files.exists(file));
-            final ByteBuffer view = channel.map(FileChannel.MapMode.READ_WRITE, 0, 4096).order(ByteOrder.LITTLE_ENDIAN);
+            final ByteBuffer view =
+                    channel.map(FileChannel.MapMode.READ_WRITE, 0, 4096).order(ByteOrder.LITTLE_ENDIAN);
             final long token = view.getLong(8);
             view.putInt(16 + CpgMessages.MULTICAST_MESSAGE_LENGTH, 5);
             view.put(56, "hello".getBytes(StandardCharsets.US_ASCII));
@@ -572,7 +618,8 @@ final class CpgServiceTest {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.allocate(1), 2_999_999);
             assertEquals(CsError.OK, alloc(a, file.toString(), 3_000_000));
-            final ByteBuffer view = channel.map(FileChannel.MapMode.READ_WRITE, 0, 4096).order(ByteOrder.LITTLE_ENDIAN);
+            final ByteBuffer view =
+                    channel.map(FileChannel.MapMode.READ_WRITE, 0, 4096).order(ByteOrder.LITTLE_ENDIAN);
             final long token = view.getLong(8);
             view.putInt(16 + CpgMessages.MULTICAST_MESSAGE_LENGTH, 2_000_000);
             for (int i = 0; i < 60; i++) {

@@ -108,8 +108,9 @@ class ZeroCopyBuffersTest {
 
     /** Returns this process's mappings of files created by this test. */
     private static List<String> mappings() throws IOException {
-        return Files.readAllLines(Path.of("/proc/self/maps")).stream().filter(line -> line.contains("/gatun-test-"))
-            .toList();
+        return Files.readAllLines(Path.of("/proc/self/maps")).stream()
+                .filter(line -> line.contains("/gatun-test-"))
+                .toList();
     }
 
     @Test

@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.gatun.engine.config.Value;
-import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.Service;
+import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.gatun.natives.linux.Machine;
@@ -23,6 +23,7 @@ final class MonServiceTest {
 
     @TempDir
     private Path directory;
+
     private double load = 1.5;
     private TestNode node;
     private long nowNs;
@@ -39,8 +40,11 @@ final class MonServiceTest {
             SwapTotal:       1000 kB
             SwapFree:         900 kB
             """);
-        node = new TestNode(new TestRing(), 1, new Preset(keysAndTexts), new MonService(new MemoryGauge(meminfo),
-            new LoadGauge(() -> load)));
+        node = new TestNode(
+                new TestRing(),
+                1,
+                new Preset(keysAndTexts),
+                new MonService(new MemoryGauge(meminfo), new LoadGauge(() -> load)));
     }
 
     /** Puts keys into the map, as a configuration file does. */

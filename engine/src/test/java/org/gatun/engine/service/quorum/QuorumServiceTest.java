@@ -45,8 +45,8 @@ final class QuorumServiceTest {
     private static MemorySegment request(final int id, final int argument) {
         final boolean isLong = id == QuorumMessages.TRACK_START || id == QuorumMessages.MODEL_GET_TYPE;
         final MemorySegment message =
-            MemorySegment.ofArray(new byte[isLong ? QuorumMessages.ARGUMENT_REQUEST_LENGTH : RequestHeader.LENGTH]);
-        RequestHeader.put(message, 0, id, (int)message.byteSize());
+                MemorySegment.ofArray(new byte[isLong ? QuorumMessages.ARGUMENT_REQUEST_LENGTH : RequestHeader.LENGTH]);
+        RequestHeader.put(message, 0, id, (int) message.byteSize());
         if (isLong) {
             Marshal.putInt(message, QuorumMessages.ARGUMENT, argument);
         }
@@ -56,8 +56,9 @@ final class QuorumServiceTest {
     private static TestSession connect(final TestNode node, final int model) {
         final TestSession session = node.connect(QuorumService.ID, 100);
         if (model == V1) {
-            assertEquals(CsError.OK,
-                error(node.call(QuorumService.ID, session, request(QuorumMessages.MODEL_GET_TYPE, V1))));
+            assertEquals(
+                    CsError.OK,
+                    error(node.call(QuorumService.ID, session, request(QuorumMessages.MODEL_GET_TYPE, V1))));
         }
         return session;
     }
@@ -88,28 +89,38 @@ final class QuorumServiceTest {
         for (final MemorySegment e : session.takeEvents()) {
             final int id = Marshal.getInt(e, 0);
             assertEquals(e.byteSize(), Marshal.getInt(e, 8), "length in the header");
-            descriptions.add(switch (id) {
-                case QuorumMessages.NOTIFICATION_EVENT -> "v0 " + Marshal.getInt(e, QuorumMessages.NOTIFICATION_QUORATE)
-                    + ' '
-                    + ids(e, QuorumMessages.NOTIFICATION_NODES, Marshal.getInt(e, QuorumMessages.NOTIFICATION_COUNT))
-                    + " seq "
-                    + Marshal.getLong(e, QuorumMessages.NOTIFICATION_RING_SEQ);
-                case QuorumMessages.QUORUM_EVENT -> "v1 " + Marshal.getInt(e, QuorumMessages.QUORUM_QUORATE) + ' '
-                    + ids(e, QuorumMessages.QUORUM_NODES, Marshal.getInt(e, QuorumMessages.QUORUM_COUNT)) + " ring "
-                    + Marshal.getInt(e, QuorumMessages.QUORUM_RING) + '.'
-                    + Marshal.getLong(e, QuorumMessages.QUORUM_RING + 8);
-                case QuorumMessages.NODELIST_EVENT -> {
-                    final int members = Marshal.getInt(e, QuorumMessages.NODELIST_MEMBERS);
-                    final int joined = Marshal.getInt(e, QuorumMessages.NODELIST_JOINED);
-                    final int left = Marshal.getInt(e, QuorumMessages.NODELIST_LEFT);
-                    yield "nodes " + ids(e, QuorumMessages.NODELIST_NODES, members) + " joined "
-                        + ids(e, QuorumMessages.NODELIST_NODES + 4L * members, joined) + " left "
-                        + ids(e, QuorumMessages.NODELIST_NODES + 4L * (members + joined), left) + " ring "
-                        + Marshal.getInt(e, QuorumMessages.NODELIST_RING) + '.'
-                        + Marshal.getLong(e, QuorumMessages.NODELIST_RING + 8);
-                }
-                default -> "event " + id;
-            });
+            descriptions.add(
+                    switch (id) {
+                        case QuorumMessages.NOTIFICATION_EVENT ->
+                            "v0 " + Marshal.getInt(e, QuorumMessages.NOTIFICATION_QUORATE)
+                                    + ' '
+                                    + ids(
+                                            e,
+                                            QuorumMessages.NOTIFICATION_NODES,
+                                            Marshal.getInt(e, QuorumMessages.NOTIFICATION_COUNT))
+                                    + " seq "
+                                    + Marshal.getLong(e, QuorumMessages.NOTIFICATION_RING_SEQ);
+                        case QuorumMessages.QUORUM_EVENT ->
+                            "v1 " + Marshal.getInt(e, QuorumMessages.QUORUM_QUORATE) + ' '
+                                    + ids(
+                                            e,
+                                            QuorumMessages.QUORUM_NODES,
+                                            Marshal.getInt(e, QuorumMessages.QUORUM_COUNT))
+                                    + " ring "
+                                    + Marshal.getInt(e, QuorumMessages.QUORUM_RING) + '.'
+                                    + Marshal.getLong(e, QuorumMessages.QUORUM_RING + 8);
+                        case QuorumMessages.NODELIST_EVENT -> {
+                            final int members = Marshal.getInt(e, QuorumMessages.NODELIST_MEMBERS);
+                            final int joined = Marshal.getInt(e, QuorumMessages.NODELIST_JOINED);
+                            final int left = Marshal.getInt(e, QuorumMessages.NODELIST_LEFT);
+                            yield "nodes " + ids(e, QuorumMessages.NODELIST_NODES, members) + " joined "
+                                    + ids(e, QuorumMessages.NODELIST_NODES + 4L * members, joined) + " left "
+                                    + ids(e, QuorumMessages.NODELIST_NODES + 4L * (members + joined), left) + " ring "
+                                    + Marshal.getInt(e, QuorumMessages.NODELIST_RING) + '.'
+                                    + Marshal.getLong(e, QuorumMessages.NODELIST_RING + 8);
+                        }
+                        default -> "event " + id;
+                    });
         }
         return descriptions;
     }
@@ -196,8 +207,9 @@ final class QuorumServiceTest {
     void shouldRejectUnknownModelAndKeepCurrentOne() {
         final TestNode node = threeNodes();
         final TestSession session = connect(node, V0);
-        assertEquals(CsError.INVALID_PARAM,
-            error(node.call(QuorumService.ID, session, request(QuorumMessages.MODEL_GET_TYPE, 2))));
+        assertEquals(
+                CsError.INVALID_PARAM,
+                error(node.call(QuorumService.ID, session, request(QuorumMessages.MODEL_GET_TYPE, 2))));
         assertEquals(CsError.OK, track(node, session, QuorumMessages.TRACK_CURRENT));
         assertEquals(List.of("v0 1 [1, 2, 3] seq 4"), take(session));
     }

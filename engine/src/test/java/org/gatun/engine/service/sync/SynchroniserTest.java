@@ -80,15 +80,24 @@ final class SynchroniserTest {
         }
 
         @Override
-        public void onDeliver(final GroupName group, final int nodeId, final MemorySegment message, final long offset,
-            final int length, final boolean foreignOrder) {
+        public void onDeliver(
+                final GroupName group,
+                final int nodeId,
+                final MemorySegment message,
+                final long offset,
+                final int length,
+                final boolean foreignOrder) {
             assertEquals(GroupName.SYNC, group);
             synchroniser.onMessage(nodeId, message, offset, length);
         }
 
         @Override
-        public void onConfigurationChange(final boolean transitional, final RingId ringId,
-            final int[] members, final int[] left, final int[] joined) {
+        public void onConfigurationChange(
+                final boolean transitional,
+                final RingId ringId,
+                final int[] members,
+                final int[] left,
+                final int[] joined) {
             synchroniser.onConfigurationChange(transitional, ringId, members);
         }
 
@@ -122,8 +131,16 @@ final class SynchroniserTest {
         ring.install(1);
         ring.run();
 
-        assertEquals(List.of("0 init [] [1] 1.4", "2 init [] [1] 1.4", "0 process",
-            "0 activate", "2 process", "2 activate", "completed"), one.takeHooks());
+        assertEquals(
+                List.of(
+                        "0 init [] [1] 1.4",
+                        "2 init [] [1] 1.4",
+                        "0 process",
+                        "0 activate",
+                        "2 process",
+                        "2 activate",
+                        "completed"),
+                one.takeHooks());
         assertFalse(one.synchroniser.inProgress());
     }
 
@@ -136,10 +153,12 @@ final class SynchroniserTest {
         ring.install(1, 2, 3);
         ring.run();
 
-        assertEquals(List.of("0 process", "0 activate", "2 process", "2 activate",
-            "5 process", "5 activate", "completed"), one.takeHooks().subList(3, 10));
-        assertEquals(List.of("2 process", "2 activate", "9 process", "9 activate", "completed"),
-            two.takeHooks().subList(2, 7));
+        assertEquals(
+                List.of("0 process", "0 activate", "2 process", "2 activate", "5 process", "5 activate", "completed"),
+                one.takeHooks().subList(3, 10));
+        assertEquals(
+                List.of("2 process", "2 activate", "9 process", "9 activate", "completed"),
+                two.takeHooks().subList(2, 7));
         assertEquals(List.of("completed"), three.takeHooks());
     }
 
@@ -201,8 +220,17 @@ final class SynchroniserTest {
         ring.install(1);
         ring.run();
 
-        assertEquals(List.of("2 abort", "0 init [1] [1] 1.8", "2 init [1] [1] 1.8",
-            "0 process", "0 activate", "2 process", "2 activate", "completed"), one.takeHooks());
+        assertEquals(
+                List.of(
+                        "2 abort",
+                        "0 init [1] [1] 1.8",
+                        "2 init [1] [1] 1.8",
+                        "0 process",
+                        "0 activate",
+                        "2 process",
+                        "2 activate",
+                        "completed"),
+                one.takeHooks());
     }
 
     @Test
@@ -214,8 +242,9 @@ final class SynchroniserTest {
         ring.install(1, 2);
         ring.run();
 
-        assertEquals(List.of("2 init [] [1, 2] 1.4", "2 init [1, 2] [1, 2] 1.8",
-            "2 process", "2 activate", "completed"), one.takeHooks());
+        assertEquals(
+                List.of("2 init [] [1, 2] 1.4", "2 init [1, 2] [1, 2] 1.8", "2 process", "2 activate", "completed"),
+                one.takeHooks());
         assertFalse(two.synchroniser.inProgress());
     }
 
@@ -267,12 +296,16 @@ final class SynchroniserTest {
         for (int i = 0; i < services.length; i++) {
             SyncMessages.putService(message, i, services[i]);
         }
-        final byte[] start = Arrays.copyOf((byte[])message.heapBase().orElseThrow(), 56);
-        assertEquals("0100000000000000" + "2802000000000000" + "0100000005000000" + "0000000000000000"
-            + "0400000000000000" + "0000000002000000" + "0300000005000000", HexFormat.of().formatHex(start));
+        final byte[] start = Arrays.copyOf((byte[]) message.heapBase().orElseThrow(), 56);
+        assertEquals(
+                "0100000000000000" + "2802000000000000" + "0100000005000000" + "0000000000000000" + "0400000000000000"
+                        + "0000000002000000" + "0300000005000000",
+                HexFormat.of().formatHex(start));
 
         SyncMessages.putBarrier(message, new RingId(1, 5));
-        assertEquals("0000000000000000" + "2000000000000000" + "0100000005000000" + "0000000000000000",
-            HexFormat.of().formatHex(Arrays.copyOf((byte[])message.heapBase().orElseThrow(), 32)));
+        assertEquals(
+                "0000000000000000" + "2000000000000000" + "0100000005000000" + "0000000000000000",
+                HexFormat.of()
+                        .formatHex(Arrays.copyOf((byte[]) message.heapBase().orElseThrow(), 32)));
     }
 }

@@ -31,10 +31,16 @@ final class QdeviceTest {
     private static final int ALIVE = VoteQuorumMessages.INFO_FLAG_QDEVICE_ALIVE;
     private static final int CASTS = VoteQuorumMessages.INFO_FLAG_QDEVICE_CAST_VOTE;
     private static final int DEVICE_FLAGS =
-        REGISTERED | ALIVE | CASTS | VoteQuorumMessages.INFO_FLAG_QDEVICE_MASTER_WINS;
-    private static final Map<String, Value> ONE_VOTE =
-        Map.of("device.model", text("net"), "device.votes", u32(1), "device.timeout", u32(1000),
-        "device.sync_timeout", u32(3000));
+            REGISTERED | ALIVE | CASTS | VoteQuorumMessages.INFO_FLAG_QDEVICE_MASTER_WINS;
+    private static final Map<String, Value> ONE_VOTE = Map.of(
+            "device.model",
+            text("net"),
+            "device.votes",
+            u32(1),
+            "device.timeout",
+            u32(1000),
+            "device.sync_timeout",
+            u32(3000));
 
     private VoteRing ring;
     private RingId ringId;
@@ -61,13 +67,13 @@ final class QdeviceTest {
     }
 
     private CsError register(final int node, final String name) {
-        return VoteRing.error(ring.send(node,
-            named(VoteQuorumMessages.QDEVICE_REGISTER, VoteQuorumMessages.NAME_REQUEST_LENGTH, name)));
+        return VoteRing.error(ring.send(
+                node, named(VoteQuorumMessages.QDEVICE_REGISTER, VoteQuorumMessages.NAME_REQUEST_LENGTH, name)));
     }
 
     private CsError unregister(final int node, final String name) {
-        return VoteRing.error(ring.send(node,
-            named(VoteQuorumMessages.QDEVICE_UNREGISTER, VoteQuorumMessages.NAME_REQUEST_LENGTH, name)));
+        return VoteRing.error(ring.send(
+                node, named(VoteQuorumMessages.QDEVICE_UNREGISTER, VoteQuorumMessages.NAME_REQUEST_LENGTH, name)));
     }
 
     private CsError update(final int node, final String name, final String newName) {
@@ -86,7 +92,7 @@ final class QdeviceTest {
 
     private CsError masterWins(final int node, final String name, final boolean allow) {
         final MemorySegment message =
-            named(VoteQuorumMessages.QDEVICE_MASTER_WINS, VoteQuorumMessages.MASTER_WINS_LENGTH, name);
+                named(VoteQuorumMessages.QDEVICE_MASTER_WINS, VoteQuorumMessages.MASTER_WINS_LENGTH, name);
         Marshal.putInt(message, VoteQuorumMessages.MASTER_WINS_ALLOW, allow ? 1 : 0);
         return VoteRing.error(ring.send(node, message));
     }
@@ -147,8 +153,9 @@ final class QdeviceTest {
         assertEquals(CsError.INVALID_PARAM, update(1, "other", "disk"));
         assertEquals(CsError.INVALID_PARAM, poll(1, "other", true, ringId));
         assertEquals(CsError.INVALID_PARAM, masterWins(1, "other", true));
-        assertEquals(CsError.MESSAGE_ERROR,
-            poll(1, "disk", true, new RingId(ringId.representative(), ringId.sequence() - 4)));
+        assertEquals(
+                CsError.MESSAGE_ERROR,
+                poll(1, "disk", true, new RingId(ringId.representative(), ringId.sequence() - 4)));
         assertEquals(REGISTERED, deviceFlags(1));
     }
 
@@ -267,8 +274,8 @@ final class QdeviceTest {
 
     @ParameterizedTest
     @CsvSource({"expected_votes, 3, '', 0", "device.votes, 3, expected_votes, 4"})
-    void shouldFailToStartWhenVotesAreInconsistent(final String key, final int value, final String key2,
-        final int value2) {
+    void shouldFailToStartWhenVotesAreInconsistent(
+            final String key, final int value, final String key2, final int value2) {
         final Map<String, Value> options = new HashMap<>(Map.of("device.model", text("net"), key, u32(value)));
         if (!key2.isEmpty()) {
             options.put(key2, u32(value2));

@@ -45,26 +45,41 @@ final class VoteOptionsTest {
     @ParameterizedTest
     @CsvSource({
         "1, 1, yes 1 1 1 1",
-        "2, 1, no 2 2 1 2", "2, 2, yes 2 2 2 2",
-        "3, 1, no 3 3 1 2", "3, 2, yes 3 3 2 2", "3, 3, yes 3 3 3 2",
-        "4, 2, no 4 4 2 3", "4, 3, yes 4 4 3 3",
-        "5, 2, no 5 5 2 3", "5, 3, yes 5 5 3 3", "5, 5, yes 5 5 5 3"})
+        "2, 1, no 2 2 1 2",
+        "2, 2, yes 2 2 2 2",
+        "3, 1, no 3 3 1 2",
+        "3, 2, yes 3 3 2 2",
+        "3, 3, yes 3 3 3 2",
+        "4, 2, no 4 4 2 3",
+        "4, 3, yes 4 4 3 3",
+        "5, 2, no 5 5 2 3",
+        "5, 3, yes 5 5 3 3",
+        "5, 5, yes 5 5 5 3"
+    })
     void shouldNeedTheMajorityWhenNoOptionIsSet(final int size, final int present, final String view) {
         final VoteRing partitioned = startCluster(size, NONE).ring(first(present));
         partitioned.expect(view, first(present));
-        final VoteRing freshlyStarted = VoteRing.of(size, NONE).start(first(present)).ring(first(present));
+        final VoteRing freshlyStarted =
+                VoteRing.of(size, NONE).start(first(present)).ring(first(present));
         freshlyStarted.expect(view, first(present));
     }
 
     @ParameterizedTest
     @CsvSource({"1, yes 5 5 3 3", "2 3, no 5 5 2 3", "1 2, yes 5 5 4 3"})
     void shouldCountWeightedVotes(final String members, final String view) {
-        VoteRing.weighted(NONE, 3, 1, 1).start(1, 2, 3).ring(1, 2, 3).ring(ids(members)).expect(view, ids(members));
+        VoteRing.weighted(NONE, 3, 1, 1)
+                .start(1, 2, 3)
+                .ring(1, 2, 3)
+                .ring(ids(members))
+                .expect(view, ids(members));
     }
 
     @Test
     void shouldPreferConfiguredExpectedVotes() {
-        startCluster(3, Map.of("expected_votes", u32(5))).expect("yes 5 5 3 3", 1, 2, 3).ring(1, 2).expect("no 5 5 2 3", 1, 2);
+        startCluster(3, Map.of("expected_votes", u32(5)))
+                .expect("yes 5 5 3 3", 1, 2, 3)
+                .ring(1, 2)
+                .expect("no 5 5 2 3", 1, 2);
     }
 
     @Test
@@ -74,7 +89,8 @@ final class VoteOptionsTest {
 
     @Test
     void shouldWaitForBothThenSurviveAloneWhenTwoNode() {
-        final VoteRing ring = VoteRing.of(2, Map.of("two_node", on())).start(1, 2).ring(1);
+        final VoteRing ring =
+                VoteRing.of(2, Map.of("two_node", on())).start(1, 2).ring(1);
         ring.expect("no 2 2 1 1", 1);
         ring.ring(1, 2).expect("yes 2 2 2 1", 1, 2);
         ring.ring(1).ring(2).expect("yes 2 2 1 1", 1, 2);
@@ -84,13 +100,16 @@ final class VoteOptionsTest {
 
     @Test
     void shouldNotWaitInTwoNodeModeWhenWaitForAllIsOff() {
-        VoteRing.of(2, Map.of("two_node", on(), "wait_for_all", Value.ofU8(0))).start(1)
-            .ring(1).expect("yes 2 2 1 1", 1);
+        VoteRing.of(2, Map.of("two_node", on(), "wait_for_all", Value.ofU8(0)))
+                .start(1)
+                .ring(1)
+                .expect("yes 2 2 1 1", 1);
     }
 
     @Test
     void shouldWaitForAllOnlyAtStartup() {
-        final VoteRing ring = VoteRing.of(3, Map.of("wait_for_all", on())).start(1, 2, 3).ring(1, 2);
+        final VoteRing ring =
+                VoteRing.of(3, Map.of("wait_for_all", on())).start(1, 2, 3).ring(1, 2);
         ring.expect("no 3 3 2 2", 1, 2);
         ring.ring(1, 2, 3).expect("yes 3 3 3 2", 1, 2, 3).ring(2, 3).expect("yes 3 3 2 2", 2, 3);
         ring.start(1).ring(1).expect("no 3 3 1 2", 1);
@@ -99,15 +118,18 @@ final class VoteOptionsTest {
 
     @Test
     void shouldWaitForAllAgainAfterLosingQuorum() {
-        final VoteRing ring = startCluster(3, Map.of("wait_for_all", on())).ring(1).start(2).ring(1, 2);
+        final VoteRing ring =
+                startCluster(3, Map.of("wait_for_all", on())).ring(1).start(2).ring(1, 2);
         ring.expect("no 3 3 2 2", 1, 2);
         ring.start(3).ring(1, 2, 3).expect("yes 3 3 3 2", 1, 2, 3);
     }
 
     @Test
     void shouldStopWaitingOnAllNodesWhenCancelled() {
-        final VoteRing ring = VoteRing.of(3, Map.of("wait_for_all", on())).start(1, 2).ring(1, 2)
-            .expect("no 3 3 2 2", 1, 2);
+        final VoteRing ring = VoteRing.of(3, Map.of("wait_for_all", on()))
+                .start(1, 2)
+                .ring(1, 2)
+                .expect("no 3 3 2 2", 1, 2);
         assertEquals(CsError.OK, ring.node(2).config().set("quorum.cancel_wait_for_all", on()));
         ring.wire().run();
         ring.expect("yes 3 3 2 2", 1, 2);
@@ -128,13 +150,24 @@ final class VoteOptionsTest {
     @Test
     void shouldNotShrinkTheMinorityWhenLastManStanding() {
         startCluster(5, Map.of("last_man_standing", on(), "last_man_standing_window", u32(2000)))
-            .ring(4, 5).advance(5000).expect("no 5 5 2 3", 4, 5);
+                .ring(4, 5)
+                .advance(5000)
+                .expect("no 5 5 2 3", 4, 5);
     }
 
     @Test
     void shouldShrinkToOneNodeWithLastManStandingAndTieBreaker() {
-        final VoteRing ring = startCluster(4, Map.of("last_man_standing", on(), "last_man_standing_window", u32(2000),
-            "auto_tie_breaker", on(), "wait_for_all", on()));
+        final VoteRing ring = startCluster(
+                4,
+                Map.of(
+                        "last_man_standing",
+                        on(),
+                        "last_man_standing_window",
+                        u32(2000),
+                        "auto_tie_breaker",
+                        on(),
+                        "wait_for_all",
+                        on()));
         ring.ring(1, 2).ring(3, 4).expect("yes 4 4 2 3", 1, 2).expect("no 4 4 2 3", 3, 4);
         ring.advance(2000).expect("yes 2 2 2 2", 1, 2).expect("no 4 4 2 3", 3, 4);
         ring.ring(1).expect("yes 2 2 1 2", 1).advance(2000).expect("yes 1 1 1 1", 1);
@@ -143,7 +176,8 @@ final class VoteOptionsTest {
     @Test
     void shouldTurnLastManStandingOffWhenANodeHasMoreVotes() {
         final VoteRing ring = VoteRing.weighted(Map.of("last_man_standing", on()), 2, 1, 1)
-            .start(1, 2, 3).ring(1, 2, 3);
+                .start(1, 2, 3)
+                .ring(1, 2, 3);
         assertEquals(0, ring.flags(2) & VoteQuorumMessages.INFO_FLAG_LAST_MAN_STANDING);
         ring.ring(1, 2).advance(60_000).expect("yes 4 4 3 3", 1, 2);
     }
@@ -154,19 +188,28 @@ final class VoteOptionsTest {
         "highest, 1 2, no, yes", "highest, 1 4, yes, no",
         "3, 1 2, no, yes", "3, 3 4, yes, no",
         "2 3, 3 4, no, yes", "2 3, 1 2, yes, no",
-        "9 4 1, 1 2, no, yes"})
-    void shouldGiveTheTieToTheNamedHalfWhenAutoTieBreaker(final String node, final String half, final String quorate,
-        final String otherQuorate) {
-        final int[] others = Arrays.stream(first(4)).filter(id -> !TieBreaker.contains(ids(half), id)).toArray();
-        startCluster(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text(node))).ring(ids(half)).ring(others)
-            .expect(quorate + " 4 4 2 3", ids(half)).expect(otherQuorate + " 4 4 2 3", others);
+        "9 4 1, 1 2, no, yes"
+    })
+    void shouldGiveTheTieToTheNamedHalfWhenAutoTieBreaker(
+            final String node, final String half, final String quorate, final String otherQuorate) {
+        final int[] others = Arrays.stream(first(4))
+                .filter(id -> !TieBreaker.contains(ids(half), id))
+                .toArray();
+        startCluster(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text(node)))
+                .ring(ids(half))
+                .ring(others)
+                .expect(quorate + " 4 4 2 3", ids(half))
+                .expect(otherQuorate + " 4 4 2 3", others);
     }
 
     @Test
     void shouldUseNextTieBreakerNodeWhenFirstHasAlreadyLeft() {
         startCluster(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text("1 3")))
-            .ring(2, 3, 4).ring(3, 4).ring(2)
-            .expect("yes 4 4 2 3", 3, 4).expect("no 4 4 1 3", 2);
+                .ring(2, 3, 4)
+                .ring(3, 4)
+                .ring(2)
+                .expect("yes 4 4 2 3", 3, 4)
+                .expect("no 4 4 1 3", 2);
     }
 
     @Test
@@ -179,14 +222,15 @@ final class VoteOptionsTest {
         final VoteRing odd = startCluster(3, Map.of("auto_tie_breaker", on()));
         assertEquals(0, odd.flags(1) & VoteQuorumMessages.INFO_FLAG_AUTO_TIE_BREAKER);
         assertEquals(0, odd.node(1).config().getU32("runtime.votequorum.atb_type", 9));
-        final VoteRing wrong = startCluster(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text("first")));
+        final VoteRing wrong =
+                startCluster(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text("first")));
         wrong.ring(1, 2).expect("no 4 4 2 3", 1, 2);
     }
 
     @Test
     void shouldLowerExpectedVotesOnGracefulLeaveWhenDownscaleIsAllowed(@TempDir final Path state) {
-        final VoteRing ring =
-            startCluster(5, Map.of("allow_downscale", on(), "expected_votes", u32(3), "state_dir", text(state.toString())));
+        final VoteRing ring = startCluster(
+                5, Map.of("allow_downscale", on(), "expected_votes", u32(3), "state_dir", text(state.toString())));
         ring.expect("yes 5 5 5 3", 1, 2, 3, 4, 5);
         ring.leave(5, 1, 2, 3, 4).expect("yes 4 4 4 3", 1, 2, 3, 4);
         ring.leave(4, 1, 2, 3).expect("yes 3 3 3 3", 1, 2, 3);
@@ -196,7 +240,7 @@ final class VoteOptionsTest {
     @Test
     void shouldKeepExpectedVotesOverRestartsWhenTheyAreTracked(@TempDir final Path state) throws IOException {
         final Map<String, Value> options =
-            Map.of("expected_votes_tracking", on(), "expected_votes", u32(2), "state_dir", text(state.toString()));
+                Map.of("expected_votes_tracking", on(), "expected_votes", u32(2), "state_dir", text(state.toString()));
         final VoteRing ring = VoteRing.of(3, options).start(1);
         assertArrayEquals(new byte[] {3, 0, 0, 0}, Files.readAllBytes(state.resolve("ev_tracking")));
         ring.start(2, 3).ring(1, 2, 3).expect("yes 3 3 3 2", 1, 2, 3);
@@ -209,17 +253,18 @@ final class VoteOptionsTest {
 
     @Test
     void shouldTrackExpectedVotesInMemoryWhereTheyCannotBeStored(@TempDir final Path state) {
-        final VoteRing ring =
-            VoteRing.of(2, Map.of("expected_votes_tracking", on(), "state_dir", text(state + "/missing"))).start(1);
+        final VoteRing ring = VoteRing.of(
+                        2, Map.of("expected_votes_tracking", on(), "state_dir", text(state + "/missing")))
+                .start(1);
         assertEquals(2, ring.node(1).config().getU32("runtime.votequorum.ev_tracking_barrier", 0));
     }
 
     @ParameterizedTest
     @CsvSource({"two_node, 2", "last_man_standing, 4", "auto_tie_breaker, 4", "allow_downscale, 4"})
-    void shouldFailToStartWhenOptionIsIncompatibleWithDevice(final String option, final int size,
-        @TempDir final Path state) {
-        final VoteRing ring =
-            VoteRing.of(size, Map.of(option, on(), "device.model", text("net"), "state_dir", text(state.toString())));
+    void shouldFailToStartWhenOptionIsIncompatibleWithDevice(
+            final String option, final int size, @TempDir final Path state) {
+        final VoteRing ring = VoteRing.of(
+                size, Map.of(option, on(), "device.model", text("net"), "state_dir", text(state.toString())));
         assertThrows(ServiceStartException.class, () -> ring.start(1));
     }
 

@@ -100,7 +100,7 @@ final class VoteRing {
 
     /** Stops one node gracefully and forms a ring of the remaining nodes. */
     VoteRing leave(final int id, final int... remaining) {
-        nodes.get(id).manager().stop(() -> { });
+        nodes.get(id).manager().stop(() -> {});
         ring.run();
         return ring(remaining);
     }
@@ -120,7 +120,7 @@ final class VoteRing {
     /** Sends a short votequorum request with two integer arguments after the header. */
     MemorySegment call(final int id, final int request, final int first, final int second) {
         final MemorySegment message = MemorySegment.ofArray(new byte[VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH]);
-        RequestHeader.put(message, 0, request, (int)message.byteSize());
+        RequestHeader.put(message, 0, request, (int) message.byteSize());
         Marshal.putInt(message, VoteQuorumMessages.ARGUMENT, first);
         Marshal.putInt(message, VoteQuorumMessages.SET_VOTES_NODE, second);
         return send(id, message);
@@ -163,10 +163,14 @@ final class VoteRing {
      */
     String view(final int id) {
         final MemorySegment info = info(id);
-        return (isQuorate(id) ? "yes " : "no ") + Marshal.getInt(info, VoteQuorumMessages.INFO_EXPECTED) + ' '
-            + Marshal.getInt(info, VoteQuorumMessages.INFO_HIGHEST) + ' '
-            + Marshal.getInt(info, VoteQuorumMessages.INFO_TOTAL) + ' '
-            + Marshal.getInt(info, VoteQuorumMessages.INFO_QUORUM);
+        return (isQuorate(id) ? "yes " : "no ")
+                + Marshal.getInt(info, VoteQuorumMessages.INFO_EXPECTED)
+                + ' '
+                + Marshal.getInt(info, VoteQuorumMessages.INFO_HIGHEST)
+                + ' '
+                + Marshal.getInt(info, VoteQuorumMessages.INFO_TOTAL)
+                + ' '
+                + Marshal.getInt(info, VoteQuorumMessages.INFO_QUORUM);
     }
 
     /** Asserts that each of the given nodes has the given view. */

@@ -35,8 +35,9 @@ final class VoteSafetyTest {
         PLAIN(true, Map.of()),
         WAIT_FOR_ALL(true, Map.of("wait_for_all", on())),
         LOWEST(false, Map.of("wait_for_all", on(), "auto_tie_breaker", on())),
-        HIGHEST(false,
-        Map.of("wait_for_all", on(), "auto_tie_breaker", on(), "auto_tie_breaker_node", text("highest")));
+        HIGHEST(
+                false,
+                Map.of("wait_for_all", on(), "auto_tie_breaker", on(), "auto_tie_breaker_node", text("highest")));
 
         private final boolean restarts;
         private final Map<String, Value> map;
@@ -80,7 +81,8 @@ final class VoteSafetyTest {
         for (final int[] partition : partitions) {
             final boolean first = ring.isQuorate(partition[0]);
             for (final int id : partition) {
-                assertEquals(first, ring.isQuorate(id), () -> when + ": node " + id + " differs from node " + partition[0]);
+                assertEquals(
+                        first, ring.isQuorate(id), () -> when + ": node " + id + " differs from node " + partition[0]);
             }
             quorate += first ? 1 : 0;
         }
@@ -90,20 +92,26 @@ final class VoteSafetyTest {
 
     /** Returns the fragments into which the partitions split before they merge into the next partitions. */
     private static List<int[]> fragments(final List<int[]> partitions, final List<int[]> next) {
-        return partitions.stream().flatMap(partition -> next.stream()
-            .map(other -> Arrays.stream(partition).filter(id -> TieBreaker.contains(other, id)).toArray()))
-            .filter(fragment -> fragment.length > 0).toList();
+        return partitions.stream()
+                .flatMap(partition -> next.stream()
+                        .map(other -> Arrays.stream(partition)
+                                .filter(id -> TieBreaker.contains(other, id))
+                                .toArray()))
+                .filter(fragment -> fragment.length > 0)
+                .toList();
     }
 
     private static List<int[]> partitions(final Random random, final int size) {
         final List<List<Integer>> partitions =
-            new ArrayList<>(List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
+                new ArrayList<>(List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
         final int count = 1 + random.nextInt(3);
         for (int id = 1; id <= size; id++) {
             partitions.get(random.nextInt(count)).add(id);
         }
         Collections.shuffle(partitions, random);
-        return partitions.stream().filter(partition -> !partition.isEmpty())
-            .map(partition -> partition.stream().mapToInt(Integer::intValue).toArray()).toList();
+        return partitions.stream()
+                .filter(partition -> !partition.isEmpty())
+                .map(partition -> partition.stream().mapToInt(Integer::intValue).toArray())
+                .toList();
     }
 }

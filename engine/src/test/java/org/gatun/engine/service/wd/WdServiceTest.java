@@ -7,8 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.Value;
-import org.gatun.engine.service.Service;
-import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.junit.jupiter.api.Test;
@@ -133,15 +131,23 @@ final class WdServiceTest {
     @Test
     void shouldTickleTheDeviceTwiceInATimeout() {
         start(() -> set(DEVICE, "/dev/watchdog"));
-        assertEquals(List.of("open /dev/watchdog", "identity", "timeout", "has timeout",
-            "set timeout 6", "timeout", "enable"), hardware.take());
+        assertEquals(
+                List.of(
+                        "open /dev/watchdog",
+                        "identity",
+                        "timeout",
+                        "has timeout",
+                        "set timeout 6",
+                        "timeout",
+                        "enable"),
+                hardware.take());
         assertEquals(Value.ofU32(6), node.config().get(TIMEOUT));
         advance(2999);
         assertEquals(List.of(), hardware.take());
         advance(1);
         advance(3000);
         assertEquals(List.of("keep alive", "keep alive"), hardware.take());
-        node.manager().stop(() -> { });
+        node.manager().stop(() -> {});
         advance(3000);
         assertEquals(List.of("goodbye"), hardware.take());
     }
@@ -204,8 +210,9 @@ final class WdServiceTest {
         assertEquals(List.of(), hardware.take());
         advance(1000);
         assertEquals(action == null ? List.of() : List.of("flush logs"), node.control());
-        assertEquals(action == null ? List.of() : List.of(action),
-            hardware.take().stream().filter(c -> !c.equals("keep alive")).toList());
+        assertEquals(
+                action == null ? List.of() : List.of(action),
+                hardware.take().stream().filter(c -> !c.equals("keep alive")).toList());
         advance(20_000);
         advance(20_000);
         final boolean keepAlivesStopped = recovery.equals("watchdog") || recovery.equals("quit");
@@ -214,7 +221,7 @@ final class WdServiceTest {
 
     @Test
     void shouldRunRecoveryWhenProcessReportsFailure() {
-        start(() -> { });
+        start(() -> {});
         makeProcess("shutdown", 1000);
         advance(100);
         set(PROCESS + "state", "failed");
@@ -232,7 +239,7 @@ final class WdServiceTest {
 
     @Test
     void shouldIgnoreStoppedOrDeletedResource() {
-        start(() -> { });
+        start(() -> {});
         makeProcess("reboot", 1000);
         set(PROCESS + "state", "stopped");
         advance(30_000);
@@ -266,7 +273,7 @@ final class WdServiceTest {
 
     @Test
     void shouldGiveNewResourcesGracePeriod() {
-        start(() -> { });
+        start(() -> {});
         makeProcess("shutdown", 4000);
         advance(7999);
         assertEquals(List.of(), hardware.take());

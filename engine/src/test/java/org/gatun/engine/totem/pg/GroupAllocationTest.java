@@ -15,12 +15,13 @@ final class GroupAllocationTest {
     private static final int ATTEMPTS = 20;
 
     private final com.sun.management.ThreadMXBean threads =
-        (com.sun.management.ThreadMXBean)ManagementFactory.getThreadMXBean();
+            (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     @ParameterizedTest
     @ValueSource(ints = {64, 1400, 20_000})
     void shouldAllocateNothingFromMulticastToDeliveryWhenWarm(final int length) {
-        try (SingleNodeRing node = new SingleNodeRing().started(); Arena arena = Arena.ofConfined()) {
+        try (SingleNodeRing node = new SingleNodeRing().started();
+                Arena arena = Arena.ofConfined()) {
             final MemorySegment s = arena.allocate(length);
             node.recording = false;
             sendAll(node, s, length);
@@ -32,7 +33,7 @@ final class GroupAllocationTest {
                 final long before = threads.getCurrentThreadAllocatedBytes();
                 sendAll(node, s, length);
                 allocated = threads.getCurrentThreadAllocatedBytes() - before;
-                assertEquals((long)MESSAGES * length, node.delivered - delivered);
+                assertEquals((long) MESSAGES * length, node.delivered - delivered);
             }
             assertEquals(0, allocated);
         }
@@ -42,14 +43,16 @@ final class GroupAllocationTest {
     void shouldAllocateNothingWhenItAssemblesFragments() {
         final RecordingPacketReceiver node = new RecordingPacketReceiver();
         node.recording = false;
-        final MemorySegment first = MemorySegment.ofArray(RecordingPacketReceiver.packetOf(1, 0, RecordingPacketReceiver.message(1), new byte[1000]));
-        final MemorySegment last = MemorySegment.ofArray(RecordingPacketReceiver.packetOf(0, 1, new byte[900], RecordingPacketReceiver.message(1)));
+        final MemorySegment first = MemorySegment.ofArray(
+                RecordingPacketReceiver.packetOf(1, 0, RecordingPacketReceiver.message(1), new byte[1000]));
+        final MemorySegment last = MemorySegment.ofArray(
+                RecordingPacketReceiver.packetOf(0, 1, new byte[900], RecordingPacketReceiver.message(1)));
         long allocated = Long.MAX_VALUE;
         for (int attempt = 0; attempt < ATTEMPTS && allocated != 0; attempt++) {
             final long before = threads.getCurrentThreadAllocatedBytes();
             for (int i = 0; i < MESSAGES; i++) {
-                node.layer.onDeliver(RecordingPacketReceiver.SENDER, first, 0, (int)first.byteSize(), false);
-                node.layer.onDeliver(RecordingPacketReceiver.SENDER, last, 0, (int)last.byteSize(), false);
+                node.layer.onDeliver(RecordingPacketReceiver.SENDER, first, 0, (int) first.byteSize(), false);
+                node.layer.onDeliver(RecordingPacketReceiver.SENDER, last, 0, (int) last.byteSize(), false);
             }
             allocated = threads.getCurrentThreadAllocatedBytes() - before;
         }

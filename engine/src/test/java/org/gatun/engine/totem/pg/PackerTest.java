@@ -31,8 +31,9 @@ final class PackerTest {
             assertTrue(node.send(s, 168, 0));
             assertTrue(node.send(s, 0, 4184));
             node.run(300);
-            assertEquals(List.of("f1 c0 [173, 1225]", "f2 c1 [1400]", "f3 c2 [1400]", "f0 c3 [164]"),
-                describe(node.packets));
+            assertEquals(
+                    List.of("f1 c0 [173, 1225]", "f2 c1 [1400]", "f3 c2 [1400]", "f0 c3 [164]"),
+                    describe(node.packets));
         }
     }
 
@@ -93,8 +94,15 @@ final class PackerTest {
             assertTrue(node.sendInNewPacket(s, 28));
             assertTrue(node.sendInNewPacket(s, 1500));
             node.run(300);
-            assertEquals(List.of("f0 c0 [13, 37]", "f1 c0 [23, 1375]", "f0 c1 [630]", "f0 c0 [33]",
-                "f1 c0 [1400]", "f0 c1 [105]"), describe(node.packets));
+            assertEquals(
+                    List.of(
+                            "f0 c0 [13, 37]",
+                            "f1 c0 [23, 1375]",
+                            "f0 c1 [630]",
+                            "f0 c0 [33]",
+                            "f1 c0 [1400]",
+                            "f0 c1 [105]"),
+                    describe(node.packets));
         }
     }
 
@@ -113,15 +121,22 @@ final class PackerTest {
             node.run(300);
             final List<byte[]> newPacketMessages = List.of(node.messages.get(100));
             final int at = describe(node.packets)
-                .indexOf(describe(node.packets).stream().filter(packet -> packet.contains("c0 [6, ")).findAny()
-                .orElseThrow());
+                    .indexOf(describe(node.packets).stream()
+                            .filter(packet -> packet.contains("c0 [6, "))
+                            .findAny()
+                            .orElseThrow());
             assertTrue(at > 3);
             for (int joinIndex = 0; joinIndex <= at; joinIndex++) {
                 final RecordingPacketReceiver other = new RecordingPacketReceiver();
                 node.packets.subList(joinIndex, node.packets.size()).forEach(other::packet);
-                assertSame(newPacketMessages, other.messages.stream().filter(message -> message.length == 1).toList());
-                assertSame(node.messages.subList(101, 201),
-                    other.messages.subList(other.messages.size() - 100, other.messages.size()));
+                assertSame(
+                        newPacketMessages,
+                        other.messages.stream()
+                                .filter(message -> message.length == 1)
+                                .toList());
+                assertSame(
+                        node.messages.subList(101, 201),
+                        other.messages.subList(other.messages.size() - 100, other.messages.size()));
             }
         }
     }
@@ -150,8 +165,10 @@ final class PackerTest {
             for (final int[] parts : lengths) {
                 final byte[] bytes = new byte[parts[0] + parts[1]];
                 random.nextBytes(bytes);
-                assertTrue(random.nextInt(4) == 0 ? node.sendInNewPacket(MemorySegment.ofArray(bytes), bytes.length)
-                    : node.send(MemorySegment.ofArray(bytes), parts[0], parts[1]));
+                assertTrue(
+                        random.nextInt(4) == 0
+                                ? node.sendInNewPacket(MemorySegment.ofArray(bytes), bytes.length)
+                                : node.send(MemorySegment.ofArray(bytes), parts[0], parts[1]));
                 sent.add(bytes);
                 if (random.nextInt(3) == 0) {
                     node.run(1 + random.nextInt(200));
@@ -171,10 +188,10 @@ final class PackerTest {
     @Provide
     Arbitrary<List<int[]>> messages() {
         final Arbitrary<Integer> part = Arbitraries.frequencyOf(
-            net.jqwik.api.Tuple.of(6, Arbitraries.integers().between(0, 200)),
-            net.jqwik.api.Tuple.of(3, Arbitraries.integers().between(1380, 1410)),
-            net.jqwik.api.Tuple.of(3, Arbitraries.integers().between(0, 6000)),
-            net.jqwik.api.Tuple.of(1, Arbitraries.integers().between(6000, 200_000)));
+                net.jqwik.api.Tuple.of(6, Arbitraries.integers().between(0, 200)),
+                net.jqwik.api.Tuple.of(3, Arbitraries.integers().between(1380, 1410)),
+                net.jqwik.api.Tuple.of(3, Arbitraries.integers().between(0, 6000)),
+                net.jqwik.api.Tuple.of(1, Arbitraries.integers().between(6000, 200_000)));
         return part.array(int[].class).ofSize(2).list().ofMinSize(1).ofMaxSize(25);
     }
 
@@ -285,15 +302,17 @@ final class PackerTest {
     }
 
     private static List<String> describe(final List<byte[]> packets) {
-        return packets.stream().map(packet -> {
-            final MemorySegment s = MemorySegment.ofArray(packet);
-            assertTrue(Packet.isValid(s, 0, packet.length, false));
-            final List<Integer> lengths = new ArrayList<>();
-            for (int i = 0; i < Packet.count(s, 0, false); i++) {
-                lengths.add(Packet.pieceLength(s, 0, i, false));
-            }
-            return "f" + Packet.fragmented(s, 0) + " c" + Packet.continuation(s, 0) + " " + lengths;
-        }).toList();
+        return packets.stream()
+                .map(packet -> {
+                    final MemorySegment s = MemorySegment.ofArray(packet);
+                    assertTrue(Packet.isValid(s, 0, packet.length, false));
+                    final List<Integer> lengths = new ArrayList<>();
+                    for (int i = 0; i < Packet.count(s, 0, false); i++) {
+                        lengths.add(Packet.pieceLength(s, 0, i, false));
+                    }
+                    return "f" + Packet.fragmented(s, 0) + " c" + Packet.continuation(s, 0) + " " + lengths;
+                })
+                .toList();
     }
 
     private static void assertSame(final List<byte[]> expected, final List<byte[]> actual) {

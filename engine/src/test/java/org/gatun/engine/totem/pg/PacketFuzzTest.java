@@ -23,9 +23,10 @@ final class PacketFuzzTest {
     private static final int FIRST_SENDER = 2;
     private static final int SENDERS = 600;
     private static final int BIG = 8;
-    private static final List<byte[]> CAPTURED =
-        CapturedFrames.ofType(TYPE_MCAST).stream().filter(frame -> frame[4] == 2)
-        .map(frame -> Arrays.copyOfRange(frame, MCAST_LENGTH, frame.length)).toList();
+    private static final List<byte[]> CAPTURED = CapturedFrames.ofType(TYPE_MCAST).stream()
+            .filter(frame -> frame[4] == 2)
+            .map(frame -> Arrays.copyOfRange(frame, MCAST_LENGTH, frame.length))
+            .toList();
 
     @FuzzTest
     void shouldSurvivePackets(final byte[] bytes) {
@@ -41,18 +42,35 @@ final class PacketFuzzTest {
                     final byte[] captured = CAPTURED.get(input.u8() % CAPTURED.size());
                     receivedBytes += deliver(node, sender, input.patched(captured, input.u8()), opcode);
                 }
-                case 2 -> receivedBytes += deliver(node, sender, RecordingPacketReceiver.packetOf(input.u8(), input.u8(), input.block()), opcode);
-                case 3 -> receivedBytes += deliver(node, sender,
-                    RecordingPacketReceiver.packetOf(input.u8(), input.u8(), input.block(), input.block()), opcode);
-                case 4 -> receivedBytes += deliver(node, sender,
-                    RecordingPacketReceiver.packetOf(input.u8(), input.u8(), new byte[input.u16() % 65_000]), opcode);
+                case 2 ->
+                    receivedBytes += deliver(
+                            node,
+                            sender,
+                            RecordingPacketReceiver.packetOf(input.u8(), input.u8(), input.block()),
+                            opcode);
+                case 3 ->
+                    receivedBytes += deliver(
+                            node,
+                            sender,
+                            RecordingPacketReceiver.packetOf(input.u8(), input.u8(), input.block(), input.block()),
+                            opcode);
+                case 4 ->
+                    receivedBytes += deliver(
+                            node,
+                            sender,
+                            RecordingPacketReceiver.packetOf(input.u8(), input.u8(), new byte[input.u16() % 65_000]),
+                            opcode);
                 case 5 -> node.layer.onWaitingTransAck((opcode & BIG) != 0);
-                case 6 -> node.layer.onConfigurationChange(true, new RingId(1, 8), new int[] {1},
-                    new int[] {sender}, new int[0]);
+                case 6 ->
+                    node.layer.onConfigurationChange(
+                            true, new RingId(1, 8), new int[] {1}, new int[] {sender}, new int[0]);
                 default -> {
                     for (int other = 0; other < SENDERS; other++) {
-                        receivedBytes += deliver(node, 1000 + other * (1 + opcode >> 4),
-                            RecordingPacketReceiver.packetOf(1, 0, new byte[1]), opcode);
+                        receivedBytes += deliver(
+                                node,
+                                1000 + other * (1 + opcode >> 4),
+                                RecordingPacketReceiver.packetOf(1, 0, new byte[1]),
+                                opcode);
                     }
                 }
             }
@@ -63,7 +81,8 @@ final class PacketFuzzTest {
         assertEquals(before + 1, node.messages.size());
     }
 
-    private static int deliver(final RecordingPacketReceiver node, final int sender, final byte[] packet, final int opcode) {
+    private static int deliver(
+            final RecordingPacketReceiver node, final int sender, final byte[] packet, final int opcode) {
         node.layer.onDeliver(sender, MemorySegment.ofArray(packet), 0, packet.length, (opcode & BIG) != 0);
         return packet.length;
     }

@@ -71,7 +71,8 @@ final class ReassemblyTest {
     void shouldDiscardUpToFirstUnfragmentedPacketWhenJoiningMidChain() {
         node.packet(RecordingPacketReceiver.packetOf(5, 4, RecordingPacketReceiver.message(1)));
         node.packet(RecordingPacketReceiver.packetOf(6, 5, RecordingPacketReceiver.message(2)));
-        node.packet(RecordingPacketReceiver.packetOf(0, 6, RecordingPacketReceiver.message(3), RecordingPacketReceiver.message(4)));
+        node.packet(RecordingPacketReceiver.packetOf(
+                0, 6, RecordingPacketReceiver.message(3), RecordingPacketReceiver.message(4)));
         assertEquals(0, node.messages.size());
         node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(5)));
         assertEquals(1, node.messages.size());
@@ -82,8 +83,10 @@ final class ReassemblyTest {
     void shouldDiscardChainThatStartsInsideAnother() {
         node.packet(RecordingPacketReceiver.packetOf(2, 1, RecordingPacketReceiver.message(1)));
         final byte[] message = RecordingPacketReceiver.message(2);
-        node.packet(RecordingPacketReceiver.packetOf(1, 2, RecordingPacketReceiver.message(3), Arrays.copyOf(message, 4)));
-        node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 4, 6), RecordingPacketReceiver.message(4)));
+        node.packet(
+                RecordingPacketReceiver.packetOf(1, 2, RecordingPacketReceiver.message(3), Arrays.copyOf(message, 4)));
+        node.packet(RecordingPacketReceiver.packetOf(
+                0, 1, Arrays.copyOfRange(message, 4, 6), RecordingPacketReceiver.message(4)));
         assertEquals(0, node.messages.size());
         node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(5)));
         assertEquals(1, node.messages.size());
@@ -126,8 +129,8 @@ final class ReassemblyTest {
     void shouldDiscardPartialMessageOfDepartedNode() {
         final byte[] message = RecordingPacketReceiver.message(1);
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
-        node.layer.onConfigurationChange(true, new RingId(1, 8), new int[] {1},
-            new int[] {RecordingPacketReceiver.SENDER}, new int[0]);
+        node.layer.onConfigurationChange(
+                true, new RingId(1, 8), new int[] {1}, new int[] {RecordingPacketReceiver.SENDER}, new int[0]);
         node.layer.onConfigurationChange(false, new RingId(1, 8), new int[] {1}, new int[0], new int[0]);
         node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(0, node.messages.size());
@@ -140,8 +143,8 @@ final class ReassemblyTest {
     void shouldReassembleDepartedNodesMessageInTransitionalConfiguration() {
         final byte[] message = RecordingPacketReceiver.message(1);
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
-        node.layer.onConfigurationChange(true, new RingId(1, 8), new int[] {1},
-            new int[] {RecordingPacketReceiver.SENDER}, new int[0]);
+        node.layer.onConfigurationChange(
+                true, new RingId(1, 8), new int[] {1}, new int[] {RecordingPacketReceiver.SENDER}, new int[0]);
         node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(1, node.messages.size());
     }
@@ -150,8 +153,8 @@ final class ReassemblyTest {
     void shouldKeepPartialMessageOfRemainingNode() {
         final byte[] message = RecordingPacketReceiver.message(1);
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
-        node.layer.onConfigurationChange(false, new RingId(1, 8), new int[] {1, RecordingPacketReceiver.SENDER}, new int[0],
-            new int[] {4});
+        node.layer.onConfigurationChange(
+                false, new RingId(1, 8), new int[] {1, RecordingPacketReceiver.SENDER}, new int[0], new int[] {4});
         node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(1, node.messages.size());
     }
@@ -176,7 +179,7 @@ final class ReassemblyTest {
     @Test
     void shouldDropAGroupHeaderWhoseNamesAreLongerThanAnyMessage() {
         final byte[] names = new byte[2 + 2 * 65_535];
-        Arrays.fill(names, (byte)0xff);
+        Arrays.fill(names, (byte) 0xff);
         final int cut = 60_000;
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(names, cut)));
         node.packet(RecordingPacketReceiver.packetOf(2, 1, Arrays.copyOfRange(names, cut, 2 * cut)));
@@ -187,10 +190,11 @@ final class ReassemblyTest {
 
     @Test
     void shouldDropMessagesWithoutKnownGroup() {
-        node.packet(RecordingPacketReceiver.packetOf(0, 0, new byte[0], new byte[] {1}, new byte[] {0, 0},
-            new byte[] {1, 0, 9, 0, 'a'}));
+        node.packet(RecordingPacketReceiver.packetOf(
+                0, 0, new byte[0], new byte[] {1}, new byte[] {0, 0}, new byte[] {1, 0, 9, 0, 'a'}));
         assertEquals(4, node.counters.packetsDropped);
-        node.packet(RecordingPacketReceiver.packetOf(0, 0, new byte[] {1, 0, 1, 0, 'b', 5}, new byte[] {1, 0, 2, 0, 'a', 'a'}));
+        node.packet(RecordingPacketReceiver.packetOf(
+                0, 0, new byte[] {1, 0, 1, 0, 'b', 5}, new byte[] {1, 0, 2, 0, 'a', 'a'}));
         assertEquals(0, node.messages.size());
         node.packet(RecordingPacketReceiver.packetOf(0, 0, new byte[] {2, 0, 1, 0, 1, 0, 'b', 'a', 5}));
         assertEquals(List.of(1), lengths());
@@ -205,7 +209,8 @@ final class ReassemblyTest {
 
     @Test
     void shouldDropPacketsWhoseLengthsDoNotAddUp() {
-        final byte[] packet = RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(1), RecordingPacketReceiver.message(2));
+        final byte[] packet = RecordingPacketReceiver.packetOf(
+                0, 0, RecordingPacketReceiver.message(1), RecordingPacketReceiver.message(2));
         for (int length = 0; length < packet.length; length++) {
             node.packet(Arrays.copyOf(packet, length));
         }
@@ -226,8 +231,9 @@ final class ReassemblyTest {
      * Well-formed packets with arbitrary fragment numbers and pieces must never cause a read past the end of a packet.
      */
     @Property(tries = 500)
-    void shouldSurviveAnyChain(@ForAll @Size(max = 30) final List<@IntRange(min = 0, max = 3) Integer> fragments,
-        @ForAll @Size(min = 1, max = 4) final List<@Size(max = 12) byte[]> pieces) {
+    void shouldSurviveAnyChain(
+            @ForAll @Size(max = 30) final List<@IntRange(min = 0, max = 3) Integer> fragments,
+            @ForAll @Size(min = 1, max = 4) final List<@Size(max = 12) byte[]> pieces) {
         int last = 0;
         for (final int fragment : fragments) {
             node.packet(RecordingPacketReceiver.packetOf(fragment, last, pieces.toArray(byte[][]::new)));

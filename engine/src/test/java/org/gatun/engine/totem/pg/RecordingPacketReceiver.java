@@ -49,12 +49,17 @@ final class RecordingPacketReceiver implements GroupListener {
 
     /** Returns a complete message to the services group with a one-byte body. */
     static byte[] message(final int body) {
-        return new byte[] {1, 0, 1, 0, 'a', (byte)body};
+        return new byte[] {1, 0, 1, 0, 'a', (byte) body};
     }
 
     @Override
-    public void onDeliver(final GroupName group, final int nodeId, final MemorySegment message,
-        final long offset, final int length, final boolean foreignOrder) {
+    public void onDeliver(
+            final GroupName group,
+            final int nodeId,
+            final MemorySegment message,
+            final long offset,
+            final int length,
+            final boolean foreignOrder) {
         if (recording) {
             groups.add(group);
             messages.add(SingleNodeRing.bytes(message, offset, length));
@@ -62,11 +67,13 @@ final class RecordingPacketReceiver implements GroupListener {
     }
 
     @Override
-    public void onConfigurationChange(final boolean transitional, final RingId ringId,
-        final int[] members, final int[] left, final int[] joined) {
-    }
+    public void onConfigurationChange(
+            final boolean transitional,
+            final RingId ringId,
+            final int[] members,
+            final int[] left,
+            final int[] joined) {}
 
     @Override
-    public void onTokenSent() {
-    }
+    public void onTokenSent() {}
 }

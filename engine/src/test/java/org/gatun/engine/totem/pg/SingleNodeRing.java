@@ -32,6 +32,7 @@ final class SingleNodeRing extends StubRingHost implements GroupListener, AutoCl
     final List<byte[]> packets = new ArrayList<>();
     /** Messages delivered, without their group headers. */
     final List<byte[]> messages = new ArrayList<>();
+
     final List<GroupName> groups = new ArrayList<>();
     final GroupCounters counters = new GroupCounters();
     final GroupLayer layer;
@@ -52,8 +53,14 @@ final class SingleNodeRing extends StubRingHost implements GroupListener, AutoCl
 
     SingleNodeRing(final int netMtu, final TotemParameters.Builder parameters) {
         layer = new GroupLayer(arena, NODE, netMtu, this, counters);
-        ring = new SingleRing(parameters.with("token", 1000).withNetMtu(netMtu).build(NODE), this,
-            this, layer, new RingCounters(() -> 0), RingTrace.NONE, new RingOptions(arena, bound -> 0, 0));
+        ring = new SingleRing(
+                parameters.with("token", 1000).withNetMtu(netMtu).build(NODE),
+                this,
+                this,
+                layer,
+                new RingCounters(() -> 0),
+                RingTrace.NONE,
+                new RingOptions(arena, bound -> 0, 0));
         layer.bind(ring);
     }
 
@@ -135,8 +142,13 @@ final class SingleNodeRing extends StubRingHost implements GroupListener, AutoCl
     }
 
     @Override
-    public void onDeliver(final GroupName group, final int nodeId, final MemorySegment message,
-        final long offset, final int length, final boolean foreignOrder) {
+    public void onDeliver(
+            final GroupName group,
+            final int nodeId,
+            final MemorySegment message,
+            final long offset,
+            final int length,
+            final boolean foreignOrder) {
         delivered += length;
         if (recording) {
             groups.add(group);
@@ -145,14 +157,17 @@ final class SingleNodeRing extends StubRingHost implements GroupListener, AutoCl
     }
 
     @Override
-    public void onConfigurationChange(final boolean transitional, final RingId ringId,
-        final int[] members, final int[] left, final int[] joined) {
+    public void onConfigurationChange(
+            final boolean transitional,
+            final RingId ringId,
+            final int[] members,
+            final int[] left,
+            final int[] joined) {
         regular |= !transitional;
     }
 
     @Override
-    public void onTokenSent() {
-    }
+    public void onTokenSent() {}
 
     @Override
     public void sendToken(final int nodeId, final MemorySegment segment, final long offset, final int length) {

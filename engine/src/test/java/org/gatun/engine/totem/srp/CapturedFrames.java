@@ -12,13 +12,15 @@ import java.util.List;
 public final class CapturedFrames {
     private static final String RESOURCE = "/captures/corosync-3.1.7.hex";
 
-    private CapturedFrames() {
-    }
+    private CapturedFrames() {}
 
     public static List<byte[]> all() {
-        try (BufferedReader reader = new BufferedReader(new InputStreamReader(
-            CapturedFrames.class.getResourceAsStream(RESOURCE), StandardCharsets.US_ASCII))) {
-            return reader.lines().filter(line -> !line.startsWith("#")).map(HexFormat.of()::parseHex).toList();
+        try (BufferedReader reader = new BufferedReader(
+                new InputStreamReader(CapturedFrames.class.getResourceAsStream(RESOURCE), StandardCharsets.US_ASCII))) {
+            return reader.lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .map(HexFormat.of()::parseHex)
+                    .toList();
         } catch (final IOException e) {
             throw new UncheckedIOException(RESOURCE, e);
         }

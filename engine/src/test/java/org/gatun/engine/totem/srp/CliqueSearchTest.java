@@ -20,7 +20,7 @@ final class CliqueSearchTest {
         final BitSet all = new BitSet();
         all.set(0, count);
         final BitSet[] adjacent = new BitSet[count];
-        Arrays.setAll(adjacent, vertex -> (BitSet)all.clone());
+        Arrays.setAll(adjacent, vertex -> (BitSet) all.clone());
         for (int vertex = 1; vertex < count; vertex++) {
             final int other = vertex > 2 * pairs ? 0 : vertex % 2 == 1 ? vertex + 1 : vertex - 1;
             adjacent[vertex].clear(other);

@@ -25,9 +25,9 @@ final class CodecTest {
             assertFalse(CapturedFrames.ofType(type).isEmpty(), "type " + type);
         }
         assertTrue(CapturedFrames.ofType(TotemHeader.MCAST).stream()
-            .anyMatch(frame -> frame[4] == TotemHeader.ENCAPSULATED));
+                .anyMatch(frame -> frame[4] == TotemHeader.ENCAPSULATED));
         assertTrue(CapturedFrames.ofType(TotemHeader.ORF_TOKEN).stream()
-            .anyMatch(frame -> frame.length > OrfToken.LENGTH));
+                .anyMatch(frame -> frame.length > OrfToken.LENGTH));
     }
 
     @ParameterizedTest
@@ -63,8 +63,8 @@ final class CodecTest {
             assertTrue(join.decode(received(frame, bigEndian), 1, frame.length, bigEndian));
             leaves |= join.leave;
             final MemorySegment out = MemorySegment.ofArray(new byte[Join.LENGTH_MAX]);
-            assertEncoded(frame, out,
-                Join.encode(out, join.leave, join.systemFrom, join.ringSeq, join.proc, join.failed));
+            assertEncoded(
+                    frame, out, Join.encode(out, join.leave, join.systemFrom, join.ringSeq, join.proc, join.failed));
         }
         assertTrue(leaves);
     }
@@ -76,9 +76,14 @@ final class CodecTest {
             final MemorySegment in = received(frame, bigEndian);
             final MemorySegment out = MemorySegment.ofArray(new byte[MergeDetect.LENGTH]);
             assertEquals(TotemHeader.nodeId(in, 1, bigEndian), MergeDetect.systemFrom(in, 1, bigEndian));
-            assertEncoded(frame, out,
-                MergeDetect.encode(out, MergeDetect.systemFrom(in, 1, bigEndian), MergeDetect.ringRep(in, 1, bigEndian),
-                MergeDetect.ringSeq(in, 1, bigEndian)));
+            assertEncoded(
+                    frame,
+                    out,
+                    MergeDetect.encode(
+                            out,
+                            MergeDetect.systemFrom(in, 1, bigEndian),
+                            MergeDetect.ringRep(in, 1, bigEndian),
+                            MergeDetect.ringSeq(in, 1, bigEndian)));
         }
     }
 
@@ -88,9 +93,14 @@ final class CodecTest {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.HOLD_CANCEL)) {
             final MemorySegment in = received(frame, bigEndian);
             final MemorySegment out = MemorySegment.ofArray(new byte[HoldCancel.LENGTH]);
-            assertEncoded(frame, out,
-                HoldCancel.encode(out, TotemHeader.nodeId(in, 1, bigEndian), HoldCancel.ringRep(in, 1, bigEndian),
-                HoldCancel.ringSeq(in, 1, bigEndian)));
+            assertEncoded(
+                    frame,
+                    out,
+                    HoldCancel.encode(
+                            out,
+                            TotemHeader.nodeId(in, 1, bigEndian),
+                            HoldCancel.ringRep(in, 1, bigEndian),
+                            HoldCancel.ringSeq(in, 1, bigEndian)));
         }
     }
 
@@ -100,13 +110,22 @@ final class CodecTest {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.MCAST)) {
             final MemorySegment in = received(frame, bigEndian);
             final MemorySegment out = MemorySegment.ofArray(frame.clone());
-            out.asSlice(0, Mcast.LENGTH).fill((byte)0xee);
+            out.asSlice(0, Mcast.LENGTH).fill((byte) 0xee);
             assertEquals(TotemHeader.nodeId(in, 1, bigEndian), Mcast.systemFrom(in, 1, bigEndian));
             final MemorySegment captured = MemorySegment.ofArray(frame);
-            Mcast.write(out, 0, TotemHeader.encapsulated(in, 1), Mcast.systemFrom(in, 1, bigEndian),
-                Wire.getInt(captured, 41, false));
-            Mcast.stamp(out, 0, Mcast.seq(in, 1, bigEndian), Wire.getInt(captured, 21, false), Mcast.ringRep(in, 1, bigEndian),
-                Mcast.ringSeq(in, 1, bigEndian));
+            Mcast.write(
+                    out,
+                    0,
+                    TotemHeader.encapsulated(in, 1),
+                    Mcast.systemFrom(in, 1, bigEndian),
+                    Wire.getInt(captured, 41, false));
+            Mcast.stamp(
+                    out,
+                    0,
+                    Mcast.seq(in, 1, bigEndian),
+                    Wire.getInt(captured, 21, false),
+                    Mcast.ringRep(in, 1, bigEndian),
+                    Mcast.ringSeq(in, 1, bigEndian));
             assertEncoded(frame, out, frame.length);
         }
     }
@@ -114,8 +133,9 @@ final class CodecTest {
     @Test
     void shouldReadRetransmitListOfCapturedToken() {
         final byte[] frame = CapturedFrames.ofType(TotemHeader.ORF_TOKEN).stream()
-            .filter(candidate -> candidate.length == OrfToken.LENGTH + 3 * OrfToken.ENTRY_LENGTH).findFirst()
-            .orElseThrow();
+                .filter(candidate -> candidate.length == OrfToken.LENGTH + 3 * OrfToken.ENTRY_LENGTH)
+                .findFirst()
+                .orElseThrow();
         final OrfToken token = new OrfToken(MemorySegment.ofArray(new byte[OrfToken.LENGTH_MAX]));
         assertTrue(token.decode(MemorySegment.ofArray(frame), 0, frame.length, false));
         assertEquals(List.of(0x17, 0x18, 0x19), List.of(token.entrySeq[0], token.entrySeq[1], token.entrySeq[2]));
@@ -130,9 +150,9 @@ final class CodecTest {
 
     @Test
     void shouldReadLeaveWhenNodeIdIsZero() {
-        final byte[] frame =
-            HexFormat.of().parseHex("70c003030000000000000000000200000002000000010000001d00000000000000"
-            + "010000000300000002000000");
+        final byte[] frame = HexFormat.of()
+                .parseHex("70c003030000000000000000000200000002000000010000001d00000000000000"
+                        + "010000000300000002000000");
         final Join join = new Join();
         assertTrue(join.decode(MemorySegment.ofArray(frame), 0, frame.length, false));
         assertTrue(join.leave);
@@ -146,8 +166,9 @@ final class CodecTest {
     void shouldRejectTruncatedFrames() {
         for (final byte[] frame : CapturedFrames.all()) {
             for (int length = 0; length < frame.length; length++) {
-                assertFalse(decodes(Arrays.copyOf(frame, length), frame[3], length),
-                    "type " + frame[3] + ", length " + length);
+                assertFalse(
+                        decodes(Arrays.copyOf(frame, length), frame[3], length),
+                        "type " + frame[3] + ", length " + length);
             }
         }
     }
@@ -178,7 +199,9 @@ final class CodecTest {
     @Test
     void shouldRejectCommitTokenWithUnsortedMembersOrWrongRepresentative() {
         final byte[] frame = CapturedFrames.ofType(TotemHeader.COMMIT_TOKEN).stream()
-            .filter(candidate -> candidate.length == CommitToken.LENGTH + 3 * 28).findFirst().orElseThrow();
+                .filter(candidate -> candidate.length == CommitToken.LENGTH + 3 * 28)
+                .findFirst()
+                .orElseThrow();
         final MemorySegment s = MemorySegment.ofArray(frame);
         assertTrue(new CommitToken().decode(s, 0, frame.length, false));
         Wire.putInt(s, 45, 4);

@@ -29,7 +29,10 @@ final class ExitNoticeTest {
         try (RingCluster cluster = ring(3)) {
             cluster.node(1).kill();
             notify(cluster, cluster.node(1).exitNotice, 2, 3);
-            cluster.runUntil("a ring of two", 5, all -> all.node(2).operational(2, 3) && all.node(3).operational(2, 3));
+            cluster.runUntil(
+                    "a ring of two",
+                    5,
+                    all -> all.node(2).operational(2, 3) && all.node(3).operational(2, 3));
             cluster.node(1).start();
             cluster.runUntil("a ring of three", 5, all -> all.node(1).operational(1, 2, 3));
         }
@@ -39,10 +42,10 @@ final class ExitNoticeTest {
     void shouldAllocateNothingForAForgedNotice() {
         try (RingCluster cluster = ring(3)) {
             final MemorySegment forged = MemorySegment.ofArray(
-                new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII));
+                    new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII));
             Allocations.assertNoneOnceCompiled(() -> {
                 for (int i = 0; i < 1000; i++) {
-                    cluster.node(1).ring.onFrame(forged, 0, (int)forged.byteSize(), cluster.nowNs());
+                    cluster.node(1).ring.onFrame(forged, 0, (int) forged.byteSize(), cluster.nowNs());
                 }
             });
         }
@@ -72,8 +75,11 @@ final class ExitNoticeTest {
             cluster.node(3).inbox.clear();
             notify(cluster, queued, 3);
             cluster.node(3).resume(true);
-            cluster.runUntil("one ring", 3000, all -> all.node(3).ring.state() == RingState.OPERATIONAL
-                && all.node(1).operational(1, 2, 3, 4, 5));
+            cluster.runUntil(
+                    "one ring",
+                    3000,
+                    all -> all.node(3).ring.state() == RingState.OPERATIONAL
+                            && all.node(1).operational(1, 2, 3, 4, 5));
         }
     }
 
@@ -109,8 +115,8 @@ final class ExitNoticeTest {
                 notify(cluster, cluster.node(5).exitNotice, 1, 2, 4);
             }
             cluster.run(3 * timeoutMs(cluster));
-            final long overlapNs =
-                cluster.node(3).views.getFirst().timeNs() - cluster.node(1).views.getFirst().timeNs();
+            final long overlapNs = cluster.node(3).views.getFirst().timeNs()
+                    - cluster.node(1).views.getFirst().timeNs();
             assertTrue(overlapNs < 10 * RingCluster.MS, "overlap in ns: " + overlapNs);
         }
     }
@@ -123,7 +129,8 @@ final class ExitNoticeTest {
             cluster.form(1, 2, 3);
             cluster.node(3).kill();
             notify(cluster, cluster.node(3).exitNotice, 1, 2);
-            final long took = cluster.runUntil("a ring of two", 9000, all -> all.node(1).operational(1, 2));
+            final long took =
+                    cluster.runUntil("a ring of two", 9000, all -> all.node(1).operational(1, 2));
             assertTrue(took > timeoutMs(cluster) - cluster.node(1).parameters.hold() - 1, "took " + took);
         }
     }
@@ -138,7 +145,7 @@ final class ExitNoticeTest {
             cluster.node(cNode).leave();
             cluster.run(100);
             assertTrue(cluster.nodes.stream()
-                .allMatch(node -> node.id == cNode || node.ring.supports(Capability.EXIT_NOTICE)));
+                    .allMatch(node -> node.id == cNode || node.ring.supports(Capability.EXIT_NOTICE)));
         }
     }
 }

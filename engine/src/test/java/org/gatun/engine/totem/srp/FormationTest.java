@@ -25,8 +25,9 @@ final class FormationTest {
             node.start();
             cluster.run(1);
             assertTrue(node.operational(1));
-            assertEquals(List.of("trans 1.5 members [] left [] joined []",
-                "regular 1.5 members [1] left [] joined [1]"), node.takeEvents());
+            assertEquals(
+                    List.of("trans 1.5 members [] left [] joined []", "regular 1.5 members [1] left [] joined [1]"),
+                    node.takeEvents());
             assertEquals(5, node.stored);
             assertEquals(2, node.counters.membCommitTokenRx);
             assertEquals(1, node.counters.orfTokenTx);
@@ -69,8 +70,14 @@ final class FormationTest {
             cluster.form(1);
             final RingCluster.Node node = cluster.node(2);
             node.start();
-            final SingleRing silent = new SingleRing(node.parameters, node, node, node, new RingCounters(() -> 0), node,
-                new RingOptions(Arena.ofAuto(), bound -> 0, 0));
+            final SingleRing silent = new SingleRing(
+                    node.parameters,
+                    node,
+                    node,
+                    node,
+                    new RingCounters(() -> 0),
+                    node,
+                    new RingOptions(Arena.ofAuto(), bound -> 0, 0));
             silent.start(cluster.nowNs());
             final int before = cluster.wire.size();
             final byte[] join = cluster.wire.getLast().bytes();
@@ -108,8 +115,8 @@ final class FormationTest {
     void shouldSendFewJoinsWhenManyNodesStartAtOnce() {
         try (RingCluster cluster = new RingCluster(64, RingCluster.defaults())) {
             cluster.nodes.forEach(RingCluster.Node::start);
-            cluster.runUntil("one ring", 40,
-                all -> all.nodes.stream().allMatch(node -> node.ring.members().length == 64));
+            cluster.runUntil(
+                    "one ring", 40, all -> all.nodes.stream().allMatch(node -> node.ring.members().length == 64));
             final int joins = cluster.sent(0, TotemHeader.JOIN).size();
             assertTrue(joins <= 3 * 64, () -> "joins: " + joins);
         }
@@ -125,18 +132,27 @@ final class FormationTest {
             cluster.node(3).stored = 0xd;
             final int from = cluster.wire.size();
             cluster.node(3).start();
-            assertTrue(cluster.runUntil("one ring", 50,
-                all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3))) < 10);
+            assertTrue(cluster.runUntil(
+                            "one ring", 50, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)))
+                    < 10);
 
             final Join first = cluster.wire.get(from).join();
             assertEquals(0xe, first.ringSeq);
-            assertEquals("3.12", cluster.sent(from, TotemHeader.JOIN).stream().filter(sent -> sent.from() == 3)
-                .map(sent -> "3." + Long.toHexString(sent.join().ringSeq)).reduce((a, b) -> b).orElseThrow(),
-                "alone for a moment");
+            assertEquals(
+                    "3.12",
+                    cluster.sent(from, TotemHeader.JOIN).stream()
+                            .filter(sent -> sent.from() == 3)
+                            .map(sent -> "3." + Long.toHexString(sent.join().ringSeq))
+                            .reduce((a, b) -> b)
+                            .orElseThrow(),
+                    "alone for a moment");
             assertArrayEquals(new int[] {3}, first.proc.toArray());
             assertCommitToken(cluster.sent(from, TotemHeader.COMMIT_TOKEN));
             final OrfToken initial = cluster.sent(from, TotemHeader.ORF_TOKEN).stream()
-                .filter(sent -> sent.orfToken().ringSeq == 0x16).findFirst().orElseThrow().orfToken();
+                    .filter(sent -> sent.orfToken().ringSeq == 0x16)
+                    .findFirst()
+                    .orElseThrow()
+                    .orfToken();
             assertEquals(0, initial.tokenSeq);
             assertEquals(-1, initial.aru);
             assertEquals(1, initial.aruAddr);
@@ -146,13 +162,20 @@ final class FormationTest {
             assertEquals(0xc, cluster.node(1).tokenSeqWhenOperational);
 
             for (int id = 1; id <= 2; id++) {
-                assertEquals(List.of("trans 1.16 members [1, 2] left [] joined []",
-                    "regular 1.16 members [1, 2, 3] left [] joined [3]"), cluster.node(id).takeEvents());
+                assertEquals(
+                        List.of(
+                                "trans 1.16 members [1, 2] left [] joined []",
+                                "regular 1.16 members [1, 2, 3] left [] joined [3]"),
+                        cluster.node(id).takeEvents());
                 assertEquals("1.16 joined [3] left [] silent []", cluster.node(id).formed);
             }
-            assertEquals(List.of("trans 3.12 members [] left [] joined []",
-                "regular 3.12 members [3] left [] joined [3]", "trans 1.16 members [3] left [] joined []",
-                "regular 1.16 members [1, 2, 3] left [] joined [1, 2]"), cluster.node(3).takeEvents());
+            assertEquals(
+                    List.of(
+                            "trans 3.12 members [] left [] joined []",
+                            "regular 3.12 members [3] left [] joined [3]",
+                            "trans 1.16 members [3] left [] joined []",
+                            "regular 1.16 members [1, 2, 3] left [] joined [1, 2]"),
+                    cluster.node(3).takeEvents());
         }
     }
 
@@ -161,8 +184,8 @@ final class FormationTest {
         assertEquals(hops.length, sent.size());
         for (int i = 0; i < hops.length; i++) {
             final CommitToken token = sent.get(i).commitToken();
-            assertArrayEquals(hops[i], new int[] {sent.get(i).from(), sent.get(i).to(), token.tokenSeq, token.index},
-                "hop " + i);
+            assertArrayEquals(
+                    hops[i], new int[] {sent.get(i).from(), sent.get(i).to(), token.tokenSeq, token.index}, "hop " + i);
             assertEquals(0x16, token.ringSeq);
             assertArrayEquals(new int[] {1, 2, 3}, token.members.toArray());
         }
@@ -170,16 +193,16 @@ final class FormationTest {
         assertTrue(complete.comesFrom(0, 1, 0x11));
         assertTrue(complete.comesFrom(1, 1, 0x11));
         assertTrue(complete.comesFrom(2, 3, 0x12));
-        assertArrayEquals(new int[] {1, 1, 1},
-            new int[] {complete.received[0], complete.received[1], complete.received[2]});
+        assertArrayEquals(
+                new int[] {1, 1, 1}, new int[] {complete.received[0], complete.received[1], complete.received[2]});
     }
 
     @Test
     void shouldFormOneRingWhenAllStartTogether() {
         try (RingCluster cluster = new RingCluster(5, RingCluster.defaults())) {
             cluster.nodes.forEach(RingCluster.Node::start);
-            cluster.runUntil("one ring", 10_000,
-                all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3, 4, 5)));
+            cluster.runUntil(
+                    "one ring", 10_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3, 4, 5)));
         }
     }
 
@@ -221,8 +244,8 @@ final class FormationTest {
                 return first;
             };
             cluster.node(2).start();
-            final long took =
-                cluster.runUntil("one ring", 2000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
+            final long took = cluster.runUntil(
+                    "one ring", 2000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
             assertTrue(took >= 869 && took < 900, "sent again after R, took " + took);
             assertEquals(0, cluster.node(1).counters.commitTokenLost);
         }

@@ -27,8 +27,9 @@ final class FrameStoreTest {
         try (Arena arena = Arena.ofConfined()) {
             final FrameStore store = new FrameStore(arena);
             int last = FrameStore.NONE;
-            for (int handle = store.allocate(FrameStore.FRAME_MAX); handle != FrameStore.NONE;
-                handle = store.allocate(9000)) {
+            for (int handle = store.allocate(FrameStore.FRAME_MAX);
+                    handle != FrameStore.NONE;
+                    handle = store.allocate(9000)) {
                 last = handle;
             }
             assertNotEquals(FrameStore.NONE, store.allocateUrgent(FrameStore.FRAME_MAX));
@@ -44,13 +45,16 @@ final class FrameStoreTest {
     void shouldMoveToASmallSlotWhenCompacted() {
         final FrameStore store = new FrameStore(Arena.ofAuto());
         final int large = store.allocate(60_000);
-        store.segment(large).asSlice(store.offset(large), 1536).fill((byte)7);
+        store.segment(large).asSlice(store.offset(large), 1536).fill((byte) 7);
         store.setLength(large, 1536);
         final int small = store.compact(large);
         assertNotEquals(large, small);
         assertEquals(1536, store.length(small));
-        assertEquals(-1, store.segment(small).asSlice(store.offset(small), 1536)
-            .mismatch(Arena.ofAuto().allocate(1536).fill((byte)7)));
+        assertEquals(
+                -1,
+                store.segment(small)
+                        .asSlice(store.offset(small), 1536)
+                        .mismatch(Arena.ofAuto().allocate(1536).fill((byte) 7)));
         assertEquals(large, store.allocate(60_000), "the large slot is free again");
         assertEquals(small, store.compact(small));
     }

@@ -13,6 +13,7 @@ class HistoryExchangeTest {
     private final RingCluster cluster = new RingCluster(3, RingCluster.defaults());
     /** Sender and length of each history that node 1 received. */
     private final List<List<Integer>> received = new ArrayList<>();
+
     private HistoryExchange exchange;
 
     /** Node 3 simulates a C node. */

@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class HostileFramesTest {
     private static final List<byte[]> CAPTURED = CapturedFrames.all();
-    private static final int[] EDGE_VALUES =
-        {0, 1, 2, 3, -1, 31, 385, 16_383, 16_384, 16_385, 0x7fff_ffff, 0x8000_0000,
-        0x8000_0001, 0xffff_0000, 0x4000_0000};
+    private static final int[] EDGE_VALUES = {
+        0, 1, 2, 3, -1, 31, 385, 16_383, 16_384, 16_385, 0x7fff_ffff, 0x8000_0000, 0x8000_0001, 0xffff_0000, 0x4000_0000
+    };
 
     @Property(tries = 500)
     void shouldDropRandomBytes(@ForAll @Size(max = 200) final byte[] bytes, @ForAll @IntRange(max = 6) final int type) {
@@ -33,9 +33,9 @@ final class HostileFramesTest {
             cluster.node(1).inject(bytes);
             final byte[] framed = Arrays.copyOf(bytes, Math.max(bytes.length, TotemHeader.LENGTH));
             framed[0] = 0x70;
-            framed[1] = (byte)0xc0;
+            framed[1] = (byte) 0xc0;
             framed[2] = 3;
-            framed[3] = (byte)type;
+            framed[3] = (byte) type;
             cluster.node(1).inject(framed);
             cluster.run(1);
         }
@@ -61,8 +61,8 @@ final class HostileFramesTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
     void shouldSurviveForgedFrames(final long seed) {
         final Random random = new Random(seed);
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults().with("fail_recv_const", 60),
-            random.nextBoolean() ? 0 : -500)) {
+        try (RingCluster cluster = new RingCluster(
+                3, RingCluster.defaults().with("fail_recv_const", 60), random.nextBoolean() ? 0 : -500)) {
             cluster.recording = false;
             cluster.nodes.forEach(RingCluster.Node::start);
             for (int i = 0; i < 3000; i++) {
@@ -75,15 +75,15 @@ final class HostileFramesTest {
                     cluster.runNs(random.nextInt(random.nextInt(20) == 0 ? 1_000_000_000 : 300_000));
                 }
             }
-            cluster.runUntil("one ring", 300_000,
-                all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
+            cluster.runUntil(
+                    "one ring", 300_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
             cluster.run(5000);
-            cluster.runUntil("one ring", 300_000,
-                all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
+            cluster.runUntil(
+                    "one ring", 300_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
             cluster.nodes.forEach(RingCluster.Node::takeEvents);
             assertTrue(cluster.node(1).send(-7));
-            cluster.runUntil("delivery", 300_000,
-                all -> all.nodes.stream().allMatch(node -> node.events.contains("1:-7")));
+            cluster.runUntil(
+                    "delivery", 300_000, all -> all.nodes.stream().allMatch(node -> node.events.contains("1:-7")));
         }
     }
 
@@ -95,8 +95,10 @@ final class HostileFramesTest {
             cluster.form(1, 2, 3);
             cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
             cluster.node(3).inject(join(2, ringSeq, 2, 3));
-            cluster.runUntil("a ring of its own", 20_000, all -> all.node(3).operational(3)
-                && all.node(1).operational(1, 2));
+            cluster.runUntil(
+                    "a ring of its own",
+                    20_000,
+                    all -> all.node(3).operational(3) && all.node(1).operational(1, 2));
             assertEquals(ringSeq + 4, cluster.node(3).ring.ringId().sequence());
             cluster.loss = hop -> false;
             cluster.runUntil("one ring", 20_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
@@ -118,7 +120,8 @@ final class HostileFramesTest {
             cluster.run(1);
             node.ring.forceGather();
             cluster.runUntil("gather", 10, all -> node.ring.state() == RingState.GATHER);
-            final byte[] forged = cluster.sent(0, TotemHeader.COMMIT_TOKEN).getFirst().bytes().clone();
+            final byte[] forged =
+                    cluster.sent(0, TotemHeader.COMMIT_TOKEN).getFirst().bytes().clone();
             Wire.putLong(MemorySegment.ofArray(forged), 21, ringSeq);
             node.inject(forged);
             assertEquals(RingState.GATHER, node.ring.state());
@@ -134,7 +137,8 @@ final class HostileFramesTest {
             cluster.form(1, 2);
             cluster.node(2).send(5);
             cluster.runUntil("delivery", 2000, all -> all.node(1).events.contains("2:5"));
-            final byte[] forged = cluster.sent(0, TotemHeader.MCAST).getLast().bytes().clone();
+            final byte[] forged =
+                    cluster.sent(0, TotemHeader.MCAST).getLast().bytes().clone();
             final MemorySegment frame = MemorySegment.ofArray(forged);
             Wire.putInt(frame, 5, 77);
             Wire.putInt(frame, 13, 77);
@@ -144,7 +148,11 @@ final class HostileFramesTest {
             assertEquals(dropped + 1, cluster.node(1).counters.rxMsgDropped);
             cluster.node(2).send(6);
             cluster.runUntil("delivery", 2000, all -> all.node(1).events.contains("2:6"));
-            assertEquals(List.of(), cluster.node(1).events.stream().filter(event -> event.startsWith("77:")).toList());
+            assertEquals(
+                    List.of(),
+                    cluster.node(1).events.stream()
+                            .filter(event -> event.startsWith("77:"))
+                            .toList());
         }
     }
 
@@ -154,13 +162,18 @@ final class HostileFramesTest {
         try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
             cluster.form(1, 2);
             final RingCluster.Node node = cluster.node(2);
-            cluster.loss = hop -> hop.to() == node && hop.type() == TotemHeader.COMMIT_TOKEN
-                && node.ring.state() == RingState.COMMIT;
+            cluster.loss = hop ->
+                    hop.to() == node && hop.type() == TotemHeader.COMMIT_TOKEN && node.ring.state() == RingState.COMMIT;
             node.ring.forceGather();
-            cluster.runUntil("commit", 20_000, all -> all.node(1).ring.state() == RingState.RECOVERY
-                && node.ring.state() == RingState.COMMIT);
-            final byte[] token = cluster.sent(0, TotemHeader.COMMIT_TOKEN).stream().filter(sent -> sent.to() == 2)
-                .toList().getLast().bytes();
+            cluster.runUntil(
+                    "commit",
+                    20_000,
+                    all -> all.node(1).ring.state() == RingState.RECOVERY && node.ring.state() == RingState.COMMIT);
+            final byte[] token = cluster.sent(0, TotemHeader.COMMIT_TOKEN).stream()
+                    .filter(sent -> sent.to() == 2)
+                    .toList()
+                    .getLast()
+                    .bytes();
             final byte[] changed = token.clone();
             changed[CommitToken.LENGTH + 2 * 4 + CommitToken.ENTRY_LENGTH + field] ^= 0x10;
             node.inject(changed);
@@ -188,7 +201,8 @@ final class HostileFramesTest {
             final int from = cluster.wire.size();
             cluster.node(2).inject(forged[0]);
             cluster.run(2000);
-            final OrfToken token = cluster.sent(from, TotemHeader.ORF_TOKEN).getLast().orfToken();
+            final OrfToken token =
+                    cluster.sent(from, TotemHeader.ORF_TOKEN).getLast().orfToken();
             assertEquals(token.seq, token.aru);
             assertEquals(0, token.aruAddr);
         }
@@ -202,8 +216,9 @@ final class HostileFramesTest {
             cluster.node(2).ring.forceGather();
             final byte[][] forged = new byte[1][];
             cluster.loss = hop -> {
-                if (hop.type() == TotemHeader.ORF_TOKEN && hop.to().ring.state() == RingState.RECOVERY
-                    && forged[0] == null) {
+                if (hop.type() == TotemHeader.ORF_TOKEN
+                        && hop.to().ring.state() == RingState.RECOVERY
+                        && forged[0] == null) {
                     forged[0] = hop.bytes().clone();
                     Wire.putInt(MemorySegment.ofArray(forged[0]), 49, 1);
                     return true;
@@ -212,8 +227,8 @@ final class HostileFramesTest {
             };
             cluster.runUntil("a token in recovery", 20_000, all -> forged[0] != null);
             cluster.node(2).inject(forged[0]);
-            final long took = cluster.runUntil("one ring", 20_000,
-                all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
+            final long took = cluster.runUntil(
+                    "one ring", 20_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
             assertTrue(took < 3650, () -> "took " + took);
             assertEquals(List.of(), cluster.node(1).tokensLost);
         }
@@ -233,8 +248,10 @@ final class HostileFramesTest {
                 Arrays.setAll(forgedIds, i -> 1000 * node.id + i);
                 node.inject(join(node.id % 8 + 1, node.ring.ringId().sequence(), forgedIds));
             }
-            cluster.runUntil("one ring", 60_000,
-                all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3, 4, 5, 6, 7, 8)));
+            cluster.runUntil(
+                    "one ring",
+                    60_000,
+                    all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3, 4, 5, 6, 7, 8)));
             final int joins = cluster.sent(from, TotemHeader.JOIN).size();
             assertTrue(joins < 8 * 1000, () -> "joins: " + joins);
         }
@@ -244,8 +261,8 @@ final class HostileFramesTest {
         final NodeSet set = new NodeSet();
         Arrays.stream(proc).forEach(set::add);
         final MemorySegment s = MemorySegment.ofArray(new byte[Join.LENGTH_MAX]);
-        return Arrays.copyOf((byte[])s.heapBase().orElseThrow(),
-            Join.encode(s, false, nodeId, ringSeq, set, new NodeSet()));
+        return Arrays.copyOf(
+                (byte[]) s.heapBase().orElseThrow(), Join.encode(s, false, nodeId, ringSeq, set, new NodeSet()));
     }
 
     /** Returns a captured frame with randomly corrupted fields, often carrying the node's current ring id. */
@@ -268,8 +285,11 @@ final class HostileFramesTest {
         }
         for (int n = random.nextInt(4); n > 0; n--) {
             final int field =
-                TotemHeader.LENGTH + 4 * random.nextInt(Math.min(30, (frame.length - TotemHeader.LENGTH) / 4));
-            Wire.putInt(s, field, random.nextBoolean() ? EDGE_VALUES[random.nextInt(EDGE_VALUES.length)] : random.nextInt(20));
+                    TotemHeader.LENGTH + 4 * random.nextInt(Math.min(30, (frame.length - TotemHeader.LENGTH) / 4));
+            Wire.putInt(
+                    s,
+                    field,
+                    random.nextBoolean() ? EDGE_VALUES[random.nextInt(EDGE_VALUES.length)] : random.nextInt(20));
         }
         if (random.nextInt(20) == 0) {
             frame = CapturedFrames.swapped(CAPTURED.get(random.nextInt(CAPTURED.size())));

@@ -19,8 +19,13 @@ final class KnownVulnerabilitiesTest {
      * Injects a zero-filled frame with a member's header and ring id and the given field values, and asserts that it is
      * dropped.
      */
-    private static void assertDropped(final int type, final int ringAt, final int length,
-        final boolean bigEndian, final int[] offsets, final int[] values) {
+    private static void assertDropped(
+            final int type,
+            final int ringAt,
+            final int length,
+            final boolean bigEndian,
+            final int[] offsets,
+            final int[] values) {
         try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
             cluster.form(1, 2);
             cluster.runUntil("one ring", 60_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
@@ -37,8 +42,14 @@ final class KnownVulnerabilitiesTest {
         }
     }
 
-    private static byte[] frame(final int type, final int ringAt, final int length,
-        final RingId ring, final boolean bigEndian, final int[] offsets, final int[] values) {
+    private static byte[] frame(
+            final int type,
+            final int ringAt,
+            final int length,
+            final RingId ring,
+            final boolean bigEndian,
+            final int[] offsets,
+            final int[] values) {
         final byte[] frame = new byte[length];
         final MemorySegment s = MemorySegment.ofArray(frame);
         TotemHeader.write(s, 0, type, 0, 2);
@@ -50,7 +61,7 @@ final class KnownVulnerabilitiesTest {
             Wire.putInt(s, offsets[i], bigEndian ? Integer.reverseBytes(values[i]) : values[i]);
         }
         if (bigEndian) {
-            Wire.putShort(s, 0, Short.reverseBytes((short)TotemHeader.MAGIC));
+            Wire.putShort(s, 0, Short.reverseBytes((short) TotemHeader.MAGIC));
             Wire.putInt(s, 5, Integer.reverseBytes(2));
         }
         return frame;
@@ -61,25 +72,54 @@ final class KnownVulnerabilitiesTest {
      * overflows.
      */
     @ParameterizedTest
-    @CsvSource({"31,false", "31,true", "4096,false", "4096,true", "2147483647,false", "-1,false",
-        "-1,true", "268435456,false", "268435456,true", "-2147483648,true"})
+    @CsvSource({
+        "31,false",
+        "31,true",
+        "4096,false",
+        "4096,true",
+        "2147483647,false",
+        "-1,false",
+        "-1,true",
+        "268435456,false",
+        "268435456,true",
+        "-2147483648,true"
+    })
     void shouldDropTokenWhoseRetransmitListIsTooLong(final int entries, final boolean bigEndian) {
-        assertDropped(TotemHeader.ORF_TOKEN, 29, TOKEN_LENGTH_HUGE, bigEndian, new int[] {17, 53},
-            new int[] {1 << 20, entries});
+        assertDropped(
+                TotemHeader.ORF_TOKEN, 29, TOKEN_LENGTH_HUGE, bigEndian, new int[] {17, 53}, new int[] {1 << 20, entries
+                });
     }
 
     /** Uses entry counts whose sum, or size in bytes, overflows 32 bits. */
     @ParameterizedTest
-    @CsvSource({"2147483647,2147483647,false", "2147483647,2147483647,true", "1073741824,0,false",
-        "0,1073741824,true", "-1,1,false", "1,-1,true", "536870912,536870912,false", "385,0,false", "0,385,true"})
+    @CsvSource({
+        "2147483647,2147483647,false",
+        "2147483647,2147483647,true",
+        "1073741824,0,false",
+        "0,1073741824,true",
+        "-1,1,false",
+        "1,-1,true",
+        "536870912,536870912,false",
+        "385,0,false",
+        "0,385,true"
+    })
     void shouldDropJoinWhoseListsOverflow(final int proc, final int failed, final boolean bigEndian) {
-        assertDropped(TotemHeader.JOIN, 0, Join.LENGTH_MAX, bigEndian, new int[] {13, 17, 21}, new int[] {2, proc, failed});
+        assertDropped(
+                TotemHeader.JOIN, 0, Join.LENGTH_MAX, bigEndian, new int[] {13, 17, 21}, new int[] {2, proc, failed});
     }
 
     /** Each member takes 28 bytes, so a count of 153,391,690 overflows to a size of 24 bytes modulo 2³². */
     @ParameterizedTest
-    @CsvSource({"153391690,0,false", "153391690,0,true", "2147483647,0,false", "-1,0,true",
-        "385,0,false", "0,0,false", "1,2,false", "1,-1,true"})
+    @CsvSource({
+        "153391690,0,false",
+        "153391690,0,true",
+        "2147483647,0,false",
+        "-1,0,true",
+        "385,0,false",
+        "0,0,false",
+        "1,2,false",
+        "1,-1,true"
+    })
     void shouldDropCommitTokenWhoseMembersOverflow(final int members, final int index, final boolean bigEndian) {
         final int listed = NodeSet.MAX + 1;
         final int[] offsets = Arrays.copyOf(new int[] {13, 33, 37}, 3 + listed);

@@ -49,8 +49,12 @@ final class LinkStateTest {
     }
 
     private static void assertViews(final RingCluster cluster, final int nodeId, final String... expected) {
-        assertEquals(Arrays.stream(expected).map(LinkStateTest::ids).toList(),
-            cluster.node(nodeId).views.stream().map(RingCluster.View::members).toList(), "views of node " + nodeId);
+        assertEquals(
+                Arrays.stream(expected).map(LinkStateTest::ids).toList(),
+                cluster.node(nodeId).views.stream()
+                        .map(RingCluster.View::members)
+                        .toList(),
+                "views of node " + nodeId);
     }
 
     private static void awaitOneRing(final RingCluster cluster, final int limitMs) {
@@ -72,7 +76,8 @@ final class LinkStateTest {
         "5, 1-3 3-1 1-4 4-1 1-5 5-1, 2 3 4 5",
         "7, 1-2 3-4 5-6, 1 3 5 7"
     })
-    void shouldInstallOneViewOfLargestCliqueAfterSameTimeoutAsCCorosync(final int nodes, final String cuts, final String winners) {
+    void shouldInstallOneViewOfLargestCliqueAfterSameTimeoutAsCCorosync(
+            final int nodes, final String cuts, final String winners) {
         for (int phaseMs = 0; phaseMs < 1200; phaseMs += 410) {
             try (RingCluster cluster = ring(nodes)) {
                 cluster.run(phaseMs);
@@ -81,10 +86,12 @@ final class LinkStateTest {
                 cluster.loss = cut(cuts);
                 cluster.run(MINUTE);
                 ids(winners).forEach(id -> assertViews(cluster, id, winners));
-                final long survivorsNs = cluster.node(ids(winners).getFirst()).views.getFirst().timeNs();
+                final long survivorsNs =
+                        cluster.node(ids(winners).getFirst()).views.getFirst().timeNs();
                 final long tookMs = (survivorsNs - cutNs) / RingCluster.MS;
-                assertTrue(tookMs >= timeoutMs(cluster) - holdMs - SLACK_MS && tookMs <= timeoutMs(cluster) + SLACK_MS,
-                    "took " + tookMs);
+                assertTrue(
+                        tookMs >= timeoutMs(cluster) - holdMs - SLACK_MS && tookMs <= timeoutMs(cluster) + SLACK_MS,
+                        "took " + tookMs);
                 for (final RingCluster.Node node : cluster.nodes) {
                     assertEquals(1, node.views.size(), node.views::toString);
                     assertTrue(node.views.getFirst().timeNs() - survivorsNs <= (holdMs + SLACK_MS) * RingCluster.MS);
@@ -117,8 +124,8 @@ final class LinkStateTest {
                 cluster.run(MINUTE);
                 assertViews(cluster, 1, "1 2");
                 assertViews(cluster, 4, "3 4");
-                final long overlapNs =
-                    cluster.node(loser).views.getFirst().timeNs() - cluster.node(winner).views.getFirst().timeNs();
+                final long overlapNs = cluster.node(loser).views.getFirst().timeNs()
+                        - cluster.node(winner).views.getFirst().timeNs();
                 assertTrue(overlapNs <= SLACK_MS * RingCluster.MS, lastLinkFailsMs + ": " + overlapNs + " ns");
             }
         }
@@ -148,8 +155,10 @@ final class LinkStateTest {
             cluster.nodes.forEach(node -> node.views.clear());
             cluster.form(1, 5);
             cluster.run(3 * MINUTE);
-            assertTrue(cluster.node(3).views.stream().allMatch(view -> view.members().equals(ids("2 3 4"))),
-                cluster.node(3).views::toString);
+            assertTrue(
+                    cluster.node(3).views.stream()
+                            .allMatch(view -> view.members().equals(ids("2 3 4"))),
+                    cluster.node(3).views::toString);
             assertTrue(cluster.node(3).operational(2, 3, 4) && cluster.node(1).operational(1, 5));
         }
     }
@@ -173,7 +182,10 @@ final class LinkStateTest {
         try (RingCluster cluster = ring(nodes)) {
             final Random random = new Random(percent);
             cluster.loss = hop -> (hop.from() == lossy || hop.to().id == lossy) && random.nextInt(100) < percent;
-            final List<Integer> healthy = IntStream.rangeClosed(1, nodes).filter(id -> id != lossy).boxed().toList();
+            final List<Integer> healthy = IntStream.rangeClosed(1, nodes)
+                    .filter(id -> id != lossy)
+                    .boxed()
+                    .toList();
             final RingCluster.Node observer = cluster.node(healthy.getFirst());
             cluster.runUntil("the exclusion", 10 * MINUTE, all -> observer.ring.members().length == healthy.size());
             final int views = observer.views.size();
@@ -194,8 +206,11 @@ final class LinkStateTest {
                 cluster.run(MINUTE / 3);
             }
             for (final RingCluster.Node node : cluster.nodes) {
-                assertTrue(!node.views.isEmpty() && node.views.stream().allMatch(view -> view.members().size() == 4),
-                    node.views::toString);
+                assertTrue(
+                        !node.views.isEmpty()
+                                && node.views.stream()
+                                        .allMatch(view -> view.members().size() == 4),
+                        node.views::toString);
             }
         }
     }
@@ -265,9 +280,13 @@ final class LinkStateTest {
             cluster.loss = cut("1-2 2-1");
             cluster.run(failsAfterMs);
             cluster.node(2).pause();
-            cluster.runUntil("a ring of two",
-                Math.max(timeoutMs(cluster) - failsAfterMs, cluster.node(1).parameters.consensus()) + SLACK_MS,
-                all -> all.node(1).operational(1, 3));
+            cluster.runUntil(
+                    "a ring of two",
+                    Math.max(
+                                    timeoutMs(cluster) - failsAfterMs,
+                                    cluster.node(1).parameters.consensus())
+                            + SLACK_MS,
+                    all -> all.node(1).operational(1, 3));
         }
     }
 
@@ -304,12 +323,15 @@ final class LinkStateTest {
         }
     }
 
-    private static void assertFencingOrder(final RingCluster cluster, final int victim, final int survivor,
-        final int skewMs) {
-        cluster.runUntil("two rings", 10 * MINUTE, all -> all.node(victim).operational(victim)
-            && all.node(survivor).ring.members().length == all.nodes.size() - 1);
-        final long overlapNs =
-            cluster.node(victim).views.getLast().timeNs() - cluster.node(survivor).views.getLast().timeNs();
+    private static void assertFencingOrder(
+            final RingCluster cluster, final int victim, final int survivor, final int skewMs) {
+        cluster.runUntil(
+                "two rings",
+                10 * MINUTE,
+                all -> all.node(victim).operational(victim)
+                        && all.node(survivor).ring.members().length == all.nodes.size() - 1);
+        final long overlapNs = cluster.node(victim).views.getLast().timeNs()
+                - cluster.node(survivor).views.getLast().timeNs();
         assertTrue(overlapNs <= (skewMs + SLACK_MS) * RingCluster.MS, overlapNs + " ns");
     }
 
@@ -345,7 +367,10 @@ final class LinkStateTest {
             cluster.node(3).pause();
             cluster.run(1500);
             cluster.node(3).resume(true);
-            cluster.runUntil("a ring of one", timeoutMs(cluster) - 6500 + SLACK_MS, all -> all.node(3).operational(3));
+            cluster.runUntil(
+                    "a ring of one",
+                    timeoutMs(cluster) - 6500 + SLACK_MS,
+                    all -> all.node(3).operational(3));
         }
     }
 
@@ -358,8 +383,8 @@ final class LinkStateTest {
             cluster.node(5).kill();
             cluster.node(5).start();
             cluster.run(MINUTE);
-            final long overlapNs =
-                cluster.node(4).views.getFirst().timeNs() - cluster.node(1).views.getFirst().timeNs();
+            final long overlapNs = cluster.node(4).views.getFirst().timeNs()
+                    - cluster.node(1).views.getFirst().timeNs();
             assertTrue(overlapNs <= (cluster.node(1).parameters.hold() + SLACK_MS) * RingCluster.MS, overlapNs + " ns");
         }
     }
@@ -395,14 +420,15 @@ final class LinkStateTest {
             cluster.loss = hop -> hop.from() == nodes || hop.to().id == nodes;
             stall(cluster, 2, 1300, 60, MINUTE);
             cluster.run(MINUTE);
-            assertTrue(cluster.node(1).operational(ids(survivors).stream().mapToInt(id -> id).toArray()));
+            assertTrue(cluster.node(1)
+                    .operational(ids(survivors).stream().mapToInt(id -> id).toArray()));
             cluster.node(1).views.forEach(view -> assertEquals(ids(survivors), view.members()));
         }
     }
 
     /** Pauses a node repeatedly, as swapping or a CPU quota does. */
-    private static void stall(final RingCluster cluster, final int nodeId, final int pauseMs, final int runMs,
-        final int totalMs) {
+    private static void stall(
+            final RingCluster cluster, final int nodeId, final int pauseMs, final int runMs, final int totalMs) {
         for (int ms = 0; ms < totalMs; ms += pauseMs + runMs) {
             cluster.node(nodeId).pause();
             cluster.run(pauseMs);
@@ -439,16 +465,23 @@ final class LinkStateTest {
                 cluster.node(1).ring.forceGather();
                 cluster.run(MINUTE / 3);
             }
-            cluster.nodes.forEach(node -> node.views.forEach(view -> assertEquals(nodes, view.members().size())));
+            cluster.nodes.forEach(node -> node.views.forEach(
+                    view -> assertEquals(nodes, view.members().size())));
         }
     }
 
     /** The probes that arrived during the pause show that the majority has moved on. */
     @ParameterizedTest
-    @CsvSource({"1, true, false", "2, true, false", "1, false, false", "3, false, false", "1, true, true",
-        "2, true, true"})
-    void shouldDropQuorumAtOnceOnResumingAfterAnEviction(final int paused, final boolean timersFirst,
-        final boolean mixed) {
+    @CsvSource({
+        "1, true, false",
+        "2, true, false",
+        "1, false, false",
+        "3, false, false",
+        "1, true, true",
+        "2, true, true"
+    })
+    void shouldDropQuorumAtOnceOnResumingAfterAnEviction(
+            final int paused, final boolean timersFirst, final boolean mixed) {
         try (RingCluster cluster = new RingCluster(4, new TotemParameters.Builder(4))) {
             if (mixed) {
                 cluster.node(4).capabilities.clear();
@@ -460,7 +493,8 @@ final class LinkStateTest {
             // The links of knet take some time to come up again.
             cluster.loss = hop -> hop.from() == paused || hop.to().id == paused;
             cluster.node(paused).resume(timersFirst);
-            cluster.runUntil("a ring of one", 2 * SLACK_MS, all -> all.node(paused).operational(paused));
+            cluster.runUntil(
+                    "a ring of one", 2 * SLACK_MS, all -> all.node(paused).operational(paused));
             cluster.loss = hop -> false;
             awaitOneRing(cluster, 1500);
         }
@@ -498,8 +532,10 @@ final class LinkStateTest {
             cluster.loss = hop -> hop.to().id == 3 && hop.type() != TotemHeader.ORF_TOKEN;
             cluster.node(1).send(1);
             cluster.runUntil("a ring of two", MINUTE, all -> all.node(1).operational(1, 2));
-            cluster.runUntil("a ring of one", cluster.node(1).parameters.consensus() + SLACK_MS,
-                all -> all.node(3).operational(3));
+            cluster.runUntil(
+                    "a ring of one",
+                    cluster.node(1).parameters.consensus() + SLACK_MS,
+                    all -> all.node(3).operational(3));
             assertTrue(cluster.node(1).views.size() <= 2, cluster.node(1).views::toString);
         }
     }
@@ -539,8 +575,9 @@ final class LinkStateTest {
             cluster.node(1).gathers.clear();
             cluster.run(3 * MINUTE);
             assertEquals(List.of(), cluster.node(1).gathers);
-            assertTrue(cluster.node(1).views.stream().skip(1)
-                .allMatch(view -> view.members().containsAll(ids("1 2"))));
+            assertTrue(cluster.node(1).views.stream()
+                    .skip(1)
+                    .allMatch(view -> view.members().containsAll(ids("1 2"))));
         }
     }
 
@@ -571,10 +608,15 @@ final class LinkStateTest {
             cluster.run(cluster.node(1).parameters.token() + 1000);
             cluster.loss = hop -> false;
             cluster.run(MINUTE / 2);
-            final byte[] probe = cluster.wire.stream().filter(sent -> sent.from() == 3).map(RingCluster.Sent::bytes)
-                .filter(bytes -> bytes[3] == TotemHeader.HOLD_CANCEL
-                    && Envelope.frameType(MemorySegment.ofArray(bytes), 0, bytes.length, false) == Envelope.PROBE)
-                .toList().getLast().clone();
+            final byte[] probe = cluster.wire.stream()
+                    .filter(sent -> sent.from() == 3)
+                    .map(RingCluster.Sent::bytes)
+                    .filter(bytes -> bytes[3] == TotemHeader.HOLD_CANCEL
+                            && Envelope.frameType(MemorySegment.ofArray(bytes), 0, bytes.length, false)
+                                    == Envelope.PROBE)
+                    .toList()
+                    .getLast()
+                    .clone();
             final int sequenceOffset = Envelope.BODY + 3 * Integer.BYTES;
             probe[sequenceOffset + 2]++;
             List.of(1, 2, 4).forEach(id -> cluster.node(id).inject(probe));

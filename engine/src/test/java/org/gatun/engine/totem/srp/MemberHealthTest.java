@@ -45,8 +45,10 @@ class MemberHealthTest {
 
         final SingleRing ring = cluster.node(1).ring;
         assertTrue(cluster.sent(0, TotemHeader.JOIN).getLast().join().leave);
-        cluster.wire.stream().filter(sent -> sent.to() == 0).forEach(sent -> assertEquals(sent.from(),
-            ring.originatorOf(MemorySegment.ofArray(sent.bytes()), 0, sent.bytes().length)));
+        cluster.wire.stream()
+                .filter(sent -> sent.to() == 0)
+                .forEach(sent -> assertEquals(
+                        sent.from(), ring.originatorOf(MemorySegment.ofArray(sent.bytes()), 0, sent.bytes().length)));
         assertEquals(0, ring.originatorOf(MemorySegment.ofArray(new byte[Join.LENGTH]), 0, Join.LENGTH));
     }
 }

@@ -30,8 +30,10 @@ final class MembershipChangeTest {
 
     private static void runUntilTokenLeavesNode3(final RingCluster cluster) {
         final int from = cluster.wire.size();
-        cluster.runUntil("the token leaves node 3", 700, all -> all.sent(from, TotemHeader.ORF_TOKEN).stream()
-            .anyMatch(sent -> sent.from() == 3));
+        cluster.runUntil(
+                "the token leaves node 3",
+                700,
+                all -> all.sent(from, TotemHeader.ORF_TOKEN).stream().anyMatch(sent -> sent.from() == 3));
     }
 
     @Test
@@ -42,21 +44,30 @@ final class MembershipChangeTest {
             runUntilTokenLeavesNode3(cluster);
             cluster.run(1);
             cluster.node(3).kill();
-            final long took = cluster.runUntil("a ring of two", 9000, all -> all.node(1).operational(1, 2)
-                && all.node(2).operational(1, 2));
+            final long took = cluster.runUntil(
+                    "a ring of two",
+                    9000,
+                    all -> all.node(1).operational(1, 2) && all.node(2).operational(1, 2));
             assertTrue(took > 8020 && took < 8060, "T + C, took " + took);
             assertEquals(1, cluster.node(1).counters.operationalTokenLost);
             assertEquals(1, cluster.node(1).interfaceChecks);
             assertEquals(List.of(2737L), cluster.node(1).warnings);
-            assertEquals(List.of(GatherReason.TOKEN_LOST_IN_OPERATIONAL, GatherReason.CONSENSUS_TIMEOUT),
-                cluster.node(1).gathers.stream()
-                .skip(cluster.node(1).gathers.size() - 2).toList());
-            final List<Join> joins = cluster.sent(from, TotemHeader.JOIN).stream().map(RingCluster.Sent::join).toList();
+            assertEquals(
+                    List.of(GatherReason.TOKEN_LOST_IN_OPERATIONAL, GatherReason.CONSENSUS_TIMEOUT),
+                    cluster.node(1).gathers.stream()
+                            .skip(cluster.node(1).gathers.size() - 2)
+                            .toList());
+            final List<Join> joins = cluster.sent(from, TotemHeader.JOIN).stream()
+                    .map(RingCluster.Sent::join)
+                    .toList();
             assertEquals(0, joins.getFirst().failed.size());
             assertArrayEquals(new int[] {3}, joins.getLast().failed.toArray());
             final String next = Long.toHexString(Long.parseLong(ring.substring(2), 16) + 4);
-            assertEquals(List.of("trans 1." + next + " members [1, 2] left [3] joined []",
-                "regular 1." + next + " members [1, 2] left [] joined []"), cluster.node(2).takeEvents());
+            assertEquals(
+                    List.of(
+                            "trans 1." + next + " members [1, 2] left [3] joined []",
+                            "regular 1." + next + " members [1, 2] left [] joined []"),
+                    cluster.node(2).takeEvents());
             assertEquals("1." + next + " joined [] left [3] silent [3]", cluster.node(2).formed);
         }
     }
@@ -70,9 +81,10 @@ final class MembershipChangeTest {
             cluster.runUntil("the token is lost", 5000, all -> all.node(3).ring.state() == RingState.GATHER);
             assertEquals(1, cluster.node(3).overdueTokenTimes.size());
             final long waited = (cluster.node(3).overdueTokenTimes.getFirst() - fromNs) / 1_000_000;
-            assertTrue(waited >= 1825 && waited <= 685 + 1825 + 869 + 10,
-                "the token comes once more when it is held no longer; then half of"
-                + " the token timeout, at most a retransmit timeout later: " + waited);
+            assertTrue(
+                    waited >= 1825 && waited <= 685 + 1825 + 869 + 10,
+                    "the token comes once more when it is held no longer; then half of"
+                            + " the token timeout, at most a retransmit timeout later: " + waited);
         }
     }
 
@@ -103,7 +115,9 @@ final class MembershipChangeTest {
         try (RingCluster cluster = ring(4)) {
             final RingCluster.Node node = cluster.node(4);
             gatherAlone(cluster, node);
-            assertArrayEquals(new int[] {1}, reply(cluster, node, 1, set(1, 2, 3, 4), set(3, 4)).failed.toArray());
+            assertArrayEquals(
+                    new int[] {1},
+                    reply(cluster, node, 1, set(1, 2, 3, 4), set(3, 4)).failed.toArray());
         }
     }
 
@@ -112,11 +126,16 @@ final class MembershipChangeTest {
     void shouldFailOnlyTheNonMemberThatFailsThisNode() {
         try (RingCluster cluster = ring(3)) {
             cluster.node(3).kill();
-            cluster.runUntil("a ring of two", 9000, all -> all.node(1).operational(1, 2)
-                && all.node(2).operational(1, 2));
+            cluster.runUntil(
+                    "a ring of two",
+                    9000,
+                    all -> all.node(1).operational(1, 2) && all.node(2).operational(1, 2));
             gatherAlone(cluster, cluster.node(1));
-            assertArrayEquals(new int[] {3},
-                reply(cluster, cluster.node(1), 3, set(1, 2, 3), set(1)).failed.toArray());
+            assertArrayEquals(
+                    new int[] {3},
+                    reply(cluster, cluster.node(1), 3, set(1, 2, 3), set(1))
+                            .failed
+                            .toArray());
         }
     }
 
@@ -126,7 +145,9 @@ final class MembershipChangeTest {
         try (RingCluster cluster = new RingCluster(4, RingCluster.defaults())) {
             cluster.form(4);
             final RingCluster.Node node = cluster.node(4);
-            assertEquals(0, reply(cluster, node, 2, set(1, 2, 3, 4), set(1, 2)).failed.size());
+            assertEquals(
+                    0,
+                    reply(cluster, node, 2, set(1, 2, 3, 4), set(1, 2)).failed.size());
         }
     }
 
@@ -136,20 +157,31 @@ final class MembershipChangeTest {
         cluster.runUntil("it gathers", 9000, all -> node.ring.state() == RingState.GATHER);
     }
 
-    private static void join(final RingCluster cluster, final RingCluster.Node to, final int from, final NodeSet proc,
-        final NodeSet failed) {
+    private static void join(
+            final RingCluster cluster,
+            final RingCluster.Node to,
+            final int from,
+            final NodeSet proc,
+            final NodeSet failed) {
         final MemorySegment join = MemorySegment.ofArray(new byte[Join.LENGTH_MAX]);
-        to.ring.onFrame(join, 0, Join.encode(join, false, from, to.ring.ringId().sequence(), proc, failed),
-            cluster.nowNs());
+        to.ring.onFrame(
+                join, 0, Join.encode(join, false, from, to.ring.ringId().sequence(), proc, failed), cluster.nowNs());
     }
 
-    private static Join reply(final RingCluster cluster, final RingCluster.Node to, final int from, final NodeSet proc,
-        final NodeSet failed) {
+    private static Join reply(
+            final RingCluster cluster,
+            final RingCluster.Node to,
+            final int from,
+            final NodeSet proc,
+            final NodeSet failed) {
         final int sent = cluster.wire.size();
         join(cluster, to, from, proc, failed);
         cluster.run(JOIN_BATCH_MS);
-        return cluster.sent(sent, TotemHeader.JOIN).stream().filter(frame -> frame.from() == to.id)
-            .map(RingCluster.Sent::join).toList().getLast();
+        return cluster.sent(sent, TotemHeader.JOIN).stream()
+                .filter(frame -> frame.from() == to.id)
+                .map(RingCluster.Sent::join)
+                .toList()
+                .getLast();
     }
 
     private static NodeSet set(final int... ids) {
@@ -164,12 +196,14 @@ final class MembershipChangeTest {
     void shouldFormARingWithAnotherRepresentativeWhenTheFirstDies() {
         try (RingCluster cluster = ring(3)) {
             cluster.node(1).kill();
-            cluster.runUntil("a ring of two", 9000, all -> all.node(2).operational(2, 3)
-                && all.node(3).operational(2, 3));
+            cluster.runUntil(
+                    "a ring of two",
+                    9000,
+                    all -> all.node(2).operational(2, 3) && all.node(3).operational(2, 3));
             assertEquals(2, cluster.node(3).ring.ringId().representative());
             cluster.node(1).start();
-            cluster.runUntil("a ring of three", 100,
-                all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
+            cluster.runUntil(
+                    "a ring of three", 100, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
         }
     }
 
@@ -178,8 +212,10 @@ final class MembershipChangeTest {
         try (RingCluster cluster = ring(3)) {
             final int from = cluster.wire.size();
             cluster.node(2).leave();
-            final long took = cluster.runUntil("a ring of two", 100, all -> all.node(1).operational(1, 3)
-                && all.node(3).operational(1, 3));
+            final long took = cluster.runUntil(
+                    "a ring of two",
+                    100,
+                    all -> all.node(1).operational(1, 3) && all.node(3).operational(1, 3));
             assertTrue(took < 10, "took " + took);
             final RingCluster.Sent leave = cluster.sent(from, TotemHeader.JOIN).getFirst();
             assertTrue(leave.join().leave);
@@ -196,7 +232,8 @@ final class MembershipChangeTest {
             final SingleRing ring = cluster.node(2).ring;
             ring.leave();
             final int from = cluster.wire.size();
-            final byte[] token = cluster.sent(0, TotemHeader.ORF_TOKEN).getLast().bytes();
+            final byte[] token =
+                    cluster.sent(0, TotemHeader.ORF_TOKEN).getLast().bytes();
             ring.onFrame(MemorySegment.ofArray(token), 0, token.length, cluster.nowNs());
             ring.forceGather();
             assertEquals(0, ring.doWork(cluster.nowNs() + 3_600_000 * RingCluster.MS));
@@ -209,21 +246,33 @@ final class MembershipChangeTest {
         try (RingCluster cluster = ring(3)) {
             final String ring = cluster.node(1).ring.ringId().toString();
             cluster.loss = hop -> (hop.from() == 3) != (hop.to().id == 3);
-            cluster.runUntil("two rings", 10_000, all -> all.node(1).operational(1, 2) && all.node(2).operational(1, 2)
-                && all.node(3).operational(3));
-            assertEquals(cluster.node(1).ring.ringId().sequence(), cluster.node(3).ring.ringId().sequence(),
-                "same seq, another rep");
+            cluster.runUntil(
+                    "two rings",
+                    10_000,
+                    all -> all.node(1).operational(1, 2)
+                            && all.node(2).operational(1, 2)
+                            && all.node(3).operational(3));
+            assertEquals(
+                    cluster.node(1).ring.ringId().sequence(),
+                    cluster.node(3).ring.ringId().sequence(),
+                    "same seq, another rep");
             cluster.run(3000);
             cluster.nodes.forEach(RingCluster.Node::takeEvents);
             cluster.loss = hop -> false;
-            final long took = cluster.runUntil("one ring", 2000,
-                all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
+            final long took = cluster.runUntil(
+                    "one ring", 2000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
             assertTrue(took < 900, "a hold and a merge detect, took " + took);
             final String id = "1." + Long.toHexString(Long.parseLong(ring.substring(2), 16) + 8);
-            assertEquals(List.of("trans " + id + " members [1, 2] left [] joined []",
-                "regular " + id + " members [1, 2, 3] left [] joined [3]"), cluster.node(1).takeEvents());
-            assertEquals(List.of("trans " + id + " members [3] left [] joined []",
-                "regular " + id + " members [1, 2, 3] left [] joined [1, 2]"), cluster.node(3).takeEvents());
+            assertEquals(
+                    List.of(
+                            "trans " + id + " members [1, 2] left [] joined []",
+                            "regular " + id + " members [1, 2, 3] left [] joined [3]"),
+                    cluster.node(1).takeEvents());
+            assertEquals(
+                    List.of(
+                            "trans " + id + " members [3] left [] joined []",
+                            "regular " + id + " members [1, 2, 3] left [] joined [1, 2]"),
+                    cluster.node(3).takeEvents());
         }
     }
 
@@ -231,11 +280,14 @@ final class MembershipChangeTest {
     void shouldMergeImmediatelyWhenThereIsTraffic() {
         try (RingCluster cluster = ring(2)) {
             cluster.loss = hop -> true;
-            cluster.runUntil("two rings", 10_000, all -> all.node(1).operational(1) && all.node(2).operational(2));
+            cluster.runUntil(
+                    "two rings",
+                    10_000,
+                    all -> all.node(1).operational(1) && all.node(2).operational(2));
             cluster.loss = hop -> hop.type() == TotemHeader.MERGE_DETECT;
             cluster.node(2).send(1);
-            final long took =
-                cluster.runUntil("one ring", 1000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
+            final long took = cluster.runUntil(
+                    "one ring", 1000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
             assertTrue(took < 20, "took " + took);
             assertTrue(cluster.node(1).gathers.contains(GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL));
         }
@@ -246,10 +298,13 @@ final class MembershipChangeTest {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults().with("heartbeat_failures_allowed", 2))) {
             cluster.form(1, 2, 3);
             cluster.node(3).kill();
-            final long took = cluster.runUntil("a gather", 4000, all -> all.node(1).ring.state() == RingState.GATHER);
+            final long took =
+                    cluster.runUntil("a gather", 4000, all -> all.node(1).ring.state() == RingState.GATHER);
             assertTrue(took < 2 * 869 + 50 + 685 + 10, "took " + took);
-            cluster.runUntil("a ring of two", 10_000, all -> all.node(1).operational(1, 2)
-                && all.node(2).operational(1, 2));
+            cluster.runUntil(
+                    "a ring of two",
+                    10_000,
+                    all -> all.node(1).operational(1, 2) && all.node(2).operational(1, 2));
         }
     }
 
@@ -259,8 +314,12 @@ final class MembershipChangeTest {
             cluster.node(2).ring.forceGather();
             assertEquals(cluster.nowNs(), cluster.node(2).ring.nextDeadlineNs(cluster.nowNs()));
             cluster.run(100);
-            assertEquals(GatherReason.TOKEN_LOST_IN_OPERATIONAL, cluster.node(2).gathers.stream()
-                .filter(reason -> reason == GatherReason.TOKEN_LOST_IN_OPERATIONAL).findFirst().orElseThrow());
+            assertEquals(
+                    GatherReason.TOKEN_LOST_IN_OPERATIONAL,
+                    cluster.node(2).gathers.stream()
+                            .filter(reason -> reason == GatherReason.TOKEN_LOST_IN_OPERATIONAL)
+                            .findFirst()
+                            .orElseThrow());
             assertTrue(cluster.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
         }
     }
@@ -270,8 +329,10 @@ final class MembershipChangeTest {
     void shouldDiscardStaleJoinsAfterPause(final boolean timersFirst) {
         try (RingCluster cluster = ring(3)) {
             cluster.node(2).pause();
-            cluster.runUntil("a ring of two", 12_000, all -> all.node(1).operational(1, 3)
-                && all.node(3).operational(1, 3));
+            cluster.runUntil(
+                    "a ring of two",
+                    12_000,
+                    all -> all.node(1).operational(1, 3) && all.node(3).operational(1, 3));
             cluster.node(2).resume(timersFirst);
             assertEquals(1, cluster.node(2).pauses);
             cluster.runUntil("one ring", 10_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
@@ -299,9 +360,12 @@ final class MembershipChangeTest {
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 3;
             cluster.node(1).send(1);
             cluster.runUntil("failure", 30_000, all -> all.node(3).failedToReceive);
-            final long took = cluster.runUntil("two rings", 1000, all -> all.node(1).operational(1, 2)
-                && all.node(2).operational(1, 2)
-                && all.node(3).operational(3));
+            final long took = cluster.runUntil(
+                    "two rings",
+                    1000,
+                    all -> all.node(1).operational(1, 2)
+                            && all.node(2).operational(1, 2)
+                            && all.node(3).operational(3));
             assertTrue(took < 20, "took " + took);
             assertTrue(cluster.node(1).takeEvents().contains("1:1"));
             cluster.loss = hop -> false;

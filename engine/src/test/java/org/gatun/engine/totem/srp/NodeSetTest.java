@@ -36,8 +36,9 @@ final class NodeSetTest {
     }
 
     @Property
-    void shouldBehaveLikeAnOrderedSet(@ForAll @Size(max = 12) final List<@IntRange(max = 15) Integer> first,
-        @ForAll @Size(max = 12) final List<@IntRange(max = 15) Integer> second) {
+    void shouldBehaveLikeAnOrderedSet(
+            @ForAll @Size(max = 12) final List<@IntRange(max = 15) Integer> first,
+            @ForAll @Size(max = 12) final List<@IntRange(max = 15) Integer> second) {
         final Set<Integer> a = new LinkedHashSet<>(first);
         final Set<Integer> b = new LinkedHashSet<>(second);
         final NodeSet x = of(first);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RecoveryTest {
     private static RingCluster ring(final int firstSeq) {
         final RingCluster cluster =
-            new RingCluster(3, RingCluster.defaults().with("fail_recv_const", 1_000_000), firstSeq);
+                new RingCluster(3, RingCluster.defaults().with("fail_recv_const", 1_000_000), firstSeq);
         cluster.form(1, 2, 3);
         cluster.run(2000);
         cluster.nodes.forEach(RingCluster.Node::takeEvents);
@@ -46,8 +46,10 @@ final class RecoveryTest {
         try (RingCluster cluster = ring(firstSeq)) {
             loseAndKill(cluster);
             final int from = cluster.wire.size();
-            cluster.runUntil("a ring of two", 6000, all -> all.node(1).operational(1, 2)
-                && all.node(2).operational(1, 2));
+            cluster.runUntil(
+                    "a ring of two",
+                    6000,
+                    all -> all.node(1).operational(1, 2) && all.node(2).operational(1, 2));
             final List<String> events = cluster.node(1).takeEvents();
             assertEquals(List.of("2:1", "2:2", "2:3"), events.subList(0, 3), "before the transitional configuration");
             assertTrue(events.get(3).startsWith("trans "));
@@ -59,7 +61,8 @@ final class RecoveryTest {
             final int next = cluster.wire.size();
             cluster.node(2).send(9);
             cluster.run(1000);
-            assertEquals(last + 1, cluster.sent(next, TotemHeader.MCAST).getFirst().getInt(17), "numbers go on");
+            assertEquals(
+                    last + 1, cluster.sent(next, TotemHeader.MCAST).getFirst().getInt(17), "numbers go on");
             assertEquals(List.of("2:9"), cluster.node(1).takeEvents());
         }
     }
@@ -79,8 +82,10 @@ final class RecoveryTest {
         cluster.runUntil("commit", 10_000, all -> all.node(1).ring.state() == RingState.COMMIT);
         cluster.loss = hop -> false;
         final int from = cluster.wire.size();
-        cluster.runUntil("a ring of three", 1000,
-            all -> all.nodes.subList(0, 3).stream().allMatch(node -> node.operational(1, 2, 3)));
+        cluster.runUntil(
+                "a ring of three",
+                1000,
+                all -> all.nodes.subList(0, 3).stream().allMatch(node -> node.operational(1, 2, 3)));
         assertEquals(List.of("2:1", "2:2", "2:3"), cluster.node(1).takeEvents().subList(0, 3));
         return from;
     }
@@ -94,8 +99,12 @@ final class RecoveryTest {
         try (RingCluster cluster = new RingCluster(4, RingCluster.defaults().with("fail_recv_const", 1_000_000))) {
             cluster.node(3).capabilities.clear();
             final int from = recoverWithoutNode4(cluster);
-            assertEquals(List.of(1, 1, 1, 0, 1, 1, 1, 0, 0), cluster.sent(from, TotemHeader.ORF_TOKEN).stream()
-                .limit(9).map(sent -> sent.orfToken().retransFlg).toList());
+            assertEquals(
+                    List.of(1, 1, 1, 0, 1, 1, 1, 0, 0),
+                    cluster.sent(from, TotemHeader.ORF_TOKEN).stream()
+                            .limit(9)
+                            .map(sent -> sent.orfToken().retransFlg)
+                            .toList());
         }
     }
 
@@ -128,8 +137,10 @@ final class RecoveryTest {
             cluster.runUntil("all were sent", 1000, all -> all.node(3).events.size() == 5);
             cluster.node(3).kill();
             cluster.loss = hop -> false;
-            cluster.runUntil("a ring of two", 10_000, all -> all.node(1).operational(1, 2)
-                && all.node(2).operational(1, 2));
+            cluster.runUntil(
+                    "a ring of two",
+                    10_000,
+                    all -> all.node(1).operational(1, 2) && all.node(2).operational(1, 2));
             final List<String> events = cluster.node(1).takeEvents();
             assertEquals("3:1", events.getFirst());
             assertTrue(events.get(1).startsWith("trans "), events.toString());
@@ -146,15 +157,21 @@ final class RecoveryTest {
         try (RingCluster cluster = ring(0)) {
             loseAndKill(cluster);
             cluster.loss = hop -> hop.type() == TotemHeader.ORF_TOKEN || hop.type() == TotemHeader.MCAST;
-            cluster.runUntil("loss in recovery", 12_000, all -> all.node(1).tokensLost.contains(RingState.RECOVERY)
-                || all.node(2).tokensLost.contains(RingState.RECOVERY));
+            cluster.runUntil(
+                    "loss in recovery",
+                    12_000,
+                    all -> all.node(1).tokensLost.contains(RingState.RECOVERY)
+                            || all.node(2).tokensLost.contains(RingState.RECOVERY));
             cluster.loss = hop -> false;
-            cluster.runUntil("a ring of two", 12_000, all -> all.node(1).operational(1, 2)
-                && all.node(2).operational(1, 2));
+            cluster.runUntil(
+                    "a ring of two",
+                    12_000,
+                    all -> all.node(1).operational(1, 2) && all.node(2).operational(1, 2));
             final List<String> events = cluster.node(1).takeEvents();
             assertEquals(List.of("2:1", "2:2", "2:3"), events.subList(0, 3));
-            assertTrue(events.get(3).startsWith("trans ") && events.get(3).contains("members [1, 2] left [3]"),
-                events.toString());
+            assertTrue(
+                    events.get(3).startsWith("trans ") && events.get(3).contains("members [1, 2] left [3]"),
+                    events.toString());
             assertEquals(events, cluster.node(2).takeEvents());
         }
     }
@@ -171,15 +188,22 @@ final class RecoveryTest {
             // Drop at random: with regular traffic, dropping every second frame could hit the same message forever.
             final Random random = new Random(oneIn);
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && random.nextInt(oneIn) == 0;
-            cluster.runUntil("a ring of two", 40_000, all -> all.node(1).operational(1, 2)
-                && all.node(2).operational(1, 2));
+            cluster.runUntil(
+                    "a ring of two",
+                    40_000,
+                    all -> all.node(1).operational(1, 2) && all.node(2).operational(1, 2));
             cluster.loss = hop -> false;
             cluster.run(5000);
             final List<String> events = cluster.node(1).takeEvents();
-            assertTrue(events.indexOf("2:16") < events.indexOf(events.stream()
-                .filter(event -> event.startsWith("trans ")).findFirst()
-                .orElseThrow()), events.toString());
-            assertEquals(300, events.stream().filter(event -> event.startsWith("2:")).count());
+            assertTrue(
+                    events.indexOf("2:16")
+                            < events.indexOf(events.stream()
+                                    .filter(event -> event.startsWith("trans "))
+                                    .findFirst()
+                                    .orElseThrow()),
+                    events.toString());
+            assertEquals(
+                    300, events.stream().filter(event -> event.startsWith("2:")).count());
             assertEquals(events, cluster.node(2).takeEvents());
         }
     }
@@ -191,8 +215,10 @@ final class RecoveryTest {
     @ParameterizedTest
     @CsvSource({"0, 0", "0x7fff_fff8, 0", "0, 7", "0, 3"})
     void shouldRecoverAWholeWindowThatTwoMembersHave(final String firstSeq, final int lossOneIn) {
-        try (RingCluster cluster = new RingCluster(4, RingCluster.defaults().with("fail_recv_const", 1_000_000),
-            Integer.decode(firstSeq.replace("_", "")))) {
+        try (RingCluster cluster = new RingCluster(
+                4,
+                RingCluster.defaults().with("fail_recv_const", 1_000_000),
+                Integer.decode(firstSeq.replace("_", "")))) {
             cluster.recording = false;
             cluster.form(1, 2, 3, 4);
             cluster.run(2000);
@@ -202,8 +228,9 @@ final class RecoveryTest {
                 if (isMcastFrom(hop, 2) && lost.isEmpty()) {
                     lost.add(new RingCluster.Sent(0, 2, 0, hop.bytes()).getInt(17));
                 }
-                return isMcastFrom(hop, 2) && hop.to().id == 1
-                    && new RingCluster.Sent(0, 2, 0, hop.bytes()).getInt(17) == lost.getFirst();
+                return isMcastFrom(hop, 2)
+                        && hop.to().id == 1
+                        && new RingCluster.Sent(0, 2, 0, hop.bytes()).getInt(17) == lost.getFirst();
             };
             int sent = 0;
             for (int rotation = 0; rotation < 2000; rotation++) {
@@ -219,9 +246,12 @@ final class RecoveryTest {
             // Drop at random: a fixed period equal to the frames per rotation would hit the same message every time.
             final Random random = new Random(1);
             cluster.loss = hop -> lossOneIn > 0 && hop.type() == TotemHeader.MCAST && random.nextInt(lossOneIn) == 0;
-            cluster.runUntil("a ring of three", 60_000, all -> all.node(1).operational(1, 2, 3)
-                && all.node(2).operational(1, 2, 3)
-                && all.node(3).operational(1, 2, 3));
+            cluster.runUntil(
+                    "a ring of three",
+                    60_000,
+                    all -> all.node(1).operational(1, 2, 3)
+                            && all.node(2).operational(1, 2, 3)
+                            && all.node(3).operational(1, 2, 3));
             final List<String> events = cluster.node(1).takeEvents();
             assertEquals("2:" + (window - 1), events.get(window - 1), "before the transitional configuration");
             assertTrue(events.get(window).startsWith("trans "), events.get(window));
@@ -234,8 +264,11 @@ final class RecoveryTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
     void shouldRetransmitLargeMessagesThatFillFrameStore(final int lossOneIn) {
-        final TotemParameters.Builder parameters = RingCluster.defaults().withNetMtu(65_000)
-            .with("fail_recv_const", 1_000_000).with("window_size", 200).with("max_messages", 60);
+        final TotemParameters.Builder parameters = RingCluster.defaults()
+                .withNetMtu(65_000)
+                .with("fail_recv_const", 1_000_000)
+                .with("window_size", 200)
+                .with("max_messages", 60);
         try (RingCluster cluster = new RingCluster(3, parameters)) {
             cluster.recording = false;
             cluster.form(1, 2, 3);
@@ -267,7 +300,10 @@ final class RecoveryTest {
     void shouldNotMixMessagesOfTwoRingsThatMerge() {
         try (RingCluster cluster = ring(0)) {
             cluster.loss = hop -> (hop.from() == 3) != (hop.to().id == 3);
-            cluster.runUntil("two rings", 10_000, all -> all.node(1).operational(1, 2) && all.node(3).operational(3));
+            cluster.runUntil(
+                    "two rings",
+                    10_000,
+                    all -> all.node(1).operational(1, 2) && all.node(3).operational(3));
             cluster.run(100);
             cluster.node(3).send(30, 31);
             cluster.node(1).send(10);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class RingAllocationTest extends StubRingHost implements RingListener {
     private static final int OTHER = 2;
     private static final int MESSAGES_PER_VISIT = 5;
-    private static final ThreadMXBean THREADS = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     private final MemorySegment toOther = Arena.ofAuto().allocate(CommitToken.LENGTH_MAX);
     private final MemorySegment frame = Arena.ofAuto().allocate(2000);
@@ -30,8 +30,14 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
 
     @Test
     void shouldAllocateNothingWhenWarm() {
-        ring = new SingleRing(RingCluster.defaults().build(1), this, this, this,
-            new RingCounters(System::nanoTime), RingTrace.NONE, new RingOptions(Arena.ofAuto(), bound -> 0, 0));
+        ring = new SingleRing(
+                RingCluster.defaults().build(1),
+                this,
+                this,
+                this,
+                new RingCounters(System::nanoTime),
+                RingTrace.NONE,
+                new RingOptions(Arena.ofAuto(), bound -> 0, 0));
         ring.start(nowNs);
         ring.onInterfaceChange(true, nowNs);
         form();
@@ -121,25 +127,29 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
     }
 
     @Override
-    public void onDeliver(final int nodeId, final MemorySegment segment, final long offset, final int length,
-        final boolean foreignOrder) {
+    public void onDeliver(
+            final int nodeId,
+            final MemorySegment segment,
+            final long offset,
+            final int length,
+            final boolean foreignOrder) {
         delivered++;
     }
 
     @Override
-    public void onConfigurationChange(final boolean transitional, final RingId ringId,
-        final int[] members, final int[] left, final int[] joined) {
-    }
+    public void onConfigurationChange(
+            final boolean transitional,
+            final RingId ringId,
+            final int[] members,
+            final int[] left,
+            final int[] joined) {}
 
     @Override
-    public void onWaitingTransAck(final boolean waiting) {
-    }
+    public void onWaitingTransAck(final boolean waiting) {}
 
     @Override
-    public void onTokenReceived() {
-    }
+    public void onTokenReceived() {}
 
     @Override
-    public void onTokenSent() {
-    }
+    public void onTokenSent() {}
 }

@@ -33,6 +33,7 @@ final class RingCluster implements AutoCloseable {
     static final long MS = 1_000_000;
     /** The simulated token processing time that each node's counters report. */
     static final int TOKEN_WORKLOAD_MS = 3;
+
     private static final long LATENCY_NS = 50_000;
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
 
@@ -45,6 +46,7 @@ final class RingCluster implements AutoCloseable {
     boolean recording = true;
     /** Whether nodes started from now on run a process group layer. */
     boolean grouped;
+
     final int firstSeq;
     private final Arena arena = Arena.ofConfined();
     private final SimWorld world = new SimWorld(nodes, 5_000 * MS);
@@ -125,7 +127,9 @@ final class RingCluster implements AutoCloseable {
 
     /** Returns the frames of the given type, starting at the given index of {@link #wire}. */
     List<Sent> sent(final int from, final int type) {
-        return wire.subList(from, wire.size()).stream().filter(sent -> sent.type() == type).toList();
+        return wire.subList(from, wire.size()).stream()
+                .filter(sent -> sent.type() == type)
+                .toList();
     }
 
     @Override
@@ -169,8 +173,7 @@ final class RingCluster implements AutoCloseable {
     }
 
     /** A membership that a node installed, with the time of installation. */
-    record View(long timeNs, List<Integer> members) {
-    }
+    record View(long timeNs, List<Integer> members) {}
 
     /** A frame in flight from one node to another. */
     record Hop(long timeNs, long id, int from, Node to, int incarnation, byte[] bytes) {
@@ -180,8 +183,14 @@ final class RingCluster implements AutoCloseable {
     }
 
     /** A simulated node: its ring, its persistent state and the events that its application sees. */
-    final class Node implements TotemTransport, TotemNetwork, RingListener, GroupListener, RingIdStore, RingTrace,
-        SimWorld.Host {
+    final class Node
+            implements TotemTransport,
+                    TotemNetwork,
+                    RingListener,
+                    GroupListener,
+                    RingIdStore,
+                    RingTrace,
+                    SimWorld.Host {
         final int id;
         final List<String> events = new ArrayList<>();
         final List<Hop> inbox = new ArrayList<>();
@@ -190,6 +199,7 @@ final class RingCluster implements AutoCloseable {
         SingleRing ring;
         /** The process group layer, or {@code null} unless {@link #grouped} is set. */
         GroupLayer layer;
+
         long stored;
         boolean diskFull;
         /** The capabilities that the node offers from its next start. */
@@ -200,17 +210,20 @@ final class RingCluster implements AutoCloseable {
         boolean backPressured;
         /** A node id that is missing from this node's nodelist, or 0 for none. */
         int unconfiguredNode;
+
         boolean alive;
         boolean paused;
         int incarnation;
         /** Number of token callbacks received. */
         int tokenCallbacks;
+
         int pauses;
         int interfaceChecks;
         /** The times at which the ring reported an overdue token to the transport. */
         final List<Long> overdueTokenTimes = new ArrayList<>();
         /** Token warnings: milliseconds since the last token. */
         final List<Long> warnings = new ArrayList<>();
+
         final List<RingState> tokensLost = new ArrayList<>();
         final List<GatherReason> gathers = new ArrayList<>();
         final List<View> views = new ArrayList<>();
@@ -220,6 +233,7 @@ final class RingCluster implements AutoCloseable {
         String formed;
         /** The sequence number of the last ORF token sent. */
         int lastTokenSeqSent;
+
         int tokenSeqWhenOperational;
         boolean failedToReceive;
         private boolean synchronise;
@@ -233,15 +247,22 @@ final class RingCluster implements AutoCloseable {
             alive = true;
             paused = false;
             incarnation++;
-            exitNotice = new ExitNotice(ByteBuffer.allocate(ExitNotice.SECRET_LENGTH).putInt(id).putInt(incarnation)
-                .array());
+            exitNotice = new ExitNotice(ByteBuffer.allocate(ExitNotice.SECRET_LENGTH)
+                    .putInt(id)
+                    .putInt(incarnation)
+                    .array());
             inbox.clear();
             events.clear();
             counters = new RingCounters(() -> nowNs() + TOKEN_WORKLOAD_MS * MS);
             layer = grouped ? new GroupLayer(arena, id, parameters.netMtu(), this, new GroupCounters()) : null;
-            ring = new SingleRing(parameters, this, this, grouped ? layer : this, counters, this,
-                new RingOptions(arena, bound -> bound / 2, firstSeq, this,
-                capabilities, exitNotice, () -> { }));
+            ring = new SingleRing(
+                    parameters,
+                    this,
+                    this,
+                    grouped ? layer : this,
+                    counters,
+                    this,
+                    new RingOptions(arena, bound -> bound / 2, firstSeq, this, capabilities, exitNotice, () -> {}));
             if (grouped) {
                 layer.bind(ring);
             }
@@ -290,8 +311,10 @@ final class RingCluster implements AutoCloseable {
 
         @Override
         public String toString() {
-            return id + (alive ? " " + ring.state() + " " + ring.ringId() + " " + Arrays.toString(ring.members())
-                : " down");
+            return id
+                    + (alive
+                            ? " " + ring.state() + " " + ring.ringId() + " " + Arrays.toString(ring.members())
+                            : " down");
         }
 
         boolean operational(final int... members) {
@@ -409,8 +432,7 @@ final class RingCluster implements AutoCloseable {
         }
 
         @Override
-        public void flush() {
-        }
+        public void flush() {}
 
         @Override
         public boolean discardPending() {
@@ -438,23 +460,36 @@ final class RingCluster implements AutoCloseable {
         }
 
         @Override
-        public void onDeliver(final int nodeId, final MemorySegment s, final long offset, final int length,
-            final boolean foreignOrder) {
+        public void onDeliver(
+                final int nodeId,
+                final MemorySegment s,
+                final long offset,
+                final int length,
+                final boolean foreignOrder) {
             events.add(nodeId + ":" + s.get(INT, offset));
         }
 
         @Override
-        public void onDeliver(final GroupName group, final int nodeId, final MemorySegment message,
-            final long offset, final int length, final boolean foreignOrder) {
+        public void onDeliver(
+                final GroupName group,
+                final int nodeId,
+                final MemorySegment message,
+                final long offset,
+                final int length,
+                final boolean foreignOrder) {
             Objects.checkFromIndexSize(offset, length, message.byteSize());
         }
 
         @Override
-        public void onConfigurationChange(final boolean transitional, final RingId ringId,
-            final int[] members, final int[] left, final int[] joined) {
+        public void onConfigurationChange(
+                final boolean transitional,
+                final RingId ringId,
+                final int[] members,
+                final int[] left,
+                final int[] joined) {
             events.add((transitional ? "trans " : "regular ") + ringId + " members " + text(members)
-                + " left " + text(left) + " joined "
-                + text(joined));
+                    + " left " + text(left) + " joined "
+                    + text(joined));
             synchronise = !transitional;
         }
 
@@ -463,12 +498,10 @@ final class RingCluster implements AutoCloseable {
         }
 
         @Override
-        public void onWaitingTransAck(final boolean waiting) {
-        }
+        public void onWaitingTransAck(final boolean waiting) {}
 
         @Override
-        public void onTokenReceived() {
-        }
+        public void onTokenReceived() {}
 
         @Override
         public void onTokenSent() {
@@ -476,8 +509,7 @@ final class RingCluster implements AutoCloseable {
         }
 
         @Override
-        public void ringIdLoaded(final RingId ringId) {
-        }
+        public void ringIdLoaded(final RingId ringId) {}
 
         @Override
         public void stateEntered(final RingState state, final GatherReason reason, final RingId ringId) {
@@ -490,11 +522,15 @@ final class RingCluster implements AutoCloseable {
         }
 
         @Override
-        public void membershipFormed(final RingId ringId, final int[] members, final int[] joined, final int[] left,
-            final int[] failedToAnnounce) {
+        public void membershipFormed(
+                final RingId ringId,
+                final int[] members,
+                final int[] joined,
+                final int[] left,
+                final int[] failedToAnnounce) {
             views.add(new View(nowNs(), Arrays.stream(members).boxed().toList()));
             formed = ringId + " joined " + Arrays.toString(joined) + " left " + Arrays.toString(left) + " silent "
-                + Arrays.toString(failedToAnnounce);
+                    + Arrays.toString(failedToAnnounce);
         }
 
         @Override
@@ -528,15 +564,12 @@ final class RingCluster implements AutoCloseable {
         }
 
         @Override
-        public void retransmitList(final int[] sequences, final int count) {
-        }
+        public void retransmitList(final int[] sequences, final int count) {}
 
         @Override
-        public void recoveryOriginates(final int messages) {
-        }
+        public void recoveryOriginates(final int messages) {}
 
         @Override
-        public void badFrame(final int length) {
-        }
+        public void badFrame(final int length) {}
     }
 }

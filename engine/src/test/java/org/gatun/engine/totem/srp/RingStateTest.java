@@ -7,10 +7,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class RingStateTest {
     @ParameterizedTest
-    @CsvSource({"OPERATIONAL, false, true, true, false", "GATHER, false, true, true, false",
-        "COMMIT, false, true, true, true", "RECOVERY, true, true, true, false"})
-    void shouldAllowOnlyDocumentedTransitions(final RingState from, final boolean operational, final boolean gather,
-        final boolean commit, final boolean recovery) {
+    @CsvSource({
+        "OPERATIONAL, false, true, true, false",
+        "GATHER, false, true, true, false",
+        "COMMIT, false, true, true, true",
+        "RECOVERY, true, true, true, false"
+    })
+    void shouldAllowOnlyDocumentedTransitions(
+            final RingState from,
+            final boolean operational,
+            final boolean gather,
+            final boolean commit,
+            final boolean recovery) {
         assertEquals(operational, from.leadsTo(RingState.OPERATIONAL));
         assertEquals(gather, from.leadsTo(RingState.GATHER));
         assertEquals(commit, from.leadsTo(RingState.COMMIT));

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Verifies that safe messages are delivered only once all members have them, including across membership changes. */
 final class SafeDeliveryTest {
     private static RingCluster ring(final int nodes, final int firstSeq) {
-        final RingCluster cluster =
-            new RingCluster(nodes, RingCluster.defaults().with("fail_recv_const", 1_000_000), firstSeq)
+        final RingCluster cluster = new RingCluster(
+                        nodes, RingCluster.defaults().with("fail_recv_const", 1_000_000), firstSeq)
                 .withoutLinkState();
         form(cluster);
         return cluster;
@@ -84,7 +84,8 @@ final class SafeDeliveryTest {
     void shouldDeliverSafeMessageWithinOneMillisecond() {
         try (RingCluster cluster = ring(3, 0)) {
             cluster.node(1).sendSafe(1);
-            cluster.runUntil("delivery to the sender", 1, all -> !all.node(1).events.isEmpty());
+            cluster.runUntil(
+                    "delivery to the sender", 1, all -> !all.node(1).events.isEmpty());
             cluster.runUntil("delivery to all", 1, all -> all.nodes.stream().noneMatch(node -> node.events.isEmpty()));
         }
     }
@@ -98,8 +99,9 @@ final class SafeDeliveryTest {
             cluster.node(1).sendSafe(1);
             cluster.run(1000);
             assertEquals(List.of("1:1"), cluster.node(2).events);
-            assertTrue(cluster.sent(0, TotemHeader.MCAST).stream().allMatch(sent -> sent.getInt(41) == 0),
-                "as C nodes send it");
+            assertTrue(
+                    cluster.sent(0, TotemHeader.MCAST).stream().allMatch(sent -> sent.getInt(41) == 0),
+                    "as C nodes send it");
         }
     }
 
@@ -112,8 +114,10 @@ final class SafeDeliveryTest {
             cluster.node(2).send(3);
             cluster.run(1000);
             cluster.node(3).kill();
-            cluster.runUntil("a ring of two", 20_000, all -> all.node(1).operational(1, 2)
-                && all.node(2).operational(1, 2));
+            cluster.runUntil(
+                    "a ring of two",
+                    20_000,
+                    all -> all.node(1).operational(1, 2) && all.node(2).operational(1, 2));
             final List<String> events = cluster.node(1).takeEvents();
             assertEquals("1:1", events.getFirst());
             assertTrue(events.get(1).startsWith("trans "), events::toString);
@@ -128,15 +132,21 @@ final class SafeDeliveryTest {
     void shouldDeliverInOldConfigurationWhenAnyMemberConfirmedSafety() {
         try (RingCluster cluster = ring(3, 0)) {
             cluster.node(1).sendSafe(1);
-            cluster.runUntil("delivery to the sender", 1000, all -> !all.node(1).events.isEmpty());
+            cluster.runUntil(
+                    "delivery to the sender", 1000, all -> !all.node(1).events.isEmpty());
             assertTrue(cluster.node(2).events.isEmpty());
             cluster.node(3).kill();
             cluster.loss = hop -> hop.type() == TotemHeader.ORF_TOKEN;
-            cluster.runUntil("loss of the ring", 10_000, all -> all.node(1).ring.state() == RingState.GATHER
-                && all.node(2).ring.state() == RingState.GATHER);
+            cluster.runUntil(
+                    "loss of the ring",
+                    10_000,
+                    all -> all.node(1).ring.state() == RingState.GATHER
+                            && all.node(2).ring.state() == RingState.GATHER);
             cluster.loss = hop -> false;
-            cluster.runUntil("a ring of two", 20_000, all -> all.node(1).operational(1, 2)
-                && all.node(2).operational(1, 2));
+            cluster.runUntil(
+                    "a ring of two",
+                    20_000,
+                    all -> all.node(1).operational(1, 2) && all.node(2).operational(1, 2));
             final List<String> events = cluster.node(2).takeEvents();
             assertEquals("1:1", events.getFirst());
             assertEquals(events, cluster.node(1).takeEvents());
@@ -151,7 +161,8 @@ final class SafeDeliveryTest {
     private static void deliverAfterGap(final RingCluster cluster, final int losesMessages) {
         cluster.loss = hop -> hop.type() == TotemHeader.MCAST && (hop.bytes()[5] == 4 || hop.to().id == losesMessages);
         cluster.node(4).send(1);
-        cluster.runUntil("the message that is lost", 1000, all -> all.node(4).events.size() == 1);
+        cluster.runUntil(
+                "the message that is lost", 1000, all -> all.node(4).events.size() == 1);
         cluster.node(1).send(2);
         cluster.node(1).sendSafe(3);
         cluster.runUntil("the others", 1000, all -> all.node(4).events.size() == 2);
@@ -159,8 +170,10 @@ final class SafeDeliveryTest {
         cluster.nodes.stream().skip(4).forEach(RingCluster.Node::pause);
         cluster.node(4).kill();
         cluster.loss = hop -> false;
-        cluster.runUntil("node 1 alone has the ring", 20_000, all -> all.node(1).operational(1, 2, 3)
-            && all.node(2).ring.state() == RingState.RECOVERY);
+        cluster.runUntil(
+                "node 1 alone has the ring",
+                20_000,
+                all -> all.node(1).operational(1, 2, 3) && all.node(2).ring.state() == RingState.RECOVERY);
         assertEquals(List.of("1:2", "1:3"), cluster.node(1).events.subList(1, 3));
         loseToken(cluster);
     }
@@ -191,8 +204,10 @@ final class SafeDeliveryTest {
             cluster.node(4).kill();
             cluster.runUntil("loss of the ring", 10_000, all -> all.node(2).ring.state() == RingState.GATHER);
             cluster.loss = hop -> false;
-            cluster.runUntil("node 1 alone has the ring", 20_000, all -> all.node(1).operational(1, 2, 3)
-                && all.node(2).ring.state() == RingState.RECOVERY);
+            cluster.runUntil(
+                    "node 1 alone has the ring",
+                    20_000,
+                    all -> all.node(1).operational(1, 2, 3) && all.node(2).ring.state() == RingState.RECOVERY);
             loseToken(cluster);
             cluster.loss = hop -> hop.from() == 2 || hop.to().id == 2;
             cluster.runUntil("node 2 alone", 30_000, all -> all.node(2).operational(2));
@@ -208,8 +223,9 @@ final class SafeDeliveryTest {
             cluster.loss = hop -> hop.from() == 2 || hop.to().id == 2;
             cluster.runUntil("node 2 alone", 30_000, all -> all.node(2).operational(2));
             final List<String> events = cluster.node(2).takeEvents();
-            assertTrue(events.getFirst().startsWith("trans ")
-                && events.getFirst().contains("members [2]"), events::toString);
+            assertTrue(
+                    events.getFirst().startsWith("trans ") && events.getFirst().contains("members [2]"),
+                    events::toString);
             assertEquals(List.of("1:2", "1:3"), events.subList(1, 3));
         }
     }
@@ -222,11 +238,14 @@ final class SafeDeliveryTest {
             deliverAfterGap(cluster, losesMessages);
             cluster.node(5).discardPending();
             cluster.node(5).resume(true);
-            cluster.runUntil("one ring", 40_000, all -> all.nodes.stream().allMatch(node -> node.id == 4
-                || node.operational(1, 2, 3, 5)));
+            cluster.runUntil(
+                    "one ring",
+                    40_000,
+                    all -> all.nodes.stream().allMatch(node -> node.id == 4 || node.operational(1, 2, 3, 5)));
             final List<String> events = cluster.node(2).takeEvents();
-            assertTrue(events.getFirst().startsWith("trans ") && events.getFirst().contains("members [2, 3, 5]"),
-                events::toString);
+            assertTrue(
+                    events.getFirst().startsWith("trans ") && events.getFirst().contains("members [2, 3, 5]"),
+                    events::toString);
             assertEquals(List.of("1:2", "1:3"), events.subList(1, 3));
             assertEquals(events, cluster.node(3).takeEvents());
             assertEquals(events, cluster.node(5).takeEvents());

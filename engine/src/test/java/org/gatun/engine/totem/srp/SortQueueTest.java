@@ -67,8 +67,9 @@ final class SortQueueTest {
     }
 
     @Property(tries = 200)
-    void shouldBehaveLikeAMap(@ForAll final int head,
-        @ForAll @Size(max = 200) final List<@IntRange(min = -100, max = 500) Integer> steps) {
+    void shouldBehaveLikeAMap(
+            @ForAll final int head,
+            @ForAll @Size(max = 200) final List<@IntRange(min = -100, max = 500) Integer> steps) {
         final SortQueue queue = new SortQueue(store, head);
         final Map<Integer, Integer> model = new HashMap<>();
         int first = 0;

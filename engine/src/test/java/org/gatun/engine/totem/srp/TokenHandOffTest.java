@@ -60,7 +60,7 @@ final class TokenHandOffTest {
     private static void cut(final RingCluster cluster, final int from, final int to) {
         final boolean toPredecessor = to % cluster.nodes.size() + 1 == from;
         cluster.loss =
-            hop -> hop.from() == from && hop.to().id == to && !(toPredecessor && hop.type() == TotemHeader.MCAST);
+                hop -> hop.from() == from && hop.to().id == to && !(toPredecessor && hop.type() == TotemHeader.MCAST);
     }
 
     /** Sends a message on the idle ring and returns the milliseconds until all members have delivered it. */
@@ -68,8 +68,8 @@ final class TokenHandOffTest {
         cluster.run(IDLE_MS);
         final String message = sender + ":" + ++messages;
         cluster.node(sender).send(messages);
-        return cluster.runUntil(message, 3000,
-            all -> all.nodes.stream().allMatch(node -> node.events.contains(message)));
+        return cluster.runUntil(
+                message, 3000, all -> all.nodes.stream().allMatch(node -> node.events.contains(message)));
     }
 
     private void assertSameRingAndOrder(final RingCluster cluster) {
@@ -83,7 +83,7 @@ final class TokenHandOffTest {
 
     private static boolean isRelay(final byte[] frame) {
         return frame[3] == TotemHeader.HOLD_CANCEL
-            && Envelope.frameType(MemorySegment.ofArray(frame), 0, frame.length, false) == Envelope.TOKEN_RELAY;
+                && Envelope.frameType(MemorySegment.ofArray(frame), 0, frame.length, false) == Envelope.TOKEN_RELAY;
     }
 
     private static List<RingCluster.Sent> relays(final RingCluster cluster) {
@@ -125,7 +125,7 @@ final class TokenHandOffTest {
             }
             assertSameRingAndOrder(cluster);
             assertTrue(cluster.sent(start, TotemHeader.ORF_TOKEN).stream()
-                .allMatch(sent -> sent.to() == sent.from() % size + 1));
+                    .allMatch(sent -> sent.to() == sent.from() % size + 1));
             assertEquals(List.of(), relays(cluster));
         }
     }
@@ -155,7 +155,9 @@ final class TokenHandOffTest {
             cluster.node(4).resume(false);
             assertSameRingAndOrder(cluster);
             final List<Integer> tokenSeqs = cluster.sent(start, TotemHeader.ORF_TOKEN).stream()
-                .filter(sent -> sent.from() != 1).map(sent -> sent.orfToken().tokenSeq).toList();
+                    .filter(sent -> sent.from() != 1)
+                    .map(sent -> sent.orfToken().tokenSeq)
+                    .toList();
             assertEquals(tokenSeqs.stream().distinct().toList(), tokenSeqs);
         }
     }
@@ -185,7 +187,7 @@ final class TokenHandOffTest {
             final int start = cluster.wire.size();
             wake(cluster, 3);
             assertTrue(cluster.sent(start, TotemHeader.ORF_TOKEN).stream()
-                .anyMatch(sent -> sent.from() == 1 && sent.to() == 3));
+                    .anyMatch(sent -> sent.from() == 1 && sent.to() == 3));
         }
     }
 
@@ -196,8 +198,11 @@ final class TokenHandOffTest {
             wake(cluster, 1);
             cluster.loss = hop -> hop.from() == 1 && hop.to().id == 3;
             wake(cluster, 3);
-            final byte[] valid = relays(cluster).stream().filter(sent -> sent.from() == 1
-                && sent.bytes()[TokenRelay.CONTENT + 3] == TotemHeader.ORF_TOKEN).findFirst().orElseThrow().bytes();
+            final byte[] valid = relays(cluster).stream()
+                    .filter(sent -> sent.from() == 1 && sent.bytes()[TokenRelay.CONTENT + 3] == TotemHeader.ORF_TOKEN)
+                    .findFirst()
+                    .orElseThrow()
+                    .bytes();
             final int before = relays(cluster).size();
             for (final int field : new int[] {Envelope.BODY, Envelope.BODY + 4, Envelope.BODY + 8}) {
                 final byte[] changed = valid.clone();

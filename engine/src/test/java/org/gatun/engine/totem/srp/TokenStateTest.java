@@ -21,23 +21,38 @@ final class TokenStateTest {
         "HELD_IDLE,  VISITING RESUMING PASSED HANDED_OFF",
         "RESUMING,   VISITING PASSED HANDED_OFF",
         "PASSED,     VISITING PASSED",
-        "HANDED_OFF, VISITING HANDED_OFF"})
+        "HANDED_OFF, VISITING HANDED_OFF"
+    })
     void shouldAllowOnlyTheDocumentedTransitions(final TokenState from, final String targets) {
-        assertEquals(List.of(targets.split(" ")),
-            Arrays.stream(TokenState.values()).filter(from::leadsTo).map(TokenState::name).toList());
+        assertEquals(
+                List.of(targets.split(" ")),
+                Arrays.stream(TokenState.values())
+                        .filter(from::leadsTo)
+                        .map(TokenState::name)
+                        .toList());
     }
 
     @Test
     void shouldRejectHandOffOfATokenThatWasPassed() {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults()); Arena arena = Arena.ofConfined()) {
+        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults());
+                Arena arena = Arena.ofConfined()) {
             final RingCluster.Node node = cluster.node(1);
-            final LastToken token = new RingContext(node.parameters, node, node, node, new RingCounters(() -> 0), node,
-                new RingOptions(arena, bound -> 0, 0)).lastToken;
+            final LastToken token = new RingContext(
+                            node.parameters,
+                            node,
+                            node,
+                            node,
+                            new RingCounters(() -> 0),
+                            node,
+                            new RingOptions(arena, bound -> 0, 0))
+                    .lastToken;
             token.store(2, arena.allocate(OrfToken.LENGTH), OrfToken.LENGTH);
             token.send();
             assertThrows(IllegalStateException.class, () -> token.handOff(3));
             token.send();
-            assertEquals(List.of(2, 2), cluster.wire.stream().map(RingCluster.Sent::to).toList());
+            assertEquals(
+                    List.of(2, 2),
+                    cluster.wire.stream().map(RingCluster.Sent::to).toList());
         }
     }
 }

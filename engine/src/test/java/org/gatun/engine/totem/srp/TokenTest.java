@@ -59,8 +59,9 @@ final class TokenTest {
             cluster.run(300);
             final List<RingCluster.Sent> tokens = cluster.sent(0, TotemHeader.ORF_TOKEN);
             final int last = tokens.getLast().orfToken().seq;
-            final long unchanged =
-                tokens.stream().filter(sent -> sent.to() == 1 && sent.orfToken().seq == last).count();
+            final long unchanged = tokens.stream()
+                    .filter(sent -> sent.to() == 1 && sent.orfToken().seq == last)
+                    .count();
             assertEquals(32, unchanged, "the first of them brought the change");
             assertTrue(cluster.node(1).counters.orfTokenRx > received);
         }
@@ -79,13 +80,16 @@ final class TokenTest {
             // The representative holds the token and needs no hold cancel. Any other sender gets the token by direct
             // hand-off.
             final int holdCancels = sender == 1 ? 0 : 1;
-            assertEquals(holdCancels, cluster.sent(from, TotemHeader.HOLD_CANCEL).size());
+            assertEquals(
+                    holdCancels, cluster.sent(from, TotemHeader.HOLD_CANCEL).size());
             assertEquals(holdCancels, cluster.node(sender).counters.tokenHoldCancelTx);
             final List<RingCluster.Sent> tokens = cluster.sent(from, TotemHeader.ORF_TOKEN);
             assertEquals(1, tokens.getFirst().from());
             assertEquals(sender == 1 ? 2 : sender, tokens.getFirst().to());
-            assertEquals(sender == 1, tokens.getFirst().orfToken().seq == tokens.get(1).orfToken().seq,
-                "sent before the token went");
+            assertEquals(
+                    sender == 1,
+                    tokens.getFirst().orfToken().seq == tokens.get(1).orfToken().seq,
+                    "sent before the token went");
         }
     }
 
@@ -107,7 +111,8 @@ final class TokenTest {
                 cluster.node(sender).send(i);
                 cluster.run(1);
                 final String message = sender + ":" + i;
-                assertTrue(cluster.nodes.stream().allMatch(node -> node.takeEvents().contains(message)));
+                assertTrue(cluster.nodes.stream()
+                        .allMatch(node -> node.takeEvents().contains(message)));
                 assertEquals(List.of(), cluster.sent(from, TotemHeader.HOLD_CANCEL));
             }
         }
@@ -128,7 +133,8 @@ final class TokenTest {
                 cluster.runUntil(requestEvent, 2, all -> all.node(other).events.contains(requestEvent));
                 cluster.node(other).send(i);
                 final String replyEvent = other + ":" + i;
-                cluster.runUntil(replyEvent, 2, all -> all.node(requester).events.contains(replyEvent));
+                cluster.runUntil(
+                        replyEvent, 2, all -> all.node(requester).events.contains(replyEvent));
                 assertEquals(List.of(), cluster.sent(from, TotemHeader.HOLD_CANCEL));
             }
         }
@@ -179,7 +185,8 @@ final class TokenTest {
         try (RingCluster cluster = ring(0)) {
             final SingleRing ring = cluster.node(sender).ring;
             cluster.node(sender).send(1);
-            cluster.runUntil("a first message", 10, all -> all.node(sender).events.contains(sender + ":1"));
+            cluster.runUntil(
+                    "a first message", 10, all -> all.node(sender).events.contains(sender + ":1"));
             ring.allowLinger(true);
             cluster.node(sender).send(2);
             cluster.runUntil("a token that is kept", 10, all -> ring.hasToken());
@@ -188,7 +195,9 @@ final class TokenTest {
             ring.passToken(true, cluster.nowNs());
             assertTrue(ring.hasToken());
             cluster.runNs(100_000);
-            assertEquals(List.of(sender + ":1", sender + ":2", sender + ":3"), cluster.node(3).takeEvents());
+            assertEquals(
+                    List.of(sender + ":1", sender + ":2", sender + ":3"),
+                    cluster.node(3).takeEvents());
             assertEquals(List.of(), cluster.sent(from, TotemHeader.ORF_TOKEN));
             cluster.node(sender).send(4);
             ring.passToken(false, cluster.nowNs());
@@ -196,7 +205,8 @@ final class TokenTest {
             cluster.run(1);
             assertEquals(List.of(sender + ":4"), cluster.node(3).takeEvents());
             cluster.node(3).send(5);
-            cluster.runUntil("a message of another", 10, all -> all.node(sender).events.contains("3:5"));
+            cluster.runUntil(
+                    "a message of another", 10, all -> all.node(sender).events.contains("3:5"));
             ring.allowLinger(true);
             cluster.node(sender).send(6);
             cluster.runUntil("an own one", 10, all -> all.node(sender).events.contains(sender + ":6"));
@@ -233,7 +243,8 @@ final class TokenTest {
             cluster.runUntil("a held token that is kept", 10, all -> holder.ring.hasToken());
             final int from = cluster.wire.size();
             cluster.node(3).send(2);
-            cluster.runUntil("a message of who asked", 10, all -> holder.takeEvents().contains("3:2"));
+            cluster.runUntil(
+                    "a message of who asked", 10, all -> holder.takeEvents().contains("3:2"));
             assertEquals(2, cluster.sent(from, TotemHeader.ORF_TOKEN).getFirst().to());
         }
     }
@@ -276,7 +287,9 @@ final class TokenTest {
             final int from = cluster.wire.size();
             cluster.run(900);
             final RingCluster.Sent again = cluster.sent(from, TotemHeader.ORF_TOKEN).stream()
-                .filter(sent -> sent.from() == 2).findFirst().orElseThrow();
+                    .filter(sent -> sent.from() == 2)
+                    .findFirst()
+                    .orElseThrow();
             assertArrayEquals(token.bytes(), again.bytes());
             assertEquals(869, (again.timeNs() - token.timeNs()) / RingCluster.MS);
             cluster.run(10_000);
@@ -292,8 +305,11 @@ final class TokenTest {
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 1;
             sender.send(1, 2, 3);
             final int from = cluster.wire.size();
-            cluster.runUntil("a request", 100, all -> all.sent(from, TotemHeader.ORF_TOKEN).stream()
-                .anyMatch(sent -> sent.orfToken().entries > 0));
+            cluster.runUntil(
+                    "a request",
+                    100,
+                    all -> all.sent(from, TotemHeader.ORF_TOKEN).stream()
+                            .anyMatch(sent -> sent.orfToken().entries > 0));
             final RingCluster.Sent request = cluster.wire.getLast();
             assertEquals(1, request.from());
             final OrfToken token = request.orfToken();
@@ -301,8 +317,11 @@ final class TokenTest {
             assertEquals(token.seq, token.entrySeq[2]);
             assertEquals(token.seq - 3, token.aru);
             assertEquals(1, token.aruAddr);
-            assertEquals(5, cluster.sent(from, TotemHeader.ORF_TOKEN).stream()
-                .filter(sent -> sent.from() == 1 && sent.orfToken().seq == token.seq).count());
+            assertEquals(
+                    5,
+                    cluster.sent(from, TotemHeader.ORF_TOKEN).stream()
+                            .filter(sent -> sent.from() == 1 && sent.orfToken().seq == token.seq)
+                            .count());
             cluster.loss = hop -> false;
             cluster.run(2);
             assertEquals(3, cluster.node(2).counters.mcastRetx + cluster.node(3).counters.mcastRetx);
@@ -335,7 +354,8 @@ final class TokenTest {
             }
             assertEquals(17, most);
             cluster.run(20);
-            final OrfToken idle = cluster.sent(from, TotemHeader.ORF_TOKEN).getLast().orfToken();
+            final OrfToken idle =
+                    cluster.sent(from, TotemHeader.ORF_TOKEN).getLast().orfToken();
             assertEquals(0, idle.backlog);
             assertEquals(0, idle.fcc);
             assertEquals(idle.seq, idle.aru);
@@ -349,11 +369,13 @@ final class TokenTest {
             final RingCluster.Node node = cluster.node(2);
             final MemorySegment foreign = MemorySegment.ofArray(new byte[Mcast.LENGTH]);
             Mcast.write(foreign, 0, TotemHeader.NOT_ENCAPSULATED, 9, 0);
-            node.inject((byte[])foreign.heapBase().orElseThrow());
+            node.inject((byte[]) foreign.heapBase().orElseThrow());
             assertEquals(RingState.GATHER, node.ring.state());
             assertEquals(GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL, node.gathers.getLast());
-            cluster.runUntil("the ring without the stranger", 10_000,
-                all -> all.nodes.stream().allMatch(any -> any.operational(1, 2, 3)));
+            cluster.runUntil(
+                    "the ring without the stranger",
+                    10_000,
+                    all -> all.nodes.stream().allMatch(any -> any.operational(1, 2, 3)));
         }
     }
 
@@ -362,11 +384,12 @@ final class TokenTest {
     void shouldDropTokenWithSeqOutsideWindow(final int distance) {
         try (RingCluster cluster = ring(0)) {
             final RingCluster.Node node = cluster.node(2);
-            final OrfToken token = cluster.sent(0, TotemHeader.ORF_TOKEN).getLast().orfToken();
+            final OrfToken token =
+                    cluster.sent(0, TotemHeader.ORF_TOKEN).getLast().orfToken();
             token.seq += distance;
             token.tokenSeq += 10;
             token.encode(1);
-            node.inject((byte[])token.bytes.heapBase().orElseThrow());
+            node.inject((byte[]) token.bytes.heapBase().orElseThrow());
             assertEquals(1, node.counters.rxMsgDropped);
             cluster.run(10_000);
             assertTrue(cluster.nodes.stream().allMatch(any -> any.operational(1, 2, 3) && any.tokensLost.isEmpty()));
@@ -390,8 +413,11 @@ final class TokenTest {
 
     @Test
     void shouldCancelHoldOnRetransmitWhenConfigured() {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults().with("fail_recv_const", 1_000_000)
-            .with("cancel_token_hold_on_retransmit", "yes"))) {
+        try (RingCluster cluster = new RingCluster(
+                3,
+                RingCluster.defaults()
+                        .with("fail_recv_const", 1_000_000)
+                        .with("cancel_token_hold_on_retransmit", "yes"))) {
             cluster.form(1, 2, 3);
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 3;
             cluster.node(2).send(1);
@@ -412,8 +438,11 @@ final class TokenTest {
             cluster.node(3).ring.forceGather();
             cluster.runUntil("a gathering node", 10_000, all -> node.ring.state() == RingState.GATHER);
             node.send(5);
-            cluster.runUntil("a new ring", 10_000, all -> !all.node(1).ring.ringId().toString().equals("1.d")
-                && all.nodes.stream().allMatch(any -> any.operational(1, 2, 3)));
+            cluster.runUntil(
+                    "a new ring",
+                    10_000,
+                    all -> !all.node(1).ring.ringId().toString().equals("1.d")
+                            && all.nodes.stream().allMatch(any -> any.operational(1, 2, 3)));
             cluster.run(1000);
             final List<String> events = node.takeEvents();
             assertEquals("1:5", events.getLast(), "after the configurations");

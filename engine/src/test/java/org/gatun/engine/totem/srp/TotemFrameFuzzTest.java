@@ -24,12 +24,14 @@ final class TotemFrameFuzzTest {
     private static final TotemParameters.Builder PARAMETERS = new TotemParameters.Builder(NODES).with("token", 1000);
     /** Maximum number of simulation steps per fuzz input. */
     private static final int WORK_MAX = 400_000;
+
     private static final int IN_FLIGHT_MAX = 50_000;
     private static final int TAPPED = 16;
     private static final int MESSAGE_MAX = 3000;
     private static final long UNIT_NS = 20_000;
-    private static final RingState[] STATES =
-        {RingState.OPERATIONAL, RingState.GATHER, RingState.COMMIT, RingState.RECOVERY};
+    private static final RingState[] STATES = {
+        RingState.OPERATIONAL, RingState.GATHER, RingState.COMMIT, RingState.RECOVERY
+    };
     private static final List<byte[]> CAPTURED = CapturedFrames.all();
 
     private final MemorySegment message = MemorySegment.ofArray(new byte[MESSAGE_MAX]);
@@ -37,6 +39,7 @@ final class TotemFrameFuzzTest {
     private final int[] toSend = new int[NODES + 1];
     /** Whether all frames sent by each node are dropped. */
     private final boolean[] cut = new boolean[NODES + 1];
+
     private RingCluster cluster;
     private int work;
 
@@ -71,9 +74,10 @@ final class TotemFrameFuzzTest {
         final RingCluster.Node node = cluster.node(1 + (opcode >> 4) % NODES);
         switch (opcode & 7) {
             case 0 -> node.inject(input.block());
-            case 1 -> node.inject(patched(CAPTURED.get(input.u16() % CAPTURED.size()).clone(), node, input));
-            case 2 -> node.inject(patched(CapturedFrames.swapped(CAPTURED.get(input.u16() % CAPTURED.size())), node,
-                input));
+            case 1 ->
+                node.inject(patched(CAPTURED.get(input.u16() % CAPTURED.size()).clone(), node, input));
+            case 2 ->
+                node.inject(patched(CapturedFrames.swapped(CAPTURED.get(input.u16() % CAPTURED.size())), node, input));
             case 3 -> node.inject(patched(recent(input.u8()), node, input));
             case 4 -> runNs(UNIT_NS * input.u16());
             case 5 -> toSend[node.id] = Math.min(100, input.u8());
@@ -89,7 +93,11 @@ final class TotemFrameFuzzTest {
 
     private byte[] recent(final int age) {
         return cluster.wire.isEmpty()
-            ? new byte[0] : cluster.wire.get(cluster.wire.size() - 1 - age % cluster.wire.size()).bytes().clone();
+                ? new byte[0]
+                : cluster.wire
+                        .get(cluster.wire.size() - 1 - age % cluster.wire.size())
+                        .bytes()
+                        .clone();
     }
 
     /** Corrupts a frame, optionally after giving it the node's current ring id. */
@@ -102,8 +110,10 @@ final class TotemFrameFuzzTest {
                 default -> 17;
             };
             final RingId ring = node.ring.ringId();
-            ByteBuffer.wrap(frame).order(ByteOrder.LITTLE_ENDIAN).putInt(at, ring.representative())
-                .putLong(at + 4, ring.sequence());
+            ByteBuffer.wrap(frame)
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .putInt(at, ring.representative())
+                    .putLong(at + 4, ring.sequence());
         }
         return input.patched(frame, mode);
     }
@@ -119,9 +129,16 @@ final class TotemFrameFuzzTest {
     }
 
     private void send(final RingCluster.Node node) {
-        while (toSend[node.id] > 0 && !node.layer.isSynchronising()
-            && node.layer.multicast(GroupName.SERVICES, message, 0, 0, message, 0,
-            Integer.remainderUnsigned(toSend[node.id] * 0x9E3779B9, MESSAGE_MAX))) {
+        while (toSend[node.id] > 0
+                && !node.layer.isSynchronising()
+                && node.layer.multicast(
+                        GroupName.SERVICES,
+                        message,
+                        0,
+                        0,
+                        message,
+                        0,
+                        Integer.remainderUnsigned(toSend[node.id] * 0x9E3779B9, MESSAGE_MAX))) {
             toSend[node.id]--;
         }
     }

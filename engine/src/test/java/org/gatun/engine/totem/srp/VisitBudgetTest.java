@@ -28,8 +28,8 @@ class VisitBudgetTest {
     /** All nodes send their full budget. A rotation takes the path latency plus a fixed time per frame. */
     @ParameterizedTest
     @CsvSource({"250, 2000, 1, 1", "3000, 500, 1, 3", "20000, 500, 8, 17"})
-    void shouldSendOneLargeFramePerVisitUnlessPathLatencyDominates(final long pathUs, final long frameUs, final int least,
-        final int most) {
+    void shouldSendOneLargeFramePerVisitUnlessPathLatencyDominates(
+            final long pathUs, final long frameUs, final int least, final int most) {
         long sent = 0;
         int longest = 0;
         for (int rotation = 0; rotation < 640; rotation++) {

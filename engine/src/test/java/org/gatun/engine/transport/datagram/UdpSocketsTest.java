@@ -48,8 +48,10 @@ class UdpSocketsTest {
             UdpSockets.enableErrorQueue(fd, false);
             final MemorySegment own = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             assertEquals(fd, UdpSockets.bind(fd, LOOPBACK, 0, 0));
-            Errno.check("getsockname", Sockets.getsockname(fd, own,
-                arena.allocateFrom(ValueLayout.JAVA_INT, SocketAddresses.SOCKADDR_MAX)));
+            Errno.check(
+                    "getsockname",
+                    Sockets.getsockname(
+                            fd, own, arena.allocateFrom(ValueLayout.JAVA_INT, SocketAddresses.SOCKADDR_MAX)));
             final MemorySegment closed = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             SocketAddresses.setInet(closed, 0, LOOPBACK, CLOSED_PORT, 0);
 
@@ -85,7 +87,8 @@ class UdpSocketsTest {
     }
 
     private static void send(final int fd, final MemorySegment address) {
-        Errno.check("sendto", Sockets.sendto(fd, address, 0, 1, Sockets.MSG_DONTWAIT, address,
-            SocketAddresses.SOCKADDR_IN_SIZE));
+        Errno.check(
+                "sendto",
+                Sockets.sendto(fd, address, 0, 1, Sockets.MSG_DONTWAIT, address, SocketAddresses.SOCKADDR_IN_SIZE));
     }
 }

@@ -22,7 +22,7 @@ class CbcHmacCipherTest {
 
     static {
         for (int i = 0; i < KEY.length; i++) {
-            KEY[i] = (byte)i;
+            KEY[i] = (byte) i;
         }
     }
 
@@ -33,39 +33,42 @@ class CbcHmacCipherTest {
     @ParameterizedTest
     @CsvSource({
         "aes256, sha256, 018100010000006d0700000000000042fca90500000000000001, "
-            + "1938d0e915e675fda34c3338be38cfe9830c61af273dcd27a29c3f4df8e23b3a3ec761ff08495822dbded7b97683a5591dde5bbba49bc8"
-            + "af6d21453b92f283660c187797391e36384612acf313a98965",
+                + "1938d0e915e675fda34c3338be38cfe9830c61af273dcd27a29c3f4df8e23b3a3ec761ff08495822dbded7b97683a5591dde5bbba49bc8"
+                + "af6d21453b92f283660c187797391e36384612acf313a98965",
         "aes256, sha256, 01840002000000dc05, "
-            + "1b396940883d887b632cb5a5a9c7cec444cea80f6ee0bff21012756da2c24d6970bb581af6ef1947b6fc8623f6e9a83c38606232e84b7c"
-            + "98d00f18417c633e4a",
+                + "1b396940883d887b632cb5a5a9c7cec444cea80f6ee0bff21012756da2c24d6970bb581af6ef1947b6fc8623f6e9a83c38606232e84b7c"
+                + "98d00f18417c633e4a",
         "aes128, sha1, 01840002000000d005, "
-            + "bde3e93f8fa07d02039b168ee326b0f69dc994f72cb87891ff80789806a523dbbb01c93dcc6b87a69248421a3bf0a2f69d34a316",
+                + "bde3e93f8fa07d02039b168ee326b0f69dc994f72cb87891ff80789806a523dbbb01c93dcc6b87a69248421a3bf0a2f69d34a316",
         "none, sha256, 01810001000000c30d00000000000014df442000000000000001, "
-            + "01810001000000c30d00000000000014df4420000000000000015f162094843d4b39183b85561d0b1f4b6b365a3031206d06c71f67d43b"
-            + "15a29f",
+                + "01810001000000c30d00000000000014df4420000000000000015f162094843d4b39183b85561d0b1f4b6b365a3031206d06c71f67d43b"
+                + "15a29f",
     })
     void shouldDecryptLibknetFrames(final String cipher, final String hash, final String frame, final String wire)
-        throws GeneralSecurityException {
+            throws GeneralSecurityException {
         final byte[] bytes = HEX.parseHex(wire);
         for (final GatunSettings.Crypto library : GatunSettings.Crypto.values()) {
-            final int length = create(library, cipher, hash)
-                .open(bytes, bytes.length, opened);
+            final int length = create(library, cipher, hash).open(bytes, bytes.length, opened);
 
             assertEquals(frame, HEX.formatHex(opened, 0, length), library.toString());
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"aes128, md5, 16, 16", "aes192, sha1, 16, 20", "aes256, sha256, 16, 32",
-        "aes256, sha384, 16, 48", "none, sha512, 0, 64"})
-    void shouldRoundTripEveryLengthAndRejectCorruptFrames(final String cipher, final String hash,
-    final int block, final int tag)
-        throws GeneralSecurityException {
+    @CsvSource({
+        "aes128, md5, 16, 16",
+        "aes192, sha1, 16, 20",
+        "aes256, sha256, 16, 32",
+        "aes256, sha384, 16, 48",
+        "none, sha512, 0, 64"
+    })
+    void shouldRoundTripEveryLengthAndRejectCorruptFrames(
+            final String cipher, final String hash, final int block, final int tag) throws GeneralSecurityException {
         final FrameCrypto sender = create(GatunSettings.Crypto.JAVA, cipher, hash);
         final FrameCrypto receiver = create(GatunSettings.Crypto.OPENSSL, cipher, hash);
         final byte[] frame = new byte[100];
         for (int length = 1; length < frame.length; length++) {
-            frame[length - 1] = (byte)length;
+            frame[length - 1] = (byte) length;
 
             final int sealedLength = sender.seal(frame, length, sealed);
 
@@ -95,10 +98,12 @@ class CbcHmacCipherTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = GatunSettings.Crypto.class, names = {"OPENSSL", "JAVA"})
+    @EnumSource(
+            value = GatunSettings.Crypto.class,
+            names = {"OPENSSL", "JAVA"})
     void shouldAllocateNothingPerFrame(final GatunSettings.Crypto library) throws GeneralSecurityException {
         final FrameCrypto crypto = create(library, "aes256", "sha256");
-        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+        final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long allocated = Long.MAX_VALUE;
         // JIT warm-up may allocate on this thread, so one allocation-free run is sufficient.
         for (int attempt = 0; attempt < 10 && allocated != 0; attempt++) {
@@ -112,7 +117,7 @@ class CbcHmacCipherTest {
     }
 
     private static FrameCrypto create(final GatunSettings.Crypto library, final String cipher, final String hash)
-        throws GeneralSecurityException {
+            throws GeneralSecurityException {
         return new CbcHmacCipher(CryptoProviders.of(library), cipher, hash, KEY, new SecureRandom()::nextBytes);
     }
 }

@@ -28,7 +28,8 @@ class CompressionTest {
     }
 
     private int decompress(final int method, final byte[] bytes) {
-        return compression.decompress(method, MemorySegment.ofArray(bytes), bytes.length, MemorySegment.ofArray(decompressed));
+        return compression.decompress(
+                method, MemorySegment.ofArray(bytes), bytes.length, MemorySegment.ofArray(decompressed));
     }
 
     /** The test vectors are a 600-byte message compressed by libknet 1.25. */
@@ -39,12 +40,13 @@ class CompressionTest {
         "3, 3f55324101 00ffff3f504141414141",
         "4, 035532414141412000002500000b4141414141414141414141414141110000",
         "5, fd377a585a000000ff12d941020021011c00000010cf58cce00257000c5d002a8c843bffefff9e2603cd0000000120d80400000024721ef2a8000afc02000000000059"
-            + "5a",
+                + "5a",
         "6, 425a683931415926535982b147250000070e0090002000060000082000212006682e251199c5dc914e142420ac51c940",
-        "7, 28b52ffd60580155000018553241010052 2a3004"})
+        "7, 28b52ffd60580155000018553241010052 2a3004"
+    })
     void shouldDecompressLibknetMessages(final int method, final String bytes) {
         final byte[] message = new byte[600];
-        Arrays.fill(message, (byte)'A');
+        Arrays.fill(message, (byte) 'A');
         message[0] = 'U';
         message[1] = '2';
         assertEquals(600, decompress(method, HexFormat.of().parseHex(bytes.replace(" ", ""))));
@@ -58,7 +60,7 @@ class CompressionTest {
         final byte[] message = new byte[KnetFrame.MESSAGE_MAX];
         final Random random = new Random(1);
         for (int i = 0; i < message.length; i++) {
-            message[i] = (byte)random.nextInt(4);
+            message[i] = (byte) random.nextInt(4);
         }
         final int size = compression.compress(MemorySegment.ofArray(message), 0, message.length);
         assertTrue(size > 0 && size < message.length, () -> model + ": " + size);
@@ -96,8 +98,8 @@ class CompressionTest {
     void shouldRejectOutputAboveMaximumMessageSize() {
         for (final String model : new String[] {"zlib", "lzma", "bzip2"}) {
             use(model);
-            final int size =
-                compression.compress(MemorySegment.ofArray(new byte[KnetFrame.MESSAGE_MAX]), 0, KnetFrame.MESSAGE_MAX);
+            final int size = compression.compress(
+                    MemorySegment.ofArray(new byte[KnetFrame.MESSAGE_MAX]), 0, KnetFrame.MESSAGE_MAX);
             assertTrue(size > 0);
         }
         // 128 KiB of zeros.
@@ -111,7 +113,8 @@ class CompressionTest {
         "5, fd377a585a000000ff12d941020021011c00000010cf58cc, e0000000055d000000000000",
         "5, fd377a585a000000ff12d941020021011c00000010cf58cce0000000055d000000000000, a000000005000000000000",
         "6, '', 425a683931415926535982b147250000070e0090002000060000082000212006682e251199c5dc914e142420ac51c940",
-        "6, '', 425a683917724538509000000000"})
+        "6, '', 425a683917724538509000000000"
+    })
     void shouldRejectDecompressionBombs(final int method, final String start, final String part) {
         final String parts = part.repeat((KnetFrame.MESSAGE_MAX * 2 - start.length()) / part.length());
         final byte[] bytes = HexFormat.of().parseHex(start + parts);
@@ -121,9 +124,10 @@ class CompressionTest {
     /** The bzip2 header may request 900,000-byte blocks, as it does at libknet's level 9. */
     @Test
     void shouldLimitBzip2AllocationRegardlessOfHeader() {
-        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
-        final byte[] bytes = HexFormat.of().parseHex("425a6839"
-            + "31415926535982b147250000070e0090002000060000082000212006682e251199c5dc914e142420ac51c940");
+        final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        final byte[] bytes = HexFormat.of()
+                .parseHex("425a6839"
+                        + "31415926535982b147250000070e0090002000060000082000212006682e251199c5dc914e142420ac51c940");
         assertEquals(600, decompress(6, bytes));
         final long before = threads.getCurrentThreadAllocatedBytes();
         assertEquals(600, decompress(6, bytes));

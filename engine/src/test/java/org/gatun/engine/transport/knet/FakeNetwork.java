@@ -23,12 +23,12 @@ final class FakeNetwork implements DatagramNetwork {
         }
     }
 
-    record Datagram(int link, Endpoint from, Endpoint to, byte[] bytes) {
-    }
+    record Datagram(int link, Endpoint from, Endpoint to, byte[] bytes) {}
 
     final Queue<Datagram> sent = new ArrayDeque<>();
     /** The longest datagram that the host accepts, in bytes. */
     int datagramMax = PathMtuDiscovery.DATAGRAM_MAX;
+
     boolean backPressured;
 
     KnetPorts ports(final long seed) {
@@ -74,8 +74,11 @@ final class FakeNetwork implements DatagramNetwork {
             if (backPressured) {
                 return SendResult.BACK_PRESSURED;
             }
-            sent.add(new Datagram(link.link(), endpoint(link.bindAddress()), to,
-                bytes.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE)));
+            sent.add(new Datagram(
+                    link.link(),
+                    endpoint(link.bindAddress()),
+                    to,
+                    bytes.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE)));
             return SendResult.SENT;
         }
 

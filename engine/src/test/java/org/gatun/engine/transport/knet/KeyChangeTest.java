@@ -114,8 +114,12 @@ final class KeyChangeTest {
         }
 
         private TotemSettings settings(final String key) {
-            return KnetNode.settings(directory, id, 2, 5405, key.equals("none") ? ""
-                : "crypto_cipher: aes256\ncrypto_hash: sha256\nkey: " + key.repeat(50));
+            return KnetNode.settings(
+                    directory,
+                    id,
+                    2,
+                    5405,
+                    key.equals("none") ? "" : "crypto_cipher: aes256\ncrypto_hash: sha256\nkey: " + key.repeat(50));
         }
 
         private Node peer() {
@@ -127,7 +131,9 @@ final class KeyChangeTest {
         }
 
         void load(final String key) {
-            assertEquals(KeyRotation.LoadResult.LOADED, knet.sealing().load(settings(key).knet().crypto()));
+            assertEquals(
+                    KeyRotation.LoadResult.LOADED,
+                    knet.sealing().load(settings(key).knet().crypto()));
         }
 
         void switchTo(final String key) {
@@ -148,7 +154,7 @@ final class KeyChangeTest {
 
         private MemorySegment frame(final int mark) {
             final byte[] frame = new byte[FRAME_LENGTH];
-            frame[MARK] = (byte)mark;
+            frame[MARK] = (byte) mark;
             return MemorySegment.ofArray(frame);
         }
 
@@ -156,18 +162,22 @@ final class KeyChangeTest {
             knet.flush();
             while (!network.sent.isEmpty()) {
                 final FakeNetwork.Datagram datagram = network.sent.remove();
-                peer().knet.onDatagram(MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length,
-                    datagram.from(), nowNs);
+                peer().knet
+                        .onDatagram(
+                                MemorySegment.ofArray(datagram.bytes()),
+                                0,
+                                datagram.bytes().length,
+                                datagram.from(),
+                                nowNs);
             }
         }
 
         @Override
         public void onFrame(final MemorySegment segment, final long offset, final int length, final long now) {
-            received.add((int)segment.get(ValueLayout.JAVA_BYTE, offset + MARK));
+            received.add((int) segment.get(ValueLayout.JAVA_BYTE, offset + MARK));
         }
 
         @Override
-        public void onInterfaceChange(final boolean up, final long now) {
-        }
+        public void onInterfaceChange(final boolean up, final long now) {}
     }
 }

@@ -48,7 +48,8 @@ class KeyRingTest {
         assertEquals(3, created);
 
         keys.prepare(settings(""));
-        assertEquals(KeyRotation.LoadResult.LOADED, keys.load(settings(KnetNode.ENCRYPTED.replace("aes256", "aes128"))));
+        assertEquals(
+                KeyRotation.LoadResult.LOADED, keys.load(settings(KnetNode.ENCRYPTED.replace("aes256", "aes128"))));
         assertEquals(6, created);
     }
 }

@@ -48,9 +48,9 @@ class KnetPeerTest {
     private PeerLink linkUp(final int number, final int priority, final long nowNs) {
         final InetAddress address = InetAddress.getLoopbackAddress();
         final LinkSettings settings =
-            new LinkSettings(number, address, null, false, 5405, 0, priority, false, 500, 1000, 2048, 2);
-        final PeerLink link =
-            new PeerLink(peer, settings, new LinkSocket(settings, new FakeNetwork().open(settings), null), address, 0);
+                new LinkSettings(number, address, null, false, 5405, 0, priority, false, 500, 1000, 2048, 2);
+        final PeerLink link = new PeerLink(
+                peer, settings, new LinkSocket(settings, new FakeNetwork().open(settings), null), address, 0);
         for (int i = 1; i <= 3; i++) {
             link.health.onPong(link.health.ping(nowNs + i), nowNs + i);
         }

@@ -58,7 +58,7 @@ class KnetProtocolTest {
 
         byte[] multicast(final int length, final int fill) {
             final byte[] frame = new byte[length];
-            Arrays.fill(frame, FrameTarget.END, length, (byte)fill);
+            Arrays.fill(frame, FrameTarget.END, length, (byte) fill);
             knet.multicast(MemorySegment.ofArray(frame), 0, length);
             knet.flush();
             return frame;
@@ -76,15 +76,17 @@ class KnetProtocolTest {
         }
 
         @Override
-        public void onInterfaceChange(final boolean up, final long now) {
-        }
+        public void onInterfaceChange(final boolean up, final long now) {}
     }
 
     private void run(final long durationMs) {
         final long endNs = nowNs + durationMs * MS;
         while (true) {
             deliver();
-            final long nextNs = nodes.stream().mapToLong(node -> node.knet.nextDeadlineNs()).min().orElseThrow();
+            final long nextNs = nodes.stream()
+                    .mapToLong(node -> node.knet.nextDeadlineNs())
+                    .min()
+                    .orElseThrow();
             nowNs = Math.max(nowNs, Math.min(nextNs, endNs));
             if (nextNs > endNs) {
                 return;
@@ -113,8 +115,8 @@ class KnetProtocolTest {
         nowNs++;
         for (final Node to : nodes) {
             if (hostOf(to.address) == hostOf(datagram.to()) && receives.test(to, datagram)) {
-                to.knet.onDatagram(MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length,
-                    datagram.from(), nowNs);
+                to.knet.onDatagram(
+                        MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length, datagram.from(), nowNs);
             }
         }
     }
@@ -151,7 +153,7 @@ class KnetProtocolTest {
     void shouldPassAnExitNoticeFromAnyAddressToAnEncryptedRing() {
         final Node one = new Node(1, KnetNode.ENCRYPTED);
         final byte[] notice =
-            new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII);
+                new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII);
         for (final int length : new int[] {notice.length, notice.length - 1}) {
             one.knet.onDatagram(MemorySegment.ofArray(notice), 0, length, FakeNetwork.Address.of("127.0.0.9"), nowNs);
         }
@@ -190,7 +192,7 @@ class KnetProtocolTest {
         for (final int baseLength : new int[] {100, 60_000, 100}) {
             one.network.backPressured = true;
             for (int i = 0; i < kinds.length(); i++) {
-                buffer.asSlice(FrameTarget.END).fill((byte)expected.size());
+                buffer.asSlice(FrameTarget.END).fill((byte) expected.size());
                 expected.add(baseLength + i + " bytes of " + expected.size());
                 if (kinds.charAt(i) == 'M') {
                     one.knet.multicast(buffer, 0, baseLength + i);
@@ -201,8 +203,11 @@ class KnetProtocolTest {
             }
             one.network.backPressured = false;
             run(2);
-            assertEquals(expected,
-                two.frames.stream().map(frame -> frame.length + " bytes of " + frame[frame.length - 1]).toList());
+            assertEquals(
+                    expected,
+                    two.frames.stream()
+                            .map(frame -> frame.length + " bytes of " + frame[frame.length - 1])
+                            .toList());
         }
     }
 
@@ -213,13 +218,15 @@ class KnetProtocolTest {
         run(10);
         for (int i = 0; i < 2; i++) {
             final byte[] token = new byte[100];
-            token[99] = (byte)(i + 1);
+            token[99] = (byte) (i + 1);
             one.knet.sendToken(2, MemorySegment.ofArray(token), 0, token.length);
             one.knet.multicast(MemorySegment.ofArray(new byte[100]), 0, 100);
         }
         one.knet.flush();
         run(1);
-        assertEquals(List.of(1, 0, 2, 0), two.frames.stream().map(frame -> (int)frame[99]).toList());
+        assertEquals(
+                List.of(1, 0, 2, 0),
+                two.frames.stream().map(frame -> (int) frame[99]).toList());
     }
 
     @Test
@@ -244,7 +251,9 @@ class KnetProtocolTest {
         for (final boolean all : new boolean[] {true, false}) {
             one.knet.useAllLinks(all);
             one.multicast(100, 1);
-            assertEquals(all ? 2 : 1, one.network.sent.stream().map(Datagram::link).distinct().count());
+            assertEquals(
+                    all ? 2 : 1,
+                    one.network.sent.stream().map(Datagram::link).distinct().count());
             run(1);
         }
         assertEquals(2, two.frames.size());
@@ -291,10 +300,11 @@ class KnetProtocolTest {
         receives = (node, datagram) -> node != clone;
         try (LogCapture log = new LogCapture("KNET")) {
             run(59_000);
-            assertEquals(List.of(
-                "WARN Possible duplicate of node 2: pings from 127.0.0.2 on link 0 alternate between two senders",
-                "WARN Possible duplicate of this node: node 1 on link 0 replies to pings that another process sent"),
-                duplicates(log).stream().sorted().toList());
+            assertEquals(
+                    List.of(
+                            "WARN Possible duplicate of node 2: pings from 127.0.0.2 on link 0 alternate between two senders",
+                            "WARN Possible duplicate of this node: node 1 on link 0 replies to pings that another process sent"),
+                    duplicates(log).stream().sorted().toList());
         }
     }
 
@@ -334,8 +344,11 @@ class KnetProtocolTest {
     private void libknetPing(final Node to, final long clockSeconds) {
         final byte[] ping = new byte[KnetFrame.PING_LENGTH];
         KnetFrame.putHeader(ping, KnetFrame.PING, 2);
-        ByteBuffer.wrap(ping).order(ByteOrder.LITTLE_ENDIAN).position(KnetFrame.TIME).putLong(clockSeconds)
-            .putLong(999_999_999 - clockSeconds);
+        ByteBuffer.wrap(ping)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .position(KnetFrame.TIME)
+                .putLong(clockSeconds)
+                .putLong(999_999_999 - clockSeconds);
         to.knet.onDatagram(MemorySegment.ofArray(ping), 0, ping.length, FakeNetwork.Address.of("127.0.0.2"), nowNs);
     }
 

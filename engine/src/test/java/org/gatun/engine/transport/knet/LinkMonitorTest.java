@@ -100,8 +100,8 @@ class LinkMonitorTest {
      */
     @ParameterizedTest
     @CsvSource({"false, 0, 10", "true, 800, 1200"})
-    void shouldReachANewPeerNoSoonerThanALibknetPeerDoes(final boolean libknet, final long minMs, final long maxMs,
-        @TempDir final Path directory) {
+    void shouldReachANewPeerNoSoonerThanALibknetPeerDoes(
+            final boolean libknet, final long minMs, final long maxMs, @TempDir final Path directory) {
         final byte[] ping = new byte[KnetFrame.PING_LENGTH];
         KnetFrame.putLong(ping, KnetFrame.INSTANCE, libknet ? KnetFrame.NO_INSTANCE : KnetFrame.INSTANCE_MARK);
         monitor.onPing(link, ping);
@@ -145,15 +145,17 @@ class LinkMonitorTest {
         monitor.doWork(nowNs);
         try (LogCapture log = new LogCapture("KNET")) {
             runWithoutPongs();
-            assertEquals(List.of("INFO link: host: 2 link: 0 is down", "WARN host: host: 2 has no active links"),
-                log.take());
+            assertEquals(
+                    List.of("INFO link: host: 2 link: 0 is down", "WARN host: host: 2 has no active links"),
+                    log.take());
             while (!link.health.isUp()) {
                 reply();
             }
             monitor.doWork(nowNs);
             monitor.doWork(nowNs);
-            assertEquals(List.of("INFO rx: host: 2 link: 0 is up",
-                "INFO host: host: 2 (passive) best link: 0 (pri: 1)"), log.take());
+            assertEquals(
+                    List.of("INFO rx: host: 2 link: 0 is up", "INFO host: host: 2 (passive) best link: 0 (pri: 1)"),
+                    log.take());
         }
     }
 
@@ -167,8 +169,10 @@ class LinkMonitorTest {
             }
             final List<String> lines = log.take();
             assertEquals(2, lines.size(), lines::toString);
-            assertTrue(lines.getFirst().startsWith("WARN pmtud: possible MTU misconfiguration detected. ")
-                && lines.getFirst().contains(" 65535 bytes to host 2 link 0 "), lines::toString);
+            assertTrue(
+                    lines.getFirst().startsWith("WARN pmtud: possible MTU misconfiguration detected. ")
+                            && lines.getFirst().contains(" 65535 bytes to host 2 link 0 "),
+                    lines::toString);
         }
     }
 
@@ -179,8 +183,11 @@ class LinkMonitorTest {
             final byte[] reply = new byte[KnetFrame.PROBE_LENGTH];
             KnetFrame.putShort(reply, KnetFrame.PROBE_SIZE, PathMtuDiscovery.DATAGRAM_MAX);
             monitor.onProbeReply(link, reply);
-            assertEquals(List.of("INFO pmtud: PMTUD link change for host: 2 link: 0 from 482 to 65481",
-                "INFO pmtud: Global data MTU changed to: 65481"), log.take());
+            assertEquals(
+                    List.of(
+                            "INFO pmtud: PMTUD link change for host: 2 link: 0 from 482 to 65481",
+                            "INFO pmtud: Global data MTU changed to: 65481"),
+                    log.take());
         }
     }
 }

@@ -13,10 +13,13 @@ class LinkTableTest {
     Path directory;
 
     private long allocatedBytes;
-    private final LinkTable table = new LinkTable(new FakeNetwork(), (bytes, alignment) -> {
-        allocatedBytes += bytes;
-        return Arena.ofAuto().allocate(bytes, alignment);
-    }, 1);
+    private final LinkTable table = new LinkTable(
+            new FakeNetwork(),
+            (bytes, alignment) -> {
+                allocatedBytes += bytes;
+                return Arena.ofAuto().allocate(bytes, alignment);
+            },
+            1);
 
     /**
      * Reloads with the given node count and port, then starts the maximum number of incomplete messages for each peer.

@@ -40,8 +40,8 @@ class PathMtuDiscoveryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1472, 1472, 1", "8972, 8972, 16", "1400, 1472, 1", "65507, 65507, 1",
-        "508, 65507, 1", "600, 1472, 16"})
+    @CsvSource({"1472, 1472, 1", "8972, 8972, 16", "1400, 1472, 1", "65507, 65507, 1", "508, 65507, 1", "600, 1472, 16"
+    })
     void shouldFindPathMtu(final int path, final int host, final int step) {
         final int sent = search(path, host, step);
 
@@ -122,12 +122,18 @@ class PathMtuDiscoveryTest {
 
     /** The expected values are libknet's payload sizes for 1500-byte packets and for the minimum packet size. */
     @ParameterizedTest
-    @CsvSource({"none, none, 1446, 482", "none, sha256, 1414, 450", "aes256, sha1, 1397, 437",
-        "aes256, sha256, 1397, 421", "aes128, sha512, 1365, 389"})
-    void shouldComputeSamePayloadSizeAsLibknet(final String cipher, final String hash, final int ethernet, final int shortest)
-    throws Exception {
-        final FrameCrypto crypto = hash.equals("none") ? FrameCrypto.CLEAR
-            : new CbcHmacCipher(new JavaCrypto(null), cipher, hash, new byte[128], new Random(1)::nextBytes);
+    @CsvSource({
+        "none, none, 1446, 482",
+        "none, sha256, 1414, 450",
+        "aes256, sha1, 1397, 437",
+        "aes256, sha256, 1397, 421",
+        "aes128, sha512, 1365, 389"
+    })
+    void shouldComputeSamePayloadSizeAsLibknet(
+            final String cipher, final String hash, final int ethernet, final int shortest) throws Exception {
+        final FrameCrypto crypto = hash.equals("none")
+                ? FrameCrypto.CLEAR
+                : new CbcHmacCipher(new JavaCrypto(null), cipher, hash, new byte[128], new Random(1)::nextBytes);
         assertEquals(ethernet, crypto.payloadOf(1472));
         assertEquals(shortest, crypto.payloadOf(PathMtuDiscovery.DATAGRAM_MIN));
         assertTrue(crypto.sealedLength(crypto.payloadOf(1472) + KnetFrame.PING_LENGTH) <= 1472);

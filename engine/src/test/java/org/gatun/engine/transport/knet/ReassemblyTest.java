@@ -83,11 +83,16 @@ class ReassemblyTest {
         assertEquals(1, buffers.size());
     }
 
-    private int add(final long number, final int count, final int fragment, final byte[] message, final int offset,
-        final int length) {
+    private int add(
+            final long number,
+            final int count,
+            final int fragment,
+            final byte[] message,
+            final int offset,
+            final int length) {
         final byte[] frame = new byte[KnetFrame.PAYLOAD + length];
-        frame[KnetFrame.FRAGMENTS] = (byte)count;
-        frame[KnetFrame.FRAGMENT] = (byte)fragment;
+        frame[KnetFrame.FRAGMENTS] = (byte) count;
+        frame[KnetFrame.FRAGMENT] = (byte) fragment;
         System.arraycopy(message, offset, frame, KnetFrame.PAYLOAD, length);
         return reassembly.add(number, frame, frame.length);
     }

@@ -41,8 +41,9 @@ final class ForgedRing implements AutoCloseable {
                     forger.next();
                     sender.accept(forger.fragment(input.u8() & 7, input.u8(), input.u8(), input.u8() & 1, input.u8()));
                 }
-                default -> sender.accept(forger.fragment(input.u8(), input.u8(), input.u8(),
-                    input.u8(), input.u16() % 65_000));
+                default ->
+                    sender.accept(
+                            forger.fragment(input.u8(), input.u8(), input.u8(), input.u8(), input.u16() % 65_000));
             }
         }
         two.assertReceivesFrom(three);
@@ -53,10 +54,13 @@ final class ForgedRing implements AutoCloseable {
      * have taken a link down.
      */
     private void awaitReachable() {
-        KnetNode.await(() -> {
-            forger.replyToProbes();
-            return two.reaches(1) && two.reaches(3) && three.reaches(2);
-        }, two, three);
+        KnetNode.await(
+                () -> {
+                    forger.replyToProbes();
+                    return two.reaches(1) && two.reaches(3) && three.reaches(2);
+                },
+                two,
+                three);
     }
 
     @Override

@@ -48,8 +48,9 @@ final class KnetForger implements AutoCloseable {
             for (SocketAddress from = receive(); from != null; from = receive()) {
                 final int type = buffer.limit() >= PMTUD_SIZE ? buffer.get(1) & 0xff : DATA;
                 if (type == PING || type == PMTUD) {
-                    buffer.put(1, (byte)(type == PING ? PONG : PMTUD_REPLY)).putShort(NODE_AT, (short)id)
-                        .limit(type == PING ? PING_SIZE : PMTUD_SIZE);
+                    buffer.put(1, (byte) (type == PING ? PONG : PMTUD_REPLY))
+                            .putShort(NODE_AT, (short) id)
+                            .limit(type == PING ? PING_SIZE : PMTUD_SIZE);
                     channel.send(buffer, from);
                 }
             }
@@ -75,8 +76,13 @@ final class KnetForger implements AutoCloseable {
 
     /** Returns a packet with this node's header, followed by the given bytes. */
     byte[] packet(final int type, final byte... rest) {
-        return ByteBuffer.allocate(HEADER + rest.length).put((byte)VERSION).put((byte)type).putShort((short)id)
-            .putShort((short)0).put(rest).array();
+        return ByteBuffer.allocate(HEADER + rest.length)
+                .put((byte) VERSION)
+                .put((byte) type)
+                .putShort((short) id)
+                .putShort((short) 0)
+                .put(rest)
+                .array();
     }
 
     /** Advances to the next message sequence number. */
@@ -85,11 +91,16 @@ final class KnetForger implements AutoCloseable {
     }
 
     /** Returns a fragment of the current message. */
-    byte[] fragment(final int compression, final int fragments, final int fragment, final int dataChannel,
-        final int length) {
-        final ByteBuffer rest = ByteBuffer.allocate(DATA_HEADER - HEADER + length).putShort((short)sequence)
-            .put((byte)compression).put((byte)0)
-            .put((byte)1).put((byte)fragments).put((byte)fragment).put((byte)dataChannel);
+    byte[] fragment(
+            final int compression, final int fragments, final int fragment, final int dataChannel, final int length) {
+        final ByteBuffer rest = ByteBuffer.allocate(DATA_HEADER - HEADER + length)
+                .putShort((short) sequence)
+                .put((byte) compression)
+                .put((byte) 0)
+                .put((byte) 1)
+                .put((byte) fragments)
+                .put((byte) fragment)
+                .put((byte) dataChannel);
         return packet(DATA, rest.array());
     }
 
@@ -105,7 +116,7 @@ final class KnetForger implements AutoCloseable {
     /** Overwrites the version and sender so that the packet appears to come from node 1, and returns it. */
     static byte[] withValidHeader(final byte[] packet) {
         if (packet.length >= KnetForger.DATA_HEADER) {
-            ByteBuffer.wrap(packet).put(0, (byte)1).putShort(NODE_AT, (short)1);
+            ByteBuffer.wrap(packet).put(0, (byte) 1).putShort(NODE_AT, (short) 1);
         }
         return packet;
     }

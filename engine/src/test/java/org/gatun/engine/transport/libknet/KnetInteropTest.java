@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.gatun.engine.config.GatunSettings;
 import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.LinkState;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.knet.host.KnetTransport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -47,14 +47,16 @@ class KnetInteropTest {
     private void start(final String totem) {
         for (int id = 1; id <= NODES; id++) {
             final TotemSettings settings = settings(id, totem);
-            final RingTransport transport = id == 2 ? new LibknetTransport(settings, true)
-                : new KnetTransport(settings, GatunSettings.Crypto.AUTO);
+            final RingTransport transport = id == 2
+                    ? new LibknetTransport(settings, true)
+                    : new KnetTransport(settings, GatunSettings.Crypto.AUTO);
             transports.add(transport);
             nodes.add(new KnetNode(transport));
         }
-        await(() -> transports.stream().allMatch(transport -> transport.knetLinks().all().size() == NODES
-            && transport.knetLinks().all().stream()
-            .allMatch(link -> transport.knetLinks().isReachable(link.nodeId()))));
+        await(() -> transports.stream()
+                .allMatch(transport -> transport.knetLinks().all().size() == NODES
+                        && transport.knetLinks().all().stream()
+                                .allMatch(link -> transport.knetLinks().isReachable(link.nodeId()))));
     }
 
     private static String crypto(final String cipher, final String hash) {
@@ -71,11 +73,16 @@ class KnetInteropTest {
 
     private static byte[] frame(final int sender, final int target, final int length) {
         final byte[] frame = new byte[length];
-        ByteBuffer.wrap(frame).order(ByteOrder.nativeOrder()).putShort((short)0xC070).put((byte)3).put((byte)1)
-            .put((byte)2).putInt(sender)
-            .putInt(target);
+        ByteBuffer.wrap(frame)
+                .order(ByteOrder.nativeOrder())
+                .putShort((short) 0xC070)
+                .put((byte) 3)
+                .put((byte) 1)
+                .put((byte) 2)
+                .putInt(sender)
+                .putInt(target);
         for (int i = 13; i < length; i++) {
-            frame[i] = (byte)(i * 7 + i / 251);
+            frame[i] = (byte) (i * 7 + i / 251);
         }
         return frame;
     }
@@ -125,8 +132,12 @@ class KnetInteropTest {
         start(KnetNode.ENCRYPTED);
         exchange(100);
         for (int id = 1; id <= NODES; id++) {
-            assertEquals(KeyRotation.LoadResult.LOADED,
-                transports.get(id - 1).keyRotation().load(settings(id, next).knet().crypto()));
+            assertEquals(
+                    KeyRotation.LoadResult.LOADED,
+                    transports
+                            .get(id - 1)
+                            .keyRotation()
+                            .load(settings(id, next).knet().crypto()));
             exchange(100);
         }
         for (final RingTransport transport : transports) {

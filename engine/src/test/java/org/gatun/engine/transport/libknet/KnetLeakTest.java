@@ -39,6 +39,7 @@ class KnetLeakTest {
     private static final long GROWTH_KIB_MAX = 16 * 1024;
     /** The number of fields in {@code struct mallinfo2}. The next two constants are field indexes. */
     private static final int MALLINFO_FIELDS = 10;
+
     private static final int MAPPED = 4;
     private static final int IN_USE = 7;
 
@@ -49,16 +50,20 @@ class KnetLeakTest {
     void shouldNotLeakThreadsDescriptorsOrMemory() throws Exception {
         final List<TotemSettings> settings = new ArrayList<>();
         for (int id = 1; id <= CONCURRENCY; id++) {
-            settings.add(KnetNode.settings(directory, id, CONCURRENCY, PORT,
-                "crypto_cipher: aes256\ncrypto_hash: sha256\nkey: "
-                + "0123456789abcdef".repeat(10)));
+            settings.add(KnetNode.settings(
+                    directory,
+                    id,
+                    CONCURRENCY,
+                    PORT,
+                    "crypto_cipher: aes256\ncrypto_hash: sha256\nkey: " + "0123456789abcdef".repeat(10)));
         }
         startAndStop(settings, WARMUP_RUNS);
         final long threads = count("task");
         final long descriptors = count("fd");
         final long memory = allocatedKib();
         startAndStop(settings, TOTAL_RUNS - WARMUP_RUNS);
-        assertTrue(count("fd") <= descriptors, () -> "descriptors before, and now: " + descriptors + ", " + count("fd"));
+        assertTrue(
+                count("fd") <= descriptors, () -> "descriptors before, and now: " + descriptors + ", " + count("fd"));
         // A native thread briefly outlives its terminated Java thread.
         KnetNode.await(() -> count("task") < threads + JVM_THREAD_TOLERANCE);
         final long growth = allocatedKib() - memory;
@@ -97,13 +102,14 @@ class KnetLeakTest {
         // Frees the segments of automatic arenas.
         System.gc();
         final Linker linker = Linker.nativeLinker();
-        final MethodHandle mallinfo = linker.downcallHandle(linker.defaultLookup().findOrThrow("mallinfo2"),
-            FunctionDescriptor.of(
-            MemoryLayout.structLayout(MemoryLayout.sequenceLayout(MALLINFO_FIELDS, ValueLayout.JAVA_LONG))));
+        final MethodHandle mallinfo = linker.downcallHandle(
+                linker.defaultLookup().findOrThrow("mallinfo2"),
+                FunctionDescriptor.of(MemoryLayout.structLayout(
+                        MemoryLayout.sequenceLayout(MALLINFO_FIELDS, ValueLayout.JAVA_LONG))));
         try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment info = (MemorySegment)mallinfo.invokeExact((SegmentAllocator)arena);
-            return (info.getAtIndex(ValueLayout.JAVA_LONG, MAPPED)
-                + info.getAtIndex(ValueLayout.JAVA_LONG, IN_USE)) / 1024;
+            final MemorySegment info = (MemorySegment) mallinfo.invokeExact((SegmentAllocator) arena);
+            return (info.getAtIndex(ValueLayout.JAVA_LONG, MAPPED) + info.getAtIndex(ValueLayout.JAVA_LONG, IN_USE))
+                    / 1024;
         } catch (final Throwable t) {
             throw new AssertionError(t);
         }

@@ -38,6 +38,7 @@ public final class KnetNode implements AutoCloseable, TotemInput {
     final List<String> reports = new ArrayList<>();
     /** The libknet transport, or {@code null} if the node was given another transport. */
     final LibknetTransport transport;
+
     private final RingTransport wire;
     boolean recording = true;
     private final Arena arena = Arena.ofShared();
@@ -64,15 +65,21 @@ public final class KnetNode implements AutoCloseable, TotemInput {
      * Returns the settings of node {@code id} in a cluster of nodes 1 to {@code nodes}. Link 1 exists only if
      * {@code totem} configures it.
      */
-    public static TotemSettings settings(final Path directory, final int id, final int nodes, final int port,
-        final String totem) {
+    public static TotemSettings settings(
+            final Path directory, final int id, final int nodes, final int port, final String totem) {
         final StringBuilder text = new StringBuilder("totem {\nversion: 2\ntoken: 1000\ntransport: knet\n")
-            .append("interface {\nlinknumber: 0\nmcastport: ").append(port).append("\n}\n").append(totem)
-            .append("\n}\nnodelist {\n");
+                .append("interface {\nlinknumber: 0\nmcastport: ")
+                .append(port)
+                .append("\n}\n")
+                .append(totem)
+                .append("\n}\nnodelist {\n");
         for (int node = 1; node <= nodes; node++) {
-            text.append("node {\nnodeid: ").append(node).append("\nring0_addr: 127.0.0.").append(node)
-                .append(totem.contains("linknumber: 1") ? "\nname: n" + node + "\nring1_addr: 127.0.1." + node : "")
-                .append("\n}\n");
+            text.append("node {\nnodeid: ")
+                    .append(node)
+                    .append("\nring0_addr: 127.0.0.")
+                    .append(node)
+                    .append(totem.contains("linknumber: 1") ? "\nname: n" + node + "\nring1_addr: 127.0.1." + node : "")
+                    .append("\n}\n");
         }
         try {
             final Path file = Files.writeString(directory.resolve("corosync" + id + ".conf"), text.append("}\n"));
@@ -102,14 +109,17 @@ public final class KnetNode implements AutoCloseable, TotemInput {
         final MemorySegment mark = MemorySegment.ofArray(frame);
         MemorySegment.copy(mark, 0, other.mark, 0, MARK_LENGTH);
         final long[] sentNs = {System.nanoTime() - RESEND_INTERVAL_NS};
-        await(() -> {
-            if (System.nanoTime() - sentNs[0] >= RESEND_INTERVAL_NS) {
-                sentNs[0] = System.nanoTime();
-                other.wire.multicast(other.mark, 0, MARK_LENGTH);
-                other.wire.flush();
-            }
-            return frames.stream().anyMatch(received -> Arrays.equals(frame, received));
-        }, this, other);
+        await(
+                () -> {
+                    if (System.nanoTime() - sentNs[0] >= RESEND_INTERVAL_NS) {
+                        sentNs[0] = System.nanoTime();
+                        other.wire.multicast(other.mark, 0, MARK_LENGTH);
+                        other.wire.flush();
+                    }
+                    return frames.stream().anyMatch(received -> Arrays.equals(frame, received));
+                },
+                this,
+                other);
         frames.clear();
         other.frames.clear();
     }

@@ -15,8 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.gatun.engine.config.TotemSettings;
-import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KeyRotation;
+import org.gatun.engine.transport.KnetLink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +36,7 @@ class KnetPacketFilterTest {
 
     @TempDir
     Path directory;
+
     private KnetForger one;
     private KnetNode two;
 
@@ -49,10 +50,12 @@ class KnetPacketFilterTest {
         one = new KnetForger(1, PORT);
         final TotemSettings settings = KnetNode.settings(directory, 2, 2, PORT, totem);
         two = new KnetNode(settings);
-        KnetNode.await(() -> {
-            one.replyToProbes();
-            return two.transport.knetLinks().isReachable(1);
-        }, two);
+        KnetNode.await(
+                () -> {
+                    one.replyToProbes();
+                    return two.transport.knetLinks().isReachable(1);
+                },
+                two);
     }
 
     private static byte[] truncate(final byte[] packet, final int length) {
@@ -60,7 +63,7 @@ class KnetPacketFilterTest {
     }
 
     private static byte[] with(final byte[] packet, final int at, final int value) {
-        packet[at] = (byte)value;
+        packet[at] = (byte) value;
         return packet;
     }
 
@@ -78,10 +81,12 @@ class KnetPacketFilterTest {
         final int before = two.frames.size();
         one.next();
         one.send(2, one.fragment(0, 1, 0, 0, WHOLE));
-        KnetNode.await(() -> {
-            one.replyToProbes();
-            return two.frames.size() > before;
-        }, two);
+        KnetNode.await(
+                () -> {
+                    one.replyToProbes();
+                    return two.frames.size() > before;
+                },
+                two);
         assertEquals(before + 1, two.frames.size());
         assertEquals(WHOLE, two.frames.getLast().length);
     }
@@ -147,9 +152,15 @@ class KnetPacketFilterTest {
         open("");
         final byte[] ping = one.packet(PING, new byte[20]);
         final byte[] mtu = one.packet(PMTUD, new byte[3]);
-        for (final byte[] hostile : List.of(truncate(ping, 7), truncate(ping, 25), truncate(ping, 27),
-            with(ping.clone(), 6, 8), truncate(mtu, 8), with(mtu.clone(), 6, 255), truncate(one.packet(PONG, new byte[20]), 25),
-            one.packet(PMTUD_REPLY, new byte[2]))) {
+        for (final byte[] hostile : List.of(
+                truncate(ping, 7),
+                truncate(ping, 25),
+                truncate(ping, 27),
+                with(ping.clone(), 6, 8),
+                truncate(mtu, 8),
+                with(mtu.clone(), 6, 255),
+                truncate(one.packet(PONG, new byte[20]), 25),
+                one.packet(PMTUD_REPLY, new byte[2]))) {
             final long pings = received("rx_ping_packets");
             final long mtus = received("rx_pmtu_packets");
             one.send(2, hostile);
@@ -169,8 +180,13 @@ class KnetPacketFilterTest {
         open("");
         assertDeliversMessage();
         for (final String totem : List.of(KnetNode.ENCRYPTED, "")) {
-            assertEquals(KeyRotation.LoadResult.LOADED,
-                two.transport.keyRotation().load(KnetNode.settings(directory, 2, 2, PORT, totem).knet().crypto()));
+            assertEquals(
+                    KeyRotation.LoadResult.LOADED,
+                    two.transport
+                            .keyRotation()
+                            .load(KnetNode.settings(directory, 2, 2, PORT, totem)
+                                    .knet()
+                                    .crypto()));
             two.transport.keyRotation().activate();
             two.transport.keyRotation().cleanUp();
         }

@@ -30,6 +30,7 @@ final class LibknetPacketFuzzTest {
 
     @TempDir
     private static Path directory;
+
     private static ForgedRing ring;
 
     /** All inputs share one cluster, so state left by earlier inputs is part of the test. */

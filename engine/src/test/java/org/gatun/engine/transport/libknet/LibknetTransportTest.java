@@ -20,9 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.gatun.engine.Allocations;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinks;
-import org.gatun.engine.transport.KeyRotation;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Files;
@@ -41,16 +41,14 @@ class LibknetTransportTest {
     private static final long QUIET_NS = 200_000_000L;
     private static final TotemInput IGNORING = new TotemInput() {
         @Override
-        public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
-        }
+        public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {}
 
         @Override
-        public void onInterfaceChange(final boolean up, final long nowNs) {
-        }
+        public void onInterfaceChange(final boolean up, final long nowNs) {}
     };
     private static final String ENCRYPTED = KnetNode.ENCRYPTED;
     private static final String ENCRYPTED_NEW =
-        "crypto_model: openssl\ncrypto_cipher: aes128\ncrypto_hash: sha1\n" + KnetNode.KEY;
+            "crypto_model: openssl\ncrypto_cipher: aes128\ncrypto_hash: sha1\n" + KnetNode.KEY;
 
     @TempDir
     Path directory;
@@ -77,16 +75,25 @@ class LibknetTransportTest {
     }
 
     private void awaitReachable() {
-        KnetNode.await(() -> nodes.stream().allMatch(node -> node.transport.knetLinks().all().size() == nodes.size()
-            && node.transport.knetLinks().all().stream()
-            .allMatch(link -> node.transport.knetLinks().isReachable(link.nodeId()))), all());
+        KnetNode.await(
+                () -> nodes.stream()
+                        .allMatch(node -> node.transport.knetLinks().all().size() == nodes.size()
+                                && node.transport.knetLinks().all().stream()
+                                        .allMatch(link ->
+                                                node.transport.knetLinks().isReachable(link.nodeId()))),
+                all());
     }
 
     /** Returns a frame whose Totem header has the given sender and on-wire target. */
     private static byte[] frame(final int sender, final int target, final int length) {
         final ByteBuffer frame = ByteBuffer.allocate(length).order(ByteOrder.nativeOrder());
-        return frame.putShort((short)0xC070).put((byte)3).put((byte)1).put((byte)2)
-            .putInt(sender).putInt(target).array();
+        return frame.putShort((short) 0xC070)
+                .put((byte) 3)
+                .put((byte) 1)
+                .put((byte) 2)
+                .putInt(sender)
+                .putInt(target)
+                .array();
     }
 
     @Test
@@ -183,8 +190,11 @@ class LibknetTransportTest {
         for (final String next : List.of(ENCRYPTED, ENCRYPTED_NEW, "", ENCRYPTED)) {
             boolean changed = false;
             for (int i = 0; i < 2; i++) {
-                changed = nodes.get(i).transport.keyRotation().load(settings(i + 1, 2, next).knet().crypto())
-                    == KeyRotation.LoadResult.LOADED;
+                changed = nodes.get(i)
+                                .transport
+                                .keyRotation()
+                                .load(settings(i + 1, 2, next).knet().crypto())
+                        == KeyRotation.LoadResult.LOADED;
             }
             assertEquals(expected > 0, changed);
             if (changed) {
@@ -207,7 +217,11 @@ class LibknetTransportTest {
         final KnetNode one = node(1, 2, ENCRYPTED);
         final KnetNode two = node(2, 2, ENCRYPTED);
         awaitReachable();
-        assertEquals(KeyRotation.LoadResult.LOADED, one.transport.keyRotation().load(settings(1, 2, ENCRYPTED_NEW).knet().crypto()));
+        assertEquals(
+                KeyRotation.LoadResult.LOADED,
+                one.transport
+                        .keyRotation()
+                        .load(settings(1, 2, ENCRYPTED_NEW).knet().crypto()));
         sendTokenAndAwait(one, two, 1);
         one.transport.onTokenOverdue();
         one.transport.onTokenOverdue();
@@ -215,7 +229,11 @@ class LibknetTransportTest {
         one.transport.onTokenOverdue();
         one.transport.keyRotation().hold();
         sendTokenAndAwait(one, two, 3);
-        assertEquals(KeyRotation.LoadResult.LOADED, two.transport.keyRotation().load(settings(2, 2, ENCRYPTED_NEW).knet().crypto()));
+        assertEquals(
+                KeyRotation.LoadResult.LOADED,
+                two.transport
+                        .keyRotation()
+                        .load(settings(2, 2, ENCRYPTED_NEW).knet().crypto()));
         two.transport.keyRotation().activate();
         two.transport.keyRotation().cleanUp();
         one.transport.onTokenOverdue();
@@ -250,7 +268,9 @@ class LibknetTransportTest {
         assertEquals(List.of(new KnetLink(1, 0), new KnetLink(2, 0), new KnetLink(3, 0)), links);
         assertSame(links, transport.knetLinks().all());
         transport.reconfigure(settings(1, 2, ""));
-        assertEquals(List.of(new KnetLink(1, 0), new KnetLink(2, 0)), transport.knetLinks().all());
+        assertEquals(
+                List.of(new KnetLink(1, 0), new KnetLink(2, 0)),
+                transport.knetLinks().all());
         assertEquals(65_535, transport.knetLinks().state(new KnetLink(1, 0)).mtu());
         assertNull(transport.knetLinks().state(new KnetLink(3, 0)));
         transport.close();
@@ -304,14 +324,17 @@ class LibknetTransportTest {
         }
         final long[] last = {-1};
         final long[] sinceNs = {System.nanoTime()};
-        KnetNode.await(() -> {
-            final long received = two.transport.counters().received();
-            if (received != last[0]) {
-                last[0] = received;
-                sinceNs[0] = System.nanoTime();
-            }
-            return System.nanoTime() - sinceNs[0] > QUIET_NS;
-        }, one, two);
+        KnetNode.await(
+                () -> {
+                    final long received = two.transport.counters().received();
+                    if (received != last[0]) {
+                        last[0] = received;
+                        sinceNs[0] = System.nanoTime();
+                    }
+                    return System.nanoTime() - sinceNs[0] > QUIET_NS;
+                },
+                one,
+                two);
     }
 
     private static void send(final KnetNode one, final MemorySegment frame) {

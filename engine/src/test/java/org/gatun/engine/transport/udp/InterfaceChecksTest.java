@@ -64,8 +64,15 @@ class InterfaceChecksTest {
     @Test
     void shouldStartUdpAloneWhenTheInterfaceIsDown() {
         node.close();
-        node = new Node(UdpTransportParameters.multicast(1, ONE.address(), port, List.of(ONE, TWO), true,
-            Node.DOWNCHECK, InetAddress.ofLiteral("239.192.7.7"), 1));
+        node = new Node(UdpTransportParameters.multicast(
+                1,
+                ONE.address(),
+                port,
+                List.of(ONE, TWO),
+                true,
+                Node.DOWNCHECK,
+                InetAddress.ofLiteral("239.192.7.7"),
+                1));
         node.interfaceUp = false;
         node.start();
         assertEquals(List.of("down"), node.input.reports);
@@ -121,11 +128,12 @@ class InterfaceChecksTest {
 
     @Test
     void shouldReopenSocketsAfterTokenLoss() throws IOException {
-        try (Node two = Node.unicast(2, port, ONE, TWO); Arena arena = Arena.ofConfined()) {
+        try (Node two = Node.unicast(2, port, ONE, TWO);
+                Arena arena = Arena.ofConfined()) {
             two.start();
             final int epoll = Epoll.epollCreate1(0);
             node.start();
-            node.transport.register(epoll, 42, () -> { });
+            node.transport.register(epoll, 42, () -> {});
             node.transport.membershipSize(2);
             node.transport.ringLost(node.nowNs);
             assertEquals(2, node.transport.counters().socketsOpened());
@@ -222,11 +230,11 @@ class InterfaceChecksTest {
     @Test
     void shouldRetryWhenEpollRegistrationFails() {
         // Descriptor 0 is not an epoll instance.
-        node.transport.register(0, 42, () -> { });
+        node.transport.register(0, 42, () -> {});
         node.start();
         assertFalse(node.transport.isUp());
         final int epoll = Epoll.epollCreate1(0);
-        node.transport.register(epoll, 42, () -> { });
+        node.transport.register(epoll, 42, () -> {});
         node.advance(100);
         assertTrue(node.transport.isUp());
         Files.close(epoll);
@@ -235,8 +243,8 @@ class InterfaceChecksTest {
     @Test
     void shouldPreferTheExactAddressToTheNetwork() {
         final List<InterfaceAddress> interfaces = List.of(
-            address("eth0", 2, 0, "10.1.2.3", 24), address("eth1", 3, 1, "10.1.2.4", 24),
-            address("eth2", 4, 1, "fd00::1:1", 112), address("eth2", 4, 1, "10.3.0.1", 17));
+                address("eth0", 2, 0, "10.1.2.3", 24), address("eth1", 3, 1, "10.1.2.4", 24),
+                address("eth2", 4, 1, "fd00::1:1", 112), address("eth2", 4, 1, "10.3.0.1", 17));
         assertEquals(new LocalInterface(InetAddress.ofLiteral("10.1.2.4"), 3, true), find(interfaces, "10.1.2.4"));
         assertEquals(new LocalInterface(InetAddress.ofLiteral("10.1.2.3"), 2, false), find(interfaces, "10.1.2.0"));
         assertEquals(4, find(interfaces, "10.3.127.0").index());
@@ -256,7 +264,7 @@ class InterfaceChecksTest {
     @Test
     void shouldBindToExactAddressInLoopbackSubnet() {
         final List<InterfaceAddress> interfaces =
-            List.of(address("lo", 1, 1, "127.0.0.1", 8), address("lo", 1, 1, "::1", 128));
+                List.of(address("lo", 1, 1, "127.0.0.1", 8), address("lo", 1, 1, "::1", 128));
         assertEquals("127.0.0.3", find(interfaces, "127.0.0.3").address().getHostAddress());
         assertEquals("127.0.0.1", find(interfaces, "127.0.0.0").address().getHostAddress());
         assertEquals(InetAddress.ofLiteral("::1"), find(interfaces, "::1").address());
@@ -266,8 +274,8 @@ class InterfaceChecksTest {
         return KernelInterfaces.choose(interfaces, InetAddress.ofLiteral(address));
     }
 
-    private static InterfaceAddress address(final String name, final int index, final int flags, final String ip,
-        final int prefix) {
+    private static InterfaceAddress address(
+            final String name, final int index, final int flags, final String ip, final int prefix) {
         return new InterfaceAddress(name, index, flags, InetAddress.ofLiteral(ip), prefix);
     }
 }

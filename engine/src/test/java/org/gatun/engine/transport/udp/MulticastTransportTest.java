@@ -25,9 +25,9 @@ class MulticastTransportTest {
         final int port = Node.freePort();
         final InetAddress group = InetAddress.ofLiteral("239.192.7.7");
         one = new Node(UdpTransportParameters.multicast(1, ONE.address(), port, BOTH, true, Node.DOWNCHECK, group, 1))
-            .start();
+                .start();
         two = new Node(UdpTransportParameters.multicast(2, TWO.address(), port, BOTH, true, Node.DOWNCHECK, group, 1))
-            .start();
+                .start();
     }
 
     @AfterEach
@@ -60,7 +60,11 @@ class MulticastTransportTest {
         }
         one.transport.flush();
         two.await(41);
-        assertEquals(IntStream.concat(IntStream.range(0, 40), IntStream.of(100)).boxed().toList(), two.input.kinds());
+        assertEquals(
+                IntStream.concat(IntStream.range(0, 40), IntStream.of(100))
+                        .boxed()
+                        .toList(),
+                two.input.kinds());
     }
 
     @Test
@@ -110,18 +114,23 @@ class MulticastTransportTest {
 
     @Test
     void shouldRejectInvalidParameters() {
-        assertThrows(IllegalArgumentException.class,
-            () -> UdpTransportParameters.multicast(1, ONE.address(), 5405, BOTH, true, 1000,
-            InetAddress.ofLiteral("10.0.0.1"), 1));
-        assertThrows(IllegalArgumentException.class,
-            () -> UdpTransportParameters.multicast(1, ONE.address(), 5405, BOTH, true, 1000,
-            InetAddress.ofLiteral("ff15::1"), 1));
-        assertThrows(IllegalArgumentException.class,
-            () -> UdpTransportParameters.broadcast(1, InetAddress.ofLiteral("::1"), 5405, List.of(), true, 1000));
-        assertThrows(IllegalArgumentException.class,
-            () -> UdpTransportParameters.unicast(1, InetAddress.ofLiteral("::1"), 5405, BOTH, true, 1000));
-        assertThrows(IllegalArgumentException.class,
-            () -> UdpTransportParameters.unicast(1, ONE.address(), 1, BOTH, true, 1000));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> UdpTransportParameters.multicast(
+                        1, ONE.address(), 5405, BOTH, true, 1000, InetAddress.ofLiteral("10.0.0.1"), 1));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> UdpTransportParameters.multicast(
+                        1, ONE.address(), 5405, BOTH, true, 1000, InetAddress.ofLiteral("ff15::1"), 1));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> UdpTransportParameters.broadcast(1, InetAddress.ofLiteral("::1"), 5405, List.of(), true, 1000));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> UdpTransportParameters.unicast(1, InetAddress.ofLiteral("::1"), 5405, BOTH, true, 1000));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> UdpTransportParameters.unicast(1, ONE.address(), 1, BOTH, true, 1000));
         assertThrows(IllegalArgumentException.class, () -> one.transport.addMember(Node.member(3, "::1")));
     }
 }

@@ -23,7 +23,7 @@ final class Node implements AutoCloseable {
     static final int DOWNCHECK = 1000;
     private static final int LOOPBACK_INDEX = 1;
     private static final AtomicInteger NEXT_PORT =
-        new AtomicInteger((int) (ProcessHandle.current().pid() * 2 % 20_000));
+            new AtomicInteger((int) (ProcessHandle.current().pid() * 2 % 20_000));
     /**
      * TCP sockets that reserve the chosen port numbers against other JVMs running the same tests, until this JVM exits.
      */
@@ -48,9 +48,17 @@ final class Node implements AutoCloseable {
     }
 
     static Node unicast(final int nodeId, final int port, final UdpMember... members) {
-        return new Node(UdpTransportParameters.unicast(nodeId, List.of(members).stream()
-            .filter(m -> m.nodeId() == nodeId).findFirst().orElseThrow().address(), port,
-            List.of(members), true, DOWNCHECK));
+        return new Node(UdpTransportParameters.unicast(
+                nodeId,
+                List.of(members).stream()
+                        .filter(m -> m.nodeId() == nodeId)
+                        .findFirst()
+                        .orElseThrow()
+                        .address(),
+                port,
+                List.of(members),
+                true,
+                DOWNCHECK));
     }
 
     static UdpMember member(final int nodeId, final String address) {
@@ -64,7 +72,7 @@ final class Node implements AutoCloseable {
             try {
                 RESERVED.add(new ServerSocket(port));
                 try (DatagramSocket upper = new DatagramSocket(port);
-                    DatagramSocket lower = new DatagramSocket(port - 1)) {
+                        DatagramSocket lower = new DatagramSocket(port - 1)) {
                     if (upper.isBound() && lower.isBound()) {
                         return port;
                     }

@@ -14,7 +14,8 @@ class RecordingInput implements TotemInput {
     final List<String> reports = new ArrayList<>();
     /** The nodes for which {@link #isHealthyMember} is true. */
     final List<Integer> healthy = new ArrayList<>();
-    Runnable duringFrame = () -> { };
+
+    Runnable duringFrame = () -> {};
 
     @Override
     public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {

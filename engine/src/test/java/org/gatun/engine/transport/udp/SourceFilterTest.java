@@ -26,7 +26,7 @@ class SourceFilterTest {
     private final MemberTable members = new MemberTable(Arena.ofAuto(), 5405);
     private final MemorySegment source = Arena.ofAuto().allocate(SocketAddresses.SOCKADDR_MAX, 8);
     private final Set<Integer> healthy = new HashSet<>(List.of(1, 2, 3));
-    private final SourceFilter filter = new SourceFilter(1, members, healthy::contains, nodeId -> { });
+    private final SourceFilter filter = new SourceFilter(1, members, healthy::contains, nodeId -> {});
 
     @Parameter
     private String network;

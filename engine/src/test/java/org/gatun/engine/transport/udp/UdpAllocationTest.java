@@ -30,8 +30,9 @@ class UdpAllocationTest {
     void shouldAllocateNothingWhenSendingAndReceiving() throws IOException {
         final int port = Node.freePort();
         final CountingInput input = new CountingInput();
-        try (Arena arena = Arena.ofConfined(); SocketTransport one = transport(1, port, input);
-            SocketTransport two = transport(2, port, input)) {
+        try (Arena arena = Arena.ofConfined();
+                SocketTransport one = transport(1, port, input);
+                SocketTransport two = transport(2, port, input)) {
             final MemorySegment frame = arena.allocate(1410);
             run(one, two, frame, input, WARM_UP);
             Allocations.assertNoneOnceCompiled(() -> run(one, two, frame, input, ROUNDS));
@@ -43,15 +44,19 @@ class UdpAllocationTest {
         final List<UdpMember> members = List.of(Node.member(1, "127.0.0.1"), Node.member(2, "127.0.0.2"));
         final InetAddress address = members.get(nodeId - 1).address();
         final SocketTransport transport = SocketTransport.create(
-            UdpTransportParameters.unicast(nodeId, address, port, members, true, 1000),
-            bind -> new LocalInterface(bind, 1, true));
+                UdpTransportParameters.unicast(nodeId, address, port, members, true, 1000),
+                bind -> new LocalInterface(bind, 1, true));
         transport.start(input, 0);
         transport.doWork(100 * Node.MS);
         return transport;
     }
 
-    private static void run(final SocketTransport one, final SocketTransport two, final MemorySegment frame,
-        final CountingInput input, final int rounds) {
+    private static void run(
+            final SocketTransport one,
+            final SocketTransport two,
+            final MemorySegment frame,
+            final CountingInput input,
+            final int rounds) {
         for (int i = 0; i < rounds; i++) {
             final long expected = input.frames() + 2;
             one.multicast(frame, 0, 1410);

@@ -125,7 +125,7 @@ class UnicastTransportTest {
     void shouldPassOnAnExitNoticeFromAnUnlistedSource() throws IOException {
         final Node two = node(2);
         final byte[] notice =
-            new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII);
+                new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII);
         try (DatagramSocket socket = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.9"))) {
             socket.send(new DatagramPacket(notice, notice.length, TWO.address(), port));
         }
@@ -152,8 +152,8 @@ class UnicastTransportTest {
         three.await(2);
         assertEquals(List.of(2, 3), three.input.kinds());
 
-        final Node other = new Node(UdpTransportParameters.unicast(3, InetAddress.ofLiteral("127.0.0.4"), port,
-            List.of(ONE), true, Node.DOWNCHECK));
+        final Node other = new Node(UdpTransportParameters.unicast(
+                3, InetAddress.ofLiteral("127.0.0.4"), port, List.of(ONE), true, Node.DOWNCHECK));
         nodes.add(other.start());
         assertTrue(one.transport.addMember(Node.member(3, "127.0.0.4")));
         one.token(3, 4, 20);

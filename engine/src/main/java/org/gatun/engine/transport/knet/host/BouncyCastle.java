@@ -9,8 +9,7 @@ import org.gatun.engine.transport.knet.JavaCrypto;
  * loaded only when it is selected.
  */
 final class BouncyCastle {
-    private BouncyCastle() {
-    }
+    private BouncyCastle() {}
 
     static CryptoProvider load() {
         return new JavaCrypto(new BouncyCastleProvider());

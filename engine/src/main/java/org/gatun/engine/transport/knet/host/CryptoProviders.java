@@ -7,8 +7,7 @@ import org.gatun.engine.transport.knet.JavaCrypto;
 
 /** Selects the implementation of ciphers and MACs. Thread-safe. */
 public final class CryptoProviders {
-    private CryptoProviders() {
-    }
+    private CryptoProviders() {}
 
     /**
      * Returns the configured provider.

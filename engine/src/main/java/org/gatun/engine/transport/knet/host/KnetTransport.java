@@ -9,9 +9,9 @@ import org.gatun.engine.config.GatunSettings;
 import org.gatun.engine.config.LinkSettings;
 import org.gatun.engine.config.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.CryptoProvider;
@@ -45,8 +45,10 @@ public final class KnetTransport implements RingTransport {
             throw KnetProtocol.cryptoUnavailable(e);
         }
         initialSettings = settings;
-        protocol = new KnetProtocol(settings,
-            new KnetPorts(network, arena, provider, bytes -> new SecureRandom().nextBytes(bytes), System::nanoTime));
+        protocol = new KnetProtocol(
+                settings,
+                new KnetPorts(
+                        network, arena, provider, bytes -> new SecureRandom().nextBytes(bytes), System::nanoTime));
         final int nodeId = settings.localNode().nodeId();
         device = new NozzleForwarder(arena, nodeId, protocol);
         protocol.setChannelListener(device);
@@ -82,8 +84,10 @@ public final class KnetTransport implements RingTransport {
     private void configureHost(final TotemSettings settings) {
         for (final LinkSettings link : settings.links()) {
             if (link.bindAddress() != null && UdpSockets.isNonLocal(link.bindAddress())) {
-                LOG.warn("link {} is unreachable because its address is not assigned to any local interface: address={}",
-                    link.link(), AddressText.of(link.bindAddress()));
+                LOG.warn(
+                        "link {} is unreachable because its address is not assigned to any local interface: address={}",
+                        link.link(),
+                        AddressText.of(link.bindAddress()));
             }
         }
         nozzle.apply(settings.knet().nozzle());
@@ -91,11 +95,11 @@ public final class KnetTransport implements RingTransport {
 
     @Override
     public int receive(final long data, final long nowNs) {
-        if (((int)data & NozzleForwarder.EVENT) != 0) {
+        if (((int) data & NozzleForwarder.EVENT) != 0) {
             device.onReadable();
             return 1;
         }
-        return network.receive((int)data & KnetProtocol.LINKS - 1, protocol, nowNs);
+        return network.receive((int) data & KnetProtocol.LINKS - 1, protocol, nowNs);
     }
 
     @Override

@@ -78,7 +78,7 @@ final class NozzleForwarder implements NozzleCarrier, KnetProtocol.ChannelListen
             lock.unlock();
         }
         if (length > 0) {
-            send((int)length);
+            send((int) length);
         }
     }
 

@@ -20,7 +20,7 @@ final class SocketEndpoint implements Endpoint {
 
     /** Returns the native address of an endpoint that {@link UdpPort} has created. */
     static long pointer(final Endpoint endpoint) {
-        return ((SocketEndpoint)endpoint).segment.address();
+        return ((SocketEndpoint) endpoint).segment.address();
     }
 
     @Override
@@ -30,7 +30,7 @@ final class SocketEndpoint implements Endpoint {
 
     @Override
     public boolean hasSameIp(final Endpoint other) {
-        final SocketEndpoint that = (SocketEndpoint)other;
+        final SocketEndpoint that = (SocketEndpoint) other;
         return SocketAddresses.haveSameIp(segment, offset, that.segment, that.offset);
     }
 }

@@ -22,6 +22,7 @@ final class UdpNetwork implements DatagramNetwork {
     private final SocketErrors errors;
     /** Indexed by link number; {@code null} for a link that was never opened. */
     private final UdpPort[] ports = new UdpPort[KnetProtocol.LINKS];
+
     private int epollFd = -1;
     private long epollData;
     private boolean bindPending;
@@ -67,8 +68,10 @@ final class UdpNetwork implements DatagramNetwork {
         }
         if (receiveBufferBytes < UdpPort.BUFFER && !smallBufferLogged) {
             smallBufferLogged = true;
-            LOG.warn("Socket buffers are smaller than requested, so large messages will be sent more slowly: bytes={}, requested={}",
-                receiveBufferBytes, UdpPort.BUFFER);
+            LOG.warn(
+                    "Socket buffers are smaller than requested, so large messages will be sent more slowly: bytes={}, requested={}",
+                    receiveBufferBytes,
+                    UdpPort.BUFFER);
         }
     }
 
@@ -101,8 +104,12 @@ final class UdpNetwork implements DatagramNetwork {
                 final int segment = receiving.segmentLength(i);
                 source.offset = receiving.nameOffset(i);
                 for (int at = 0; at < length && !receiving.isDiscarded(); at += segment) {
-                    protocol.onDatagram(receiving.buffer(), receiving.offset(i) + at, Math.min(segment, length - at),
-                        source, nowNs);
+                    protocol.onDatagram(
+                            receiving.buffer(),
+                            receiving.offset(i) + at,
+                            Math.min(segment, length - at),
+                            source,
+                            nowNs);
                 }
             }
         }

@@ -39,6 +39,7 @@ final class UdpPort implements DatagramPort {
     private LinkSettings link;
     /** The batch that {@link #sending} was last filled from. */
     private DatagramBatch batch;
+
     private int fd = -1;
     private boolean failureLogged;
 
@@ -65,14 +66,19 @@ final class UdpPort implements DatagramPort {
      */
     void bind(final int epollFd, final long epollData) {
         fd = openSocket();
-        final int rc = fd < 0 || epollFd < 0 ? fd
-            : Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, epollData | link.link());
+        final int rc = fd < 0 || epollFd < 0
+                ? fd
+                : Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, epollData | link.link());
         if (rc < 0) {
             closeSocket();
             if (!failureLogged) {
                 failureLogged = true;
-                LOG.error("Cannot open the socket of link {}, will retry: {}: address={}, port={}", link.link(),
-                    Errno.describe("bind", rc), AddressText.of(link.bindAddress()), link.port());
+                LOG.error(
+                        "Cannot open the socket of link {}, will retry: {}: address={}, port={}",
+                        link.link(),
+                        Errno.describe("bind", rc),
+                        AddressText.of(link.bindAddress()),
+                        link.port());
             }
         }
     }
@@ -130,8 +136,14 @@ final class UdpPort implements DatagramPort {
     }
 
     private SendResult sendOnce(final Endpoint to, final MemorySegment bytes, final int length) {
-        return resultOf(Sockets.sendto(fd, bytes, 0, length, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL,
-            ((SocketEndpoint)to).segment, addressLength()));
+        return resultOf(Sockets.sendto(
+                fd,
+                bytes,
+                0,
+                length,
+                Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL,
+                ((SocketEndpoint) to).segment,
+                addressLength()));
     }
 
     private static SendResult resultOf(final long rc) {
@@ -145,8 +157,9 @@ final class UdpPort implements DatagramPort {
     }
 
     private int addressLength() {
-        return link.bindAddress() instanceof Inet6Address ? SocketAddresses.SOCKADDR_IN6_SIZE
-            : SocketAddresses.SOCKADDR_IN_SIZE;
+        return link.bindAddress() instanceof Inet6Address
+                ? SocketAddresses.SOCKADDR_IN6_SIZE
+                : SocketAddresses.SOCKADDR_IN_SIZE;
     }
 
     @Override

@@ -31,7 +31,7 @@ class KnetTransportTest {
     void shouldOverrideEveryDefaultMethodThatTheProtocolOverrides() throws NoSuchMethodException {
         for (final Method method : RingTransport.class.getMethods()) {
             if (method.getDeclaringClass().isAssignableFrom(KnetProtocol.class)
-                && declaredBy(KnetProtocol.class, method) == KnetProtocol.class) {
+                    && declaredBy(KnetProtocol.class, method) == KnetProtocol.class) {
                 assertEquals(KnetTransport.class, declaredBy(KnetTransport.class, method), method::toString);
             }
         }
@@ -46,7 +46,9 @@ class KnetTransportTest {
     @Tag("slow")
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldAllocateNothingPerEncryptedMessage() {
-        try (Arena arena = Arena.ofConfined(); KnetTransport one = start(1); KnetTransport two = start(2)) {
+        try (Arena arena = Arena.ofConfined();
+                KnetTransport one = start(1);
+                KnetTransport two = start(2)) {
             for (int i = 0; !one.knetLinks().isReachable(2) || !two.knetLinks().isReachable(1); i++) {
                 final KnetTransport node = i % 2 == 0 ? one : two;
                 node.doWork(0);
@@ -64,14 +66,15 @@ class KnetTransportTest {
 
     private KnetTransport start(final int id) {
         final KnetTransport transport = new KnetTransport(
-            KnetNode.settings(directory, id, 2, PORT, "knet_mtu: 1500\n" + KnetNode.ENCRYPTED), GatunSettings.Crypto.AUTO);
+                KnetNode.settings(directory, id, 2, PORT, "knet_mtu: 1500\n" + KnetNode.ENCRYPTED),
+                GatunSettings.Crypto.AUTO);
         transport.start(input, 0);
         return transport;
     }
 
     private void send(final KnetTransport from, final KnetTransport to, final int toId, final MemorySegment frame) {
         final long expected = input.frames() + 2;
-        from.multicast(frame, 0, (int)frame.byteSize());
+        from.multicast(frame, 0, (int) frame.byteSize());
         from.sendToken(toId, frame, 0, 73);
         from.flush();
         while (input.frames() < expected) {

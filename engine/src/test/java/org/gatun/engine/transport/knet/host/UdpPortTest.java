@@ -13,8 +13,8 @@ class UdpPortTest {
     /** Switches are configured to prioritize the packets of C corosync by this mark. */
     @Test
     void shouldMarkPacketsAsLibknetDoes() {
-        final LinkSettings settings =
-            new LinkSettings(0, InetAddress.ofLiteral("127.0.0.1"), null, false, 0, 0, 1, false, 500, 1000, 2048, 2);
+        final LinkSettings settings = new LinkSettings(
+                0, InetAddress.ofLiteral("127.0.0.1"), null, false, 0, 0, 1, false, 500, 1000, 2048, 2);
         final UdpPort socket = new UdpPort(Arena.ofAuto(), null);
         socket.configure(settings);
         socket.bind(-1, 0);
