@@ -1,7 +1,7 @@
 package org.gatun.engine.runtime;
 
 import org.gatun.engine.config.GatunSettings.Idle;
-import org.gatun.engine.runtime.seam.Doorbell;
+import org.gatun.engine.runtime.queue.Doorbell;
 
 /**
  * The event loop of one thread. Each duty cycle polls the file descriptors, runs the agents, and then sleeps until the

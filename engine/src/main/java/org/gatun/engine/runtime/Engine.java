@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.gatun.engine.config.GatunSettings;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.TotemParameters;
-import org.gatun.engine.runtime.seam.Doorbell;
+import org.gatun.engine.runtime.queue.Doorbell;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.ServiceManager;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.GatunSettings;
-import org.gatun.engine.runtime.seam.Doorbell;
+import org.gatun.engine.runtime.queue.Doorbell;
 import org.junit.jupiter.api.Test;
 
 final class AgentLoopTest {

@@ -1,4 +1,4 @@
-package org.gatun.engine.runtime.seam;
+package org.gatun.engine.runtime.queue;
 
 import com.lmax.disruptor.RingBuffer;
 import com.lmax.disruptor.Sequence;

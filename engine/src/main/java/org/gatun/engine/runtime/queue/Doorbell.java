@@ -1,4 +1,4 @@
-package org.gatun.engine.runtime.seam;
+package org.gatun.engine.runtime.queue;
 
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,4 +1,4 @@
-package org.gatun.engine.runtime.seam;
+package org.gatun.engine.runtime.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -168,7 +168,7 @@ final class SpscQueueTest {
         queue.release(1);
         final MemorySegment bytes = arena.allocate(1400);
         queue.multicast(GroupName.SERVICES, bytes, 0, 1400, bytes, 0, 0);
-        assertEquals(0, queue.reserve(10), "what waits in the seam takes room, too");
+        assertEquals(0, queue.reserve(10), "queued payloads count against the capacity");
         queue.poll(new Target(), 0, 10, () -> false);
         queue.publishCapacity(2);
         assertEquals(1, queue.reserve(10));

@@ -1,4 +1,4 @@
-package org.gatun.engine.runtime.seam;
+package org.gatun.engine.runtime.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

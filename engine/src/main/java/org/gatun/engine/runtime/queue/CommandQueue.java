@@ -1,9 +1,9 @@
-package org.gatun.engine.runtime.seam;
+package org.gatun.engine.runtime.queue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.function.BooleanSupplier;
-import org.gatun.engine.runtime.seam.QueueSlot.Kind;
+import org.gatun.engine.runtime.queue.QueueSlot.Kind;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.MessageKind;

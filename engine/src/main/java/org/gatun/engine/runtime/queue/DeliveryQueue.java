@@ -1,10 +1,10 @@
-package org.gatun.engine.runtime.seam;
+package org.gatun.engine.runtime.queue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
-import org.gatun.engine.runtime.seam.QueueSlot.Kind;
+import org.gatun.engine.runtime.queue.QueueSlot.Kind;
 import org.gatun.engine.totem.pg.PacketListener;
 import org.gatun.ipc.message.RingId;
 

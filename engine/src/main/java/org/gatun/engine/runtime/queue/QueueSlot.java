@@ -1,4 +1,4 @@
-package org.gatun.engine.runtime.seam;
+package org.gatun.engine.runtime.queue;
 
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
