@@ -331,11 +331,18 @@ final class SafetyChecker {
 
     /**
      * Partial loss is a series of short outages. None of them may evict the lossy node, and their sum has no bound. The
-     * bound applies again once that node has been excluded.
+     * bound applies while that node is excluded; {@link #VIEWS_MAX} limits how often it is readmitted.
      */
     private boolean isSlowedByLoss(final InjectedFault fault, final Stall stall) {
-        return (fault.kind() == FaultKind.LOSS || fault.kind() == FaultKind.BURSTS)
-                && history.quorumAt(stall.node(), stall.startMs()).members().containsAll(fault.culprits());
+        if (fault.kind() != FaultKind.LOSS && fault.kind() != FaultKind.BURSTS) {
+            return false;
+        }
+        final boolean readmitted = history.views.stream()
+                .filter(view -> view.timeMs() > stall.startMs() && view.timeMs() < fault.endMs())
+                .filter(view -> view.node() == stall.node() && view.timeMs() <= stall.endMs())
+                .anyMatch(view -> view.members().containsAll(fault.culprits()));
+        return readmitted
+                || history.quorumAt(stall.node(), stall.startMs()).members().containsAll(fault.culprits());
     }
 
     /**
