@@ -107,7 +107,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.0</version>
+          <version>3.14.1</version>
           <configuration>
             <compilerArgs><arg>-Xlint:all,-processing,-requires-automatic</arg><arg>-Werror</arg></compilerArgs>
           </configuration>
