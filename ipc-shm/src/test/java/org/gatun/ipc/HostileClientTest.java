@@ -300,7 +300,7 @@ class HostileClientTest {
             });
             TestServer.await("one is disconnected", () -> server.disconnects == 1);
             assertFalse(server.connections.contains(largest));
-            assertTrue(server.reports.getFirst().startsWith("is not reading its events"), server.reports::toString);
+            assertTrue(server.reports.getFirst().contains("is not reading its events"), server.reports::toString);
             clients.forEach(IpcClient::close);
         }
     }

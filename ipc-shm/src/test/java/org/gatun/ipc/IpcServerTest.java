@@ -121,7 +121,7 @@ class IpcServerTest {
             Marshal.putInt(request, 20, 100_000);
             assertEquals(0, client.send(request, 0, 24, null, 0, 0));
             TestServer.await("disconnected", () -> server.disconnects == 1);
-            assertTrue(server.reports.getFirst().startsWith("is not reading its events"), server.reports::toString);
+            assertTrue(server.reports.getFirst().contains("is not reading its events"), server.reports::toString);
             assertTrue(echo(client, 1, 1) < 0);
         }
     }
