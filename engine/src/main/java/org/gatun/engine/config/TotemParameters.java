@@ -88,6 +88,11 @@ public record TotemParameters(
         return Integer.toUnsignedLong(votes.getOrDefault(id, 0));
     }
 
+    /** Returns the precedence of a node in a tie; see {@link TieBreaker#precedenceOf}. */
+    public long tieBreakerPrecedenceOf(final int id) {
+        return tieBreaker.precedenceOf(id);
+    }
+
     /** Returns true if the count is more than half of all nodes' votes. A quorum device does not count. */
     public boolean isMajority(final long count) {
         return 2 * count

@@ -213,7 +213,7 @@ final class ConnectivityGraph {
      */
     private long tieBreakerPrecedence(final BitSet vertices) {
         return vertices.stream()
-                .mapToLong(a -> parameters.tieBreaker().precedenceOf(nodes.get(a)))
+                .mapToLong(a -> parameters.tieBreakerPrecedenceOf(nodes.get(a)))
                 .max()
                 .orElse(0);
     }
