@@ -39,7 +39,7 @@ public record PartitionPolicy(int quorumSize, int voterCount, Comparator<Partiti
 
     /**
      * Returns a policy that lets every partition make progress, however small. In a merge, the partition with the most
-     * members wins, and among equals the one with the most changes.
+     * members wins, and among equals the one with the latest epoch, then the most changes.
      */
     public static PartitionPolicy allowAll() {
         return new PartitionPolicy(

@@ -8,12 +8,12 @@ import java.util.function.Supplier;
 
 /**
  * One replica of a replicated state machine; see {@link Gatun#replicate(String, StateMachine)}. Thread-safe, but the
- * state machine itself is not.
+ * state machine must not call the blocking methods.
  *
  * <p>Commands and reads are linearizable: a command takes effect at one instant between its call and its return, and a
  * read sees every command that returned before it was called. With the default policy,
- * {@link PartitionPolicy#majority}, calls block at first start until every voter is running. After that, they block
- * whenever no majority of voters is reachable.
+ * {@link PartitionPolicy#majority}, calls block at first start until every voter runs a replica. After that, they block
+ * unless a majority of the voters run a reachable replica.
  */
 public interface Replica extends AutoCloseable {
     /**

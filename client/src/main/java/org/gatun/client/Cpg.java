@@ -36,7 +36,10 @@ public final class Cpg implements AutoCloseable {
     private static final int LEAVE_RETRY_MS = 1;
 
     private static final int HEAD_CAPACITY = 256;
-    /** The flow control level at which multicasts are rejected. Other requests are held back at a lower level. */
+    /**
+     * The highest flow control level at which multicasts are rejected. At this level, other requests wait in their
+     * queue.
+     */
     private static final int MULTICAST_FLOW_CONTROL = 2;
 
     private final IpcClient client;

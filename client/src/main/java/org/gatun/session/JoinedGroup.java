@@ -90,7 +90,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
             change = null;
             CsError error = group.join(name);
             if (error == CsError.EXIST && view != null) {
-                // The engine has not yet noticed that the old connection is closed.
+                // On a rejoin, the engine may still list the old connection as a member, so retry.
                 error = CsError.TRY_AGAIN;
             }
             if (error != CsError.OK) {

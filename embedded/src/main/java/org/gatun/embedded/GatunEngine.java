@@ -8,13 +8,12 @@ import org.gatun.ipc.ClientEndpoint;
 
 /**
  * A cluster node embedded in this process. It interoperates with C corosync and the Gatun daemon.
- * <pre>{@code
+ * {@snippet :
  * try (GatunEngine engine = GatunEngine.builder().node(1, "10.0.0.1").node(2, "10.0.0.2").self(1).key(key).start();
- *      Gatun gatun = engine.connect())
- * {
+ *      Gatun gatun = engine.connect()) {
  *     gatun.quorum().await();
  * }
- * }</pre>
+ * }
  *
  * <p>The engine runs on its own daemon threads, which never block on the application. One process can run several
  * engines, as different nodes or in different clusters. The engine logs through SLF4J under corosync's subsystem names

@@ -24,8 +24,8 @@ import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.Processes;
 
 /**
- * Configures an embedded engine. Settings have the same meaning as in {@code corosync.conf}, and must be equally
- * consistent across the cluster. Not thread-safe.
+ * Configures an embedded engine. Settings have the same meaning as in {@code corosync.conf}, and the nodes must agree
+ * on them as they must on that file. Not thread-safe.
  */
 public final class GatunEngineBuilder {
     private static final String NAME = "GatunEngine";

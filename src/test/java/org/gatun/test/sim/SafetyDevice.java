@@ -40,7 +40,7 @@ final class SafetyDevice implements ClientSession {
 
     private long nextPollNs = NEVER;
 
-    /** Connects to an engine that accepts clients. */
+    /** Connects to votequorum and registers as the quorum device. */
     SafetyDevice(final SafetyHost host, final SafetyArbiter arbiter, final LibraryGateway gateway) {
         this.host = host;
         this.arbiter = arbiter;

@@ -66,7 +66,7 @@ final class SafetyHost implements SimWorld.Host {
     private SafetyHistory.Quorum quorum;
     private SafetyDevice device;
     private SimClient client;
-    /** When the client began, or will begin, to wait for its next message. */
+    /** When the client's next multicast is or was due. Stalls are measured from this time. */
     private long submitNs;
 
     private boolean submitted;

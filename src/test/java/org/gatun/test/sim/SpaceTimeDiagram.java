@@ -247,7 +247,7 @@ final class SpaceTimeDiagram {
         return LEFT + (node - 0.5) * columnWidth;
     }
 
-    // ---- drawing
+    // SVG output
 
     private void columns(final double bottom) {
         for (int node = 1; node <= plan.nodes(); node++) {

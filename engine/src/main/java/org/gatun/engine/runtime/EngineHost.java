@@ -82,6 +82,6 @@ interface EngineHost {
     /** See {@link org.gatun.engine.service.EngineControl#dumpState}. */
     void dumpState(ConfigMap keys, StatisticsMap statistics);
 
-    /** See {@link org.gatun.engine.service.EngineControl#afterDump}. */
+    /** Runs a task once all pending black box dumps are complete. */
     void afterDump(Runnable next);
 }

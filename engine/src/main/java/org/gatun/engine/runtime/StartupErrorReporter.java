@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * @param systemLog writes a line to the system log
  */
 public record StartupErrorReporter(PrintStream err, Consumer<String> systemLog) {
-    /** Writes one line to both destinations. */
+    /** Writes one line to standard error and the system log. */
     public void report(final String line) {
         err.println(line);
         systemLog.accept(line);

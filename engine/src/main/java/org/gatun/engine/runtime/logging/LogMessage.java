@@ -26,7 +26,7 @@ public record LogMessage(String part, String id, String help, List<Template> tem
     /** A named variable part of a message. */
     public record LogField(String name, Kind kind) {}
 
-    /** The type of a field. */
+    /** The kind of text that a log template's placeholder matches. */
     public enum Kind {
         /** Any text. */
         TEXT(".*?"),

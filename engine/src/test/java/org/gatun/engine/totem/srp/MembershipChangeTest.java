@@ -139,7 +139,10 @@ final class MembershipChangeTest {
         }
     }
 
-    /** A node without multicast sends such joins every 50 ms. Each would otherwise cause a new ring. */
+    /**
+     * A non-member that receives no multicast lists the members as failed in a join every 50 ms. Acting on each list
+     * would cause a new ring.
+     */
     @Test
     void shouldIgnoreTheFailedListOfANonMember() {
         try (RingCluster cluster = new RingCluster(4, RingCluster.defaults())) {
