@@ -106,15 +106,17 @@ final class FailureDetector {
     /**
      * Accounts for a pause of this process, during which it could neither receive nor answer probes.
      *
-     * <p>The pause does not count against a link that worked when it began. Other links get two probe intervals, once,
-     * to read what has arrived. More would let a node that is cut off keep its quorum after it has been excluded.
+     * <p>The pause does not count against a link that worked when it began. Other links get two probe intervals to
+     * read what has arrived, but only once unless the pause lasted a consensus timeout. More would let a node that is
+     * cut off and short of CPU keep its quorum after it has been excluded.
      */
     void onPause(final long startNs, final long nowNs) {
         for (final Peer peer : peers.values()) {
             peer.twoWayNs = skipPause(peer, peer.twoWayNs, startNs, nowNs);
             peer.usableNs = skipPause(peer, peer.usableNs, startNs, nowNs);
         }
-        if (!deferred && nowNs - timeoutsStartNs > timeoutNs() - 2 * intervalNs()) {
+        final boolean isLong = nowNs - startNs >= ring.parameters().consensus() * NANOS_PER_MS;
+        if ((!deferred || isLong) && nowNs - timeoutsStartNs > timeoutNs() - 2 * intervalNs()) {
             deferred = true;
             timeoutsStartNs = nowNs - timeoutNs() + 2 * intervalNs();
         }

@@ -179,6 +179,14 @@ final class LinkStatePolicy {
                 excluded.add(nodeId);
             }
         }
+        if (excluded.intersects(ring.members())) {
+            // The installed ring is over. Waiting for a silent newcomer would only prolong its quorum.
+            for (int i = 0; i < candidates.size(); i++) {
+                if (!ring.members().contains(candidates.get(i)) && !graph.isInNextRing(candidates.get(i))) {
+                    excluded.add(candidates.get(i));
+                }
+            }
+        }
         if (!evicted) {
             notEvictedNs = nowNs;
         }
@@ -210,8 +218,14 @@ final class LinkStatePolicy {
     /** Returns true if the other members of the installed ring have a majority of the votes. */
     boolean othersHaveMajority() {
         final TotemParameters p = ring.parameters();
-        return p.isMajority(
-                Arrays.stream(ring.members().toArray()).mapToLong(p::votesOf).sum() - p.votesOf(ring.myId));
+        return p.isMajority(votesOf(ring.members()) - p.votesOf(ring.myId));
+    }
+
+    /** Returns the sum of the configured votes of the nodes. */
+    long votesOf(final NodeSet nodes) {
+        return Arrays.stream(nodes.toArray())
+                .mapToLong(ring.parameters()::votesOf)
+                .sum();
     }
 
     /** Sets {@code failed} to those of the known nodes that are excluded now. */

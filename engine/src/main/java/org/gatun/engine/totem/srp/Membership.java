@@ -461,13 +461,19 @@ final class Membership {
         final long pauseNs = ring.pauseDetector.pauseNs(nowNs);
         if (pauseNs == 0) {
             ignoresJoins &= nowNs - resumedNs < ring.parameters().join() * 1_000_000L;
-            return ignoresJoins && !join.failed.contains(ring.myId);
+            return ignoresJoins && !joinProposesMajorityWithoutThisNode();
         }
         ring.trace.pauseDetected(pauseNs / 1_000_000);
         ring.pauseDetector.clear(nowNs);
         resumedNs = nowNs;
         ignoresJoins = linkState.othersHaveMajority();
         return ignoresJoins || ring.transport.discardPending();
+    }
+
+    private boolean joinProposesMajorityWithoutThisNode() {
+        final NodeSet proposed = new NodeSet();
+        proposed.setDifference(join.proc, join.failed);
+        return join.failed.contains(ring.myId) && ring.parameters().isMajority(linkState.votesOf(proposed));
     }
 
     private void recordLeave() {

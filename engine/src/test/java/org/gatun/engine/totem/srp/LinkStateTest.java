@@ -600,6 +600,58 @@ final class LinkStateTest {
         }
     }
 
+    @Test
+    void shouldNotKeepQuorumWhileWaitingForANewNodeThatFellSilent() {
+        try (RingCluster cluster = new RingCluster(3, new TotemParameters.Builder(3))) {
+            cluster.form(1, 2);
+            cluster.run(20_000);
+            cluster.loss = cut("1-2 2-1 1-3 3-1");
+            cluster.run(6000);
+            cluster.node(3).start();
+            cluster.run(600);
+            cluster.loss = cut("1-2 2-1 2-3 3-2");
+            cluster.runUntil("a quorate ring", MINUTE, all -> all.node(1).operational(1, 3));
+            cluster.runUntil("a ring of one", 1000, all -> all.node(2).operational(2));
+        }
+    }
+
+    @Test
+    void shouldEvictNobodyAfterTwoPausesOfAllNodesInOneGather() {
+        try (RingCluster cluster = ring(2)) {
+            cluster.loss = hop -> hop.type() == TotemHeader.ORF_TOKEN || hop.type() == TotemHeader.JOIN;
+            cluster.run(cluster.node(1).parameters.token() + 1000);
+            cluster.nodes.forEach(RingCluster.Node::pause);
+            cluster.run(10_000);
+            cluster.loss = hop -> false;
+            cluster.node(1).resume(true);
+            cluster.run(30);
+            cluster.node(1).pause();
+            cluster.run(10_000);
+            cluster.node(1).resume(true);
+            cluster.run(50);
+            cluster.node(2).resume(true);
+            cluster.run(MINUTE);
+            assertViews(cluster, 1, "1 2");
+        }
+    }
+
+    @Test
+    void shouldIgnoreQueuedJoinsOfAPartitionWithoutAMajority() {
+        try (RingCluster cluster = new RingCluster(4, new TotemParameters.Builder(4))) {
+            cluster.node(4).capabilities.clear();
+            cluster.form(1, 2, 3, 4);
+            cluster.run(2000);
+            cluster.node(1).views.clear();
+            cluster.node(1).pause();
+            cluster.node(2).pause();
+            cluster.run(20_000);
+            cluster.node(1).resume(true);
+            cluster.node(2).resume(true);
+            cluster.run(MINUTE);
+            assertViews(cluster, 1, "1 2 3 4");
+        }
+    }
+
     /** A virtual machine that is restored from a snapshot repeats sequence numbers. */
     @Test
     void shouldForgetAnAdvertisementWithAHigherSequenceNumber() {
