@@ -101,6 +101,6 @@ class DocumentationTest {
         final String example = page.substring(begin, page.indexOf("```", begin));
         final String program =
                 Files.readString(Layout.root().resolve("examples/src/main/java/org/gatun/examples/Chat.java"));
-        assertTrue(program.contains(example.indent(MAIN_INDENT)), example);
+        assertTrue(program.contains(example.indent(MAIN_INDENT).replaceAll("(?m)^ +$", "")), example);
     }
 }
