@@ -1,5 +1,6 @@
 package org.gatun.engine.config;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -86,6 +87,11 @@ public record TotemParameters(
     /** Returns the configured votes of a node; a node outside the nodelist has none. */
     public long votesOf(final int id) {
         return Integer.toUnsignedLong(votes.getOrDefault(id, 0));
+    }
+
+    /** Returns the sum of the configured votes of the nodes. */
+    public long votesOf(final int[] ids) {
+        return Arrays.stream(ids).mapToLong(this::votesOf).sum();
     }
 
     /** Returns the precedence of a node in a tie; see {@link TieBreaker#precedenceOf}. */

@@ -183,16 +183,14 @@ final class FailureDetector {
      * for loss, so a stray probe from them must not keep it in its ring.
      */
     private boolean hasMajorityWithoutThisNode(final LinkStateAdvertisement probe) {
-        final long[] votes = probe.links().keySet().stream()
+        final TotemParameters p = ring.parameters();
+        final int[] others = probe.links().keySet().stream()
                 .filter(nodeId -> nodeId != ring.myId
                         && probe.status(nodeId) != PeerStatus.SILENT
                         && probe.status(nodeId) != PeerStatus.LOSSY)
-                .mapToLong(ring.parameters()::votesOf)
+                .mapToInt(Integer::intValue)
                 .toArray();
-        return votes.length > 0
-                && ring.parameters()
-                        .isMajority(
-                                Arrays.stream(votes).sum() + ring.parameters().votesOf(probe.origin()));
+        return others.length > 0 && p.isMajority(p.votesOf(others) + p.votesOf(probe.origin()));
     }
 
     private static PeerStatus rate(final int probes, final int lost) {

@@ -218,14 +218,7 @@ final class LinkStatePolicy {
     /** Returns true if the other members of the installed ring have a majority of the votes. */
     boolean othersHaveMajority() {
         final TotemParameters p = ring.parameters();
-        return p.isMajority(votesOf(ring.members()) - p.votesOf(ring.myId));
-    }
-
-    /** Returns the sum of the configured votes of the nodes. */
-    long votesOf(final NodeSet nodes) {
-        return Arrays.stream(nodes.toArray())
-                .mapToLong(ring.parameters()::votesOf)
-                .sum();
+        return p.isMajority(p.votesOf(ring.members().toArray()) - p.votesOf(ring.myId));
     }
 
     /** Sets {@code failed} to those of the known nodes that are excluded now. */

@@ -471,9 +471,10 @@ final class Membership {
     }
 
     private boolean joinProposesMajorityWithoutThisNode() {
+        final TotemParameters p = ring.parameters();
         final NodeSet proposed = new NodeSet();
         proposed.setDifference(join.proc, join.failed);
-        return join.failed.contains(ring.myId) && ring.parameters().isMajority(linkState.votesOf(proposed));
+        return join.failed.contains(ring.myId) && p.isMajority(p.votesOf(proposed.toArray()));
     }
 
     private void recordLeave() {
