@@ -60,7 +60,7 @@ final class UnreportedDeparturesTest {
                         "Corosync Cluster Engine 3.1.7 starting up",
                         formed("1.15", " joined: 1 2"),
                         DONE),
-                "started anew");
+                "restarted");
         assertEquals(Set.of(), UnreportedDepartures.in(List.of()));
     }
 }

@@ -11,10 +11,14 @@ import org.gatun.engine.totem.Capability;
  * Totem's gather. Those only grow and are copied between nodes, so two nodes with one bad link between them can exclude
  * a third.
  *
- * <p>A node of the gather is excluded while one of these holds: <ol> <li>It has left or exited. <li>It belongs in
- * another clique, and a timeout has expired; see {@link ConnectivityGraph#isSeparated}. <li>It is a member, has
- * installed a later ring without this node, and is not about to merge again. <li>It is not a member, does not belong in
- * the next ring, and the gather has waited a consensus timeout for it. </ol>
+ * <p>A node of the gather is excluded while one of these holds:
+ * <ol>
+ * <li>It has left or exited.
+ * <li>It belongs in another clique, and a timeout has expired; see {@link ConnectivityGraph#isSeparated}.
+ * <li>It is a member, has installed a later ring without this node, and is not about to merge again.
+ * <li>It is not a member, does not belong in the next ring, and either the gather has waited a consensus timeout for it
+ * or a member is excluded.
+ * </ol>
  *
  * <p>The set is recomputed, never accumulated. A node outside the gather is admitted only if the merged ring would be
  * stable, or if nothing is known about its links. See docs/GUARANTEES.md. Confined to the ring thread.

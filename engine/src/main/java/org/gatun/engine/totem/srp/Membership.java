@@ -455,7 +455,7 @@ final class Membership {
 
     /**
      * Drops the joins that were queued during a pause. If the other members can have evicted this node with a majority,
-     * their probes, and the joins that fail this node, are kept. These make it give up its quorum at once.
+     * their probes are kept, and so are joins that propose such a majority. These make it give up its quorum at once.
      */
     private boolean isStaleAfterPause(final long nowNs) {
         final long pauseNs = ring.pauseDetector.pauseNs(nowNs);
