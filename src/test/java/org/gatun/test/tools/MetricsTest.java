@@ -47,12 +47,17 @@ class MetricsTest {
 
     private static void awaitUp(
             final MetricsServerFixture page, final Engine engine, final int up, final Cluster cluster) {
+        awaitSample(page, engine, "corosync_up " + up + ".0", cluster);
+    }
+
+    private static void awaitSample(
+            final MetricsServerFixture page, final Engine engine, final String sample, final Cluster cluster) {
         Await.until(
-                "corosync_up " + up + " beside " + engine,
+                sample + " beside " + engine,
                 STEP,
                 () -> {
                     final String text = page.text("/metrics");
-                    return text.contains("\ncorosync_up " + up + ".0\n") ? Optional.empty() : Optional.of(text);
+                    return text.contains("\n" + sample + "\n") ? Optional.empty() : Optional.of(text);
                 },
                 cluster::diagnosis);
     }
@@ -109,6 +114,8 @@ class MetricsTest {
                         }
                     }
                     assertEquals(Set.of(), undescribed, () -> "not described, of " + engine);
+                    // The exporter may still have a reading cached from before the ring formed again.
+                    awaitSample(page, engine, "ha_cluster_corosync_quorate 1.0", cluster);
                     final String text = page.text("/metrics");
                     assertTrue(
                             text.contains("\nha_cluster_corosync_quorate 1.0\n")
