@@ -24,6 +24,7 @@ import org.gatun.test.engines.Mix;
 import org.gatun.test.hosts.Requirement;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * clients must be served throughout, and the engine must leak no resources or memory between rounds.
  */
 @Tag("interop")
+@Isolated("200 busy clients starve the processes of other tests")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CrowdTest {
     private static final int ALLOWED = 65_534;
@@ -56,8 +58,8 @@ class CrowdTest {
             "done cpg=(\\d+) cmap=(\\d+) quorum=(\\d+) votequorum=(\\d+) cfg=(\\d+) allowed=(\\d+) refused=(\\d+)");
     private static final int RESPONSES_MIN = 100;
     /**
-     * Allowed growth of resident memory, in KiB. The heap is reserved at startup but touched gradually, so live objects
-     * are measured separately.
+     * Allowed growth of resident memory outside the Java heap, in KiB. The heap becomes resident gradually, at a rate
+     * that depends on the load, so its live objects are measured instead.
      */
     private static final long RESIDENT_GROWTH_KIB_MAX = 48 * 1024;
 
@@ -96,7 +98,7 @@ class CrowdTest {
         round(cluster, witnesses, 1);
         long heap = isGatun ? EngineFootprint.liveHeap(engine) : 0;
         final EngineFootprint before = EngineFootprint.settled(engine);
-        final long resident = engine.residentKib();
+        final long resident = EngineFootprint.nativeResidentKib(engine);
         for (int round = 2; round <= (isGatun ? ROUNDS : 1); round++) {
             round(cluster, witnesses, round);
             Await.until(
@@ -111,7 +113,7 @@ class CrowdTest {
         if (isGatun) {
             heap = EngineFootprint.liveHeap(engine) - heap;
         }
-        final long grown = engine.residentKib() - resident;
+        final long grown = EngineFootprint.nativeResidentKib(engine) - resident;
         assertTrue(grown < RESIDENT_GROWTH_KIB_MAX, "resident memory has grown by " + grown + " KiB");
         assertTrue(heap < HEAP_GROWTH_MAX, "the heap has grown by " + heap);
     }

@@ -1,5 +1,7 @@
 package org.gatun.test.ipc;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,6 +17,7 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.Engine;
+import org.gatun.test.engines.EngineKind;
 import org.gatun.test.hosts.Commands;
 
 /**
@@ -29,6 +33,10 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String TRANSIENT = "(C[12] CompilerThre|process reaper ?)\n";
     private static final Pattern HISTOGRAM_SUM = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
+
+    private static final Pattern ADDRESS = Pattern.compile("0x(\\p{XDigit}+)");
+    /** The start address and resident size of one entry of {@code /proc/PID/smaps}. */
+    private static final Pattern MAPPING = Pattern.compile("(?ms)^(\\p{XDigit}+)-\\p{XDigit}+ .*?^Rss: +(\\d+) kB");
 
     static EngineFootprint of(final Engine engine) {
         // Queried first, so that at most the tool's own connection is left when the rest is measured.
@@ -68,17 +76,41 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
 
     /** Returns the size of a Gatun engine's live objects after a full GC, in bytes. */
     static long liveHeap(final Engine engine) {
-        final String histogram = Commands.run(
-                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                        Long.toString(engine.pid()),
-                        "GC.class_histogram")
-                .orThrow()
-                .output();
+        final String histogram = jcmd(engine, "GC.class_histogram");
         final Matcher sum = HISTOGRAM_SUM.matcher(histogram);
         if (!sum.find()) {
             throw new AssertionError("no sum: " + histogram);
         }
         return Long.parseLong(sum.group(1));
+    }
+
+    /** Returns the engine's resident memory in KiB, excluding the Java heap if it has one. */
+    static long nativeResidentKib(final Engine engine) {
+        if (engine.kind() != EngineKind.GATUN) {
+            return engine.residentKib();
+        }
+        final LongSummaryStatistics heap = ADDRESS.matcher(jcmd(engine, "GC.heap_info"))
+                .results()
+                .mapToLong(address -> Long.parseLong(address.group(1), 16))
+                .summaryStatistics();
+        assertTrue(heap.getCount() >= 2, "GC.heap_info printed no address range");
+        return MAPPING.matcher(text(Path.of("/proc", Long.toString(engine.pid()), "smaps")))
+                .results()
+                .filter(mapping -> {
+                    final long start = Long.parseUnsignedLong(mapping.group(1), 16);
+                    return start < heap.getMin() || start >= heap.getMax();
+                })
+                .mapToLong(mapping -> Long.parseLong(mapping.group(2)))
+                .sum();
+    }
+
+    private static String jcmd(final Engine engine, final String command) {
+        return Commands.run(
+                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                        Long.toString(engine.pid()),
+                        command)
+                .orThrow()
+                .output();
     }
 
     /**
