@@ -9,8 +9,6 @@ import java.util.Map;
  * with exit status 7.
  */
 public final class LoggingReader {
-    static final int FACILITY_DAEMON = 3 << 3;
-
     /**
      * In the {@code gatun} section because C corosync does not know it, but changeable at run time like the
      * {@code logging} keys.

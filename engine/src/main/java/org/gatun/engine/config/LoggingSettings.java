@@ -20,6 +20,8 @@ public record LoggingSettings(
         LogTarget common,
         Map<String, LogTarget> subsystems,
         String jsonLog) {
+    /** {@code LOG_DAEMON} of syslog(3). */
+    private static final int FACILITY_DAEMON = 3 << 3;
 
     /** The timestamp format of log messages. */
     public enum Timestamp {
@@ -53,7 +55,7 @@ public record LoggingSettings(
                         null,
                         LogPriority.INFO,
                         LogPriority.INFO,
-                        LoggingReader.FACILITY_DAEMON,
+                        FACILITY_DAEMON,
                         null),
                 Map.of(),
                 null);

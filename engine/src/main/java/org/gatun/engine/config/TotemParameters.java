@@ -40,6 +40,12 @@ public record TotemParameters(
         Map<Integer, Integer> votes,
         TieBreaker tieBreaker) {
     /**
+     * The per-frame overhead in bytes: the message's own multicast header, and a second one for encapsulation during
+     * recovery.
+     */
+    static final int TWO_MCAST_HEADERS = 90;
+
+    /**
      * The upper bound of messages per rotation. The ring tracks 16,384 sequence numbers at a time and would stall if a
      * rotation exceeded that.
      */
@@ -110,7 +116,7 @@ public record TotemParameters(
         private final ConfigMap keys = new ConfigMap();
         private final Map<Integer, Integer> votes = new HashMap<>();
         private TieBreaker tieBreaker = TieBreaker.NONE;
-        private int netMtu = TransportKind.UDPU.defaultMtu() - TotemReader.TWO_MCAST_HEADERS;
+        private int netMtu = TransportKind.UDPU.defaultMtu() - TWO_MCAST_HEADERS;
 
         /**
          * Creates a builder.

@@ -19,11 +19,6 @@ public final class TotemReader {
     static final int NET_MTU_MIN = 200;
     /** The largest frame size in bytes. */
     static final int NET_MTU_MAX = 65536;
-    /**
-     * The per-frame overhead in bytes: the message's own multicast header, and a second one for encapsulation during
-     * recovery.
-     */
-    static final int TWO_MCAST_HEADERS = 90;
 
     private static final int LINK_MODE_LENGTH_MAX = 63;
     private static final int NODES_MAX = 384;
@@ -120,7 +115,7 @@ public final class TotemReader {
                 tunables,
                 new TotemParameters(
                         local.nodeId(),
-                        netMtu(transport) - TWO_MCAST_HEADERS,
+                        netMtu(transport) - TotemParameters.TWO_MCAST_HEADERS,
                         tunables,
                         nodes.stream().collect(Collectors.toMap(NodeEntry::nodeId, NodeEntry::quorumVotes, Math::max)),
                         tieBreaker(keys)),

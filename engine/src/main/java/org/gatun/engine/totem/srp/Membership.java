@@ -709,7 +709,7 @@ final class Membership {
             final int length,
             final boolean bigEndian,
             final long nowNs,
-            final TokenHandler tokenHandler) {
+            final OrfTokenSource tokenSource) {
         if (!incoming.decode(s, o, length, bigEndian) || !isPlausible(incoming.ringSeq)) {
             ring.counters.rxMsgDropped++;
             return;
@@ -732,14 +732,14 @@ final class Membership {
                         && isOwnEntryIntact()) {
                     token.decode(s, o, length, bigEndian);
                     sendToken(nowNs);
-                    tokenHandler.beginRing();
+                    tokenSource.beginRing();
                     recovery.enter(token, nowNs);
                 }
             }
             case RECOVERY -> {
                 if (ring.isRep() && !originatedOrfToken && ring.isMyRing(incoming.ringRep, incoming.ringSeq)) {
                     originatedOrfToken = true;
-                    tokenHandler.originate(nowNs);
+                    tokenSource.originate(nowNs);
                 }
             }
             default -> {}

@@ -8,7 +8,7 @@ import org.gatun.engine.totem.Capability;
  * Handles the ORF token: visits, linger, hold, hand-off and retransmission. See {@link TokenState} for the state
  * machine. Confined to the ring thread; does not allocate.
  */
-final class TokenHandler {
+final class TokenHandler implements OrfTokenSource {
     private final RingContext ring;
     private final ReceiveWindow receiveWindow;
     private final McastSender sender;
@@ -76,8 +76,8 @@ final class TokenHandler {
         callbackRequested = true;
     }
 
-    /** Resets the token state for a new ring. */
-    void beginRing() {
+    @Override
+    public void beginRing() {
         myTokenSeq = -1;
         seqUnchanged = 0;
         aruCount = 0;
@@ -91,8 +91,8 @@ final class TokenHandler {
         return aruCount <= ring.parameters().seqnoUnchangedConst();
     }
 
-    /** Creates and sends the first token of a new ring. Called on the representative. */
-    void originate(final long nowNs) {
+    @Override
+    public void originate(final long nowNs) {
         token.seq = ring.firstSeq;
         token.tokenSeq = 0;
         token.aru = ring.firstSeq - 1;
