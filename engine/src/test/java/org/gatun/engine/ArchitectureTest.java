@@ -46,7 +46,6 @@ import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import org.gatun.engine.config.TotemParameters;
-import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -84,7 +83,6 @@ final class ArchitectureTest {
                     type -> type.isEquivalentTo(MessageDigest.class)
                             || type.isEquivalentTo(NoSuchAlgorithmException.class)
                             || type.isEquivalentTo(DigestException.class)))
-            .or(describe("ids of rings", type -> type.isEquivalentTo(RingId.class)))
             .or(describe(
                     "arrays of primitives",
                     type -> type.isArray() && type.getBaseComponentType().isPrimitive()))

@@ -7,10 +7,10 @@ import java.util.function.Consumer;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.LibraryGateway;
 import org.gatun.engine.service.quorum.QuorumService;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.QuorumMessages;
 import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.message.RingId;
 
 /** A simulated client of the quorum service that uses model 1. */
 final class QuorumClient implements ClientSession {

@@ -3,8 +3,8 @@ package org.gatun.test.sim;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.RingListener;
-import org.gatun.ipc.message.RingId;
 import org.gatun.test.evs.ConfigurationId;
 import org.gatun.test.evs.ProcessTrace;
 

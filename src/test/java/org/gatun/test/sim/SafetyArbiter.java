@@ -2,7 +2,7 @@ package org.gatun.test.sim;
 
 import java.util.Comparator;
 import java.util.List;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /**
  * The server of the quorum device in a {@link SafetyRun}, with the rules of qnetd's {@code ffsplit}. It decides only

@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.LibraryGateway;
+import org.gatun.engine.service.RingIdCodec;
 import org.gatun.engine.service.votequorum.VoteQuorumService;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
-import org.gatun.ipc.message.RingId;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
 /**
@@ -104,7 +105,7 @@ final class SafetyDevice implements ClientSession {
             votedFor = granted ? ring : null;
             final MemorySegment poll = namedRequest(VoteQuorumMessages.QDEVICE_POLL, VoteQuorumMessages.POLL_LENGTH);
             Marshal.putInt(poll, VoteQuorumMessages.POLL_CAST_VOTE, granted ? 1 : 0);
-            ring.write(poll, VoteQuorumMessages.POLL_RING);
+            RingIdCodec.write(ring, poll, VoteQuorumMessages.POLL_RING);
             send(poll);
         }
     }
@@ -144,7 +145,7 @@ final class SafetyDevice implements ClientSession {
             final long bodyOffset,
             final int bodyLength) {
         if (Marshal.getInt(head, headOffset) == VoteQuorumMessages.NODELIST_EVENT) {
-            ring = RingId.read(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_RING);
+            ring = RingIdCodec.read(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_RING);
             members = IntStream.range(0, Marshal.getInt(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_COUNT))
                     .mapToObj(i -> Marshal.getInt(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_NODES + 4L * i))
                     .toList();

@@ -26,6 +26,7 @@ import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
@@ -36,7 +37,6 @@ import org.gatun.engine.totem.srp.RingOptions;
 import org.gatun.engine.totem.srp.RingTrace;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.ipc.message.CsError;
-import org.gatun.ipc.message.RingId;
 import org.gatun.test.evs.ConfigurationId;
 import org.gatun.test.evs.ProcessTrace;
 

@@ -3,10 +3,10 @@ package org.gatun.test.sim;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.GatherReason;
 import org.gatun.engine.totem.srp.RingState;
 import org.gatun.engine.totem.srp.RingTrace;
-import org.gatun.ipc.message.RingId;
 import org.gatun.test.evs.ProcessTrace;
 
 /** Counts how often simulations reach each cell of the {@link StateTable}. Not thread-safe. */

@@ -3,7 +3,7 @@ package org.gatun.engine.runtime;
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /** Forwards group layer events to a listener that is created after the layer. Not thread-safe. */
 final class ForwardingGroupListener implements GroupListener {

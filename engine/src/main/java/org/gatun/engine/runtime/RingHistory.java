@@ -13,9 +13,9 @@ import org.gatun.engine.service.history.ConflictRecord;
 import org.gatun.engine.service.history.Departure;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.engine.totem.IdConflict;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.GatherReason;
 import org.gatun.engine.totem.srp.HistoryExchange;
-import org.gatun.ipc.message.RingId;
 
 /**
  * Records the most recent membership changes and their locally observed causes. Confined to the ring thread, except for

@@ -6,10 +6,10 @@ import java.util.stream.Collectors;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.totem.IdConflict;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.GatherReason;
 import org.gatun.engine.totem.srp.RingState;
 import org.gatun.engine.totem.srp.RingTrace;
-import org.gatun.ipc.message.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

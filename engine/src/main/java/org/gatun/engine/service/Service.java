@@ -1,7 +1,7 @@
 package org.gatun.engine.service;
 
 import org.gatun.engine.service.sync.SyncService;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /**
  * Base class of an engine service, such as cpg or cmap. A service keeps replicated state, updates it from executive

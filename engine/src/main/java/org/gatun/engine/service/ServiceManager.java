@@ -17,8 +17,8 @@ import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.MessageKind;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.message.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,7 +1,6 @@
 package org.gatun.engine.totem;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.ipc.message.RingId;
 
 /**
  * Receives messages and configuration changes from the process group layer, in a total order shared by all members.

@@ -8,8 +8,8 @@ import org.gatun.engine.service.history.ConflictRecord;
 import org.gatun.engine.service.history.Departure;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.engine.totem.IdConflict;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.GatherReason;
-import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.Test;
 
 class RingHistoryTest {

@@ -10,8 +10,8 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.RingState;
-import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -11,7 +11,7 @@ import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.QueueLevel;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /**
  * An in-memory fake of a Totem ring. The token visits the nodes in turn. On each visit, the node's queued messages are

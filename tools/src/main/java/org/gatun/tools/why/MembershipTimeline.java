@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.gatun.engine.service.history.Departure;
 import org.gatun.engine.service.history.RingChange;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /**
  * Merges the membership histories of several nodes into one timeline. Changes are ordered by ring id, not by clock,

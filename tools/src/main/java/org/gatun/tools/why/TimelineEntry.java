@@ -2,7 +2,7 @@ package org.gatun.tools.why;
 
 import java.time.Instant;
 import java.util.Set;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /**
  * A human-readable explanation of one membership change.

@@ -5,8 +5,8 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 import org.gatun.engine.runtime.queue.QueueSlot.Kind;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.pg.PacketListener;
-import org.gatun.ipc.message.RingId;
 
 /**
  * Carries packets and configuration changes, in order, from the ring agent to the service agent.

@@ -2,7 +2,7 @@ package org.gatun.engine.runtime.queue;
 
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /** A preallocated, reusable queue slot. The producer writes it, and the consumer reads it after publication. */
 final class QueueSlot {

@@ -7,8 +7,8 @@ import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.Timers;
 import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CmapMessages;
-import org.gatun.ipc.message.RingId;
 
 /**
  * The cmap service (id 0): gives local clients access to this node's configuration keys and statistics. Confined to the

@@ -3,11 +3,12 @@ package org.gatun.engine.service.cpg;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import org.gatun.engine.service.RingIdCodec;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
-import org.gatun.ipc.message.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -158,7 +159,7 @@ final class CpgNotifier {
         final int count = Math.min(members.length, NODES_MAX);
         final int length = CpgMessages.totemConfigurationLength(count);
         ResponseHeader.put(totemConfiguration, 0, CpgMessages.TOTEM_CONFIGURATION_EVENT, length, CsError.OK);
-        ringId.write(totemConfiguration, CpgMessages.TOTEM_RING_NODE_ID);
+        RingIdCodec.write(ringId, totemConfiguration, CpgMessages.TOTEM_RING_NODE_ID);
         Marshal.putInt(totemConfiguration, CpgMessages.TOTEM_COUNT, count);
         for (int i = 0; i < count; i++) {
             Marshal.putInt(totemConfiguration, CpgMessages.TOTEM_NODE_IDS + 4L * i, members[i]);

@@ -9,9 +9,9 @@ import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.LibraryRequest;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.LatencyHistogram;
 import org.gatun.ipc.message.CpgMessages;
-import org.gatun.ipc.message.RingId;
 
 /**
  * The closed process group service, cpg (id 2). A process joins a group, multicasts to it, and sees messages and

@@ -11,10 +11,10 @@ import java.util.function.Predicate;
 import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
-import org.gatun.ipc.message.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /**
  * A membership change as observed by one member. Its text form is {@code ring 1.2c; before 1.28; members 1 2; ended 3;
@@ -40,7 +40,6 @@ public record RingChange(
         long pauseMs,
         boolean failedToReceive,
         String missingLinks) {
-
     /** Separator between entries in the text form of a node's history. */
     public static final String SEPARATOR = " | ";
 

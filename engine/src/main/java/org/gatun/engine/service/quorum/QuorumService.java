@@ -8,16 +8,17 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.service.ClientSession;
+import org.gatun.engine.service.RingIdCodec;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.service.votequorum.VoteQuorumService;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.QuorumMessages;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
-import org.gatun.ipc.message.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -206,7 +207,7 @@ public final class QuorumService extends Service implements QuorumCallback {
         } else {
             ResponseHeader.put(event, 0, QuorumMessages.QUORUM_EVENT, length, CsError.OK);
             Marshal.putInt(event, QuorumMessages.QUORUM_QUORATE, quorate ? 1 : 0);
-            viewRingId.write(event, QuorumMessages.QUORUM_RING);
+            RingIdCodec.write(viewRingId, event, QuorumMessages.QUORUM_RING);
             Marshal.putInt(event, QuorumMessages.QUORUM_COUNT, view.length);
             putNodes(event, QuorumMessages.QUORUM_NODES, view);
         }
@@ -218,7 +219,7 @@ public final class QuorumService extends Service implements QuorumCallback {
                 QuorumMessages.NODELIST_LENGTH + 4 * (members.length + joinedNodes.length + leftNodes.length);
         final MemorySegment event = Arena.ofAuto().allocate(length, 8);
         ResponseHeader.put(event, 0, QuorumMessages.NODELIST_EVENT, length, CsError.OK);
-        ringId.write(event, QuorumMessages.NODELIST_RING);
+        RingIdCodec.write(ringId, event, QuorumMessages.NODELIST_RING);
         Marshal.putInt(event, QuorumMessages.NODELIST_MEMBERS, members.length);
         Marshal.putInt(event, QuorumMessages.NODELIST_JOINED, joinedNodes.length);
         Marshal.putInt(event, QuorumMessages.NODELIST_LEFT, leftNodes.length);

@@ -1,6 +1,6 @@
 package org.gatun.engine.service.sync;
 
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /**
  * A no-op placeholder for a service that only other members have loaded, so that this node can take part in its

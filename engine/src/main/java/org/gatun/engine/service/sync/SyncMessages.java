@@ -1,9 +1,9 @@
 package org.gatun.engine.service.sync;
 
 import java.lang.foreign.MemorySegment;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.message.RingId;
 
 /**
  * Wire format of the messages in group {@code sync}: service build (id 1) and barrier (id 0).

@@ -1,6 +1,6 @@
 package org.gatun.engine.service.sync;
 
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /** The hooks through which a service synchronises its state after a membership change. Called on the service thread. */
 public interface SyncService {

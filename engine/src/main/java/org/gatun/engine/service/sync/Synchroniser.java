@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.Groups;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.message.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -3,8 +3,8 @@ package org.gatun.engine.service.votequorum;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.Timers;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CsError;
-import org.gatun.ipc.message.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

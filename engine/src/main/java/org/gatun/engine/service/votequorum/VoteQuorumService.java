@@ -11,8 +11,8 @@ import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.Timers;
 import org.gatun.engine.service.quorum.QuorumCallback;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.message.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,10 +7,11 @@ import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.Value;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.LibraryRequest;
+import org.gatun.engine.service.RingIdCodec;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.message.RingId;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
 /** Handles votequorum client requests. Confined to the service thread. */
@@ -145,7 +146,7 @@ final class VoteRequestHandler {
     }
 
     private void poll(final ClientSession session, final MemorySegment m, final long o, final int length) {
-        final RingId ring = RingId.read(m, o + VoteQuorumMessages.POLL_RING);
+        final RingId ring = RingIdCodec.read(m, o + VoteQuorumMessages.POLL_RING);
         qdevice.poll(
                 session,
                 VoteMessages.name(m, o + VoteQuorumMessages.ARGUMENT),

@@ -4,10 +4,11 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import org.gatun.engine.service.ClientSession;
+import org.gatun.engine.service.RingIdCodec;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
-import org.gatun.ipc.message.RingId;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
 /**
@@ -81,7 +82,7 @@ final class VoteTrackers {
         final MemorySegment event = Arena.ofAuto().allocate(length, 8);
         ResponseHeader.put(event, 0, VoteQuorumMessages.NODELIST_EVENT, length, CsError.OK);
         Marshal.putLong(event, VoteQuorumMessages.EVENT_CONTEXT, context);
-        ringId.write(event, VoteQuorumMessages.EVENT_NODELIST_RING);
+        RingIdCodec.write(ringId, event, VoteQuorumMessages.EVENT_NODELIST_RING);
         Marshal.putInt(event, VoteQuorumMessages.EVENT_NODELIST_COUNT, count.members.length);
         long at = VoteQuorumMessages.EVENT_NODELIST_NODES;
         for (final int id : count.members) {

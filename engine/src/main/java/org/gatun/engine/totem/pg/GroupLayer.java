@@ -10,9 +10,9 @@ import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.QueueLevel;
 import org.gatun.engine.totem.RingFault;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.RingListener;
 import org.gatun.engine.totem.srp.SingleRing;
-import org.gatun.ipc.message.RingId;
 
 /**
  * The Totem process group layer: packs and fragments outgoing messages, and manages send queue reservations and levels.

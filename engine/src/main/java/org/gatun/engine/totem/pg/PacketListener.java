@@ -1,7 +1,7 @@
 package org.gatun.engine.totem.pg;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /**
  * Receives packets and ring events from the process group layer, in ring order. Called on the ring thread, or through a

@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /**
  * Splits packets into messages and reassembles fragmented ones. Each sender has two fragment chains, one for

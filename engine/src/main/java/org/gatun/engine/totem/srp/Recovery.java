@@ -1,7 +1,7 @@
 package org.gatun.engine.totem.srp;
 
 import org.gatun.engine.totem.Capability;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /**
  * The recovery phase of Totem: retransmits the old ring's messages on the new ring, then installs the new ring and

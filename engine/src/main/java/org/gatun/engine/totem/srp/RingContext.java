@@ -3,10 +3,10 @@ package org.gatun.engine.totem.srp;
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
-import org.gatun.ipc.message.RingId;
 
 /**
  * The state shared by the components of the Totem single ring protocol: parameters, I/O interfaces, timers and the

@@ -1,7 +1,7 @@
 package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /** Receives the ring's packets and events on behalf of the process group layer. Called on the ring thread. */
 public interface RingListener {

@@ -1,7 +1,7 @@
 package org.gatun.engine.totem.srp;
 
 import org.gatun.engine.totem.IdConflict;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /**
  * Receives protocol events for logging. Called on the ring thread. Implementations must not call back into the ring.

@@ -5,10 +5,10 @@ import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.IdConflict;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TokenHolder;
 import org.gatun.engine.totem.TotemTransport;
-import org.gatun.ipc.message.RingId;
 
 /**
  * The Totem single ring protocol, as a non-blocking state machine without a clock, socket or file of its own. Confined

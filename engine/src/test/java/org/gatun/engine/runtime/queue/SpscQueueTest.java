@@ -17,8 +17,8 @@ import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.QueueLevel;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.pg.PacketListener;
-import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -22,12 +22,12 @@ import org.gatun.engine.service.TestSession;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
-import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -17,8 +17,8 @@ import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.QueueLevel;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CpgMessages;
-import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.Test;
 
 final class CpgAllocationTest {

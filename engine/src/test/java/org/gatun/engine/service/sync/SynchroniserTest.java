@@ -12,7 +12,7 @@ import java.util.List;
 import org.gatun.engine.service.TestRing;
 import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 import org.junit.jupiter.api.Test;
 
 final class SynchroniserTest {

@@ -8,8 +8,8 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.FuzzInput;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.CapturedFrames;
-import org.gatun.ipc.message.RingId;
 
 /**
  * Fuzzes the unpacker, in both byte orders, with corrupted captured packets, well-formed packets with arbitrary

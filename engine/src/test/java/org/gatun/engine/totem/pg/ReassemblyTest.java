@@ -12,8 +12,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.CapturedFrames;
-import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.Test;
 
 final class ReassemblyTest {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /**
  * A test fixture for the receive side of the group layer: takes packets and records the resulting messages. Not

@@ -8,13 +8,13 @@ import java.util.List;
 import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
 import org.gatun.engine.totem.srp.RingCounters;
 import org.gatun.engine.totem.srp.RingOptions;
 import org.gatun.engine.totem.srp.RingState;
 import org.gatun.engine.totem.srp.RingTrace;
 import org.gatun.engine.totem.srp.SingleRing;
-import org.gatun.ipc.message.RingId;
 
 /**
  * A single-node ring for tests. Records sent packets and delivered messages while {@link #recording} is set. Not

@@ -7,8 +7,8 @@ import com.sun.management.ThreadMXBean;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
-import org.gatun.ipc.message.RingId;
 import org.junit.jupiter.api.Test;
 
 /**

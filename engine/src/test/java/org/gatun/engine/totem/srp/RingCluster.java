@@ -16,12 +16,12 @@ import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
-import org.gatun.ipc.message.RingId;
 import org.gatun.sim.SimWorld;
 
 /**

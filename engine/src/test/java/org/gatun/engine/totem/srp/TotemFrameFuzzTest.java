@@ -11,7 +11,7 @@ import java.util.List;
 import org.gatun.engine.FuzzInput;
 import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 
 /**
  * Fuzzes the ring with untrusted frames in every protocol state. The input is a sequence of steps: frames that an

@@ -1,0 +1,18 @@
+package org.gatun.engine.totem;
+
+/**
+ * The identifier of a Totem ring, corosync's {@code memb_ring_id}. Immutable.
+ *
+ * @param representative the unsigned node id of the member that formed the ring, or 0 if only the sequence is known
+ * @param sequence the unsigned ring sequence number, which increases with each new ring
+ */
+public record RingId(int representative, long sequence) {
+    /** The placeholder id used before the first ring has formed. */
+    public static final RingId NONE = new RingId(0, 0);
+
+    /** Returns the id in corosync's format: both numbers in hexadecimal, separated by a dot, such as {@code 1.2c}. */
+    @Override
+    public String toString() {
+        return Integer.toHexString(representative) + '.' + Long.toHexString(sequence);
+    }
+}
