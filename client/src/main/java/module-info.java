@@ -8,4 +8,9 @@ module org.gatun.client {
 
     exports org.gatun;
     exports org.gatun.client;
+
+    uses org.gatun.GatunBuilder;
+
+    provides org.gatun.GatunBuilder with
+            org.gatun.session.library.IpcGatunBuilder;
 }

@@ -1,6 +1,7 @@
 package org.gatun;
 
 import java.time.Duration;
+import java.util.ServiceLoader;
 
 /**
  * An application's connection to the cluster, and the entry point of this library.
@@ -32,7 +33,10 @@ public interface Gatun extends AutoCloseable {
 
     /** Returns a builder for connecting with options other than the defaults of {@link #connect()}. */
     static GatunBuilder builder() {
-        return new GatunBuilder();
+        return ServiceLoader.load(GatunBuilder.class, GatunBuilder.class.getClassLoader())
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        "META-INF/services/org.gatun.GatunBuilder of the gatun-client jar is not on the class path"));
     }
 
     /**

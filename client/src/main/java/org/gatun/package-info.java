@@ -13,7 +13,7 @@
  * arguments once the method has returned.
  * </ul>
  *
- * <p>Except for {@link org.gatun.GatunBuilder}, the types are interfaces and records, so applications can be tested
+ * <p>The types are interfaces and records, so applications can be tested
  * with their own fakes. Latency-critical applications can use the low-level API in {@link org.gatun.client}.
  */
 package org.gatun;

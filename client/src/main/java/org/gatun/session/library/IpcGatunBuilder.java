@@ -1,0 +1,42 @@
+package org.gatun.session.library;
+
+import java.time.Duration;
+import java.util.Objects;
+import org.gatun.Gatun;
+import org.gatun.GatunBuilder;
+import org.gatun.ipc.ClientEndpoint;
+import org.gatun.ipc.IpcEndpoint;
+import org.gatun.session.Session;
+
+/** Builds sessions that reach the engine through its IPC services. Not thread-safe. */
+public final class IpcGatunBuilder implements GatunBuilder {
+    private ClientEndpoint endpoint = IpcEndpoint.standard();
+    private Duration timeout = Duration.ofSeconds(10);
+    private boolean isPolledByCaller;
+
+    /** Called by {@link java.util.ServiceLoader}. */
+    public IpcGatunBuilder() {}
+
+    @Override
+    public GatunBuilder endpoint(final ClientEndpoint target) {
+        endpoint = Objects.requireNonNull(target);
+        return this;
+    }
+
+    @Override
+    public GatunBuilder timeout(final Duration maxWait) {
+        timeout = Objects.requireNonNull(maxWait);
+        return this;
+    }
+
+    @Override
+    public GatunBuilder pollByCaller() {
+        isPolledByCaller = true;
+        return this;
+    }
+
+    @Override
+    public Gatun connect() {
+        return Session.start(() -> LibraryPort.open(endpoint), timeout, isPolledByCaller);
+    }
+}
