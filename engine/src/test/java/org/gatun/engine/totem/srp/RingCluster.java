@@ -6,9 +6,11 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.gatun.engine.config.TotemParameters;
@@ -22,7 +24,6 @@ import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
-import org.gatun.sim.SimWorld;
 
 /**
  * A simulated cluster of {@link SingleRing} nodes with a virtual clock and a network that takes 50 µs per hop and
@@ -37,6 +38,10 @@ final class RingCluster implements AutoCloseable {
     private static final long LATENCY_NS = 50_000;
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
 
+    private static final int MAX_STALLED_STEPS = 10_000;
+
+    private record Arrival(long timeNs, long sequence, Runnable delivery) {}
+
     final List<Node> nodes = new ArrayList<>();
     /** Every frame sent to another node. A multicast is one entry. */
     final List<Sent> wire = new ArrayList<>();
@@ -49,7 +54,13 @@ final class RingCluster implements AutoCloseable {
 
     final int firstSeq;
     private final Arena arena = Arena.ofConfined();
-    private final SimWorld world = new SimWorld(nodes, 5_000 * MS);
+    /** Frames in flight, by arrival time and then in sending order. */
+    private final PriorityQueue<Arrival> arrivals = new PriorityQueue<>(
+            Comparator.comparingLong(Arrival::timeNs).thenComparingLong(Arrival::sequence));
+
+    private long clockNs = 5_000 * MS;
+    private long arrivalCount;
+    private int stalledSteps;
     private long hopIds;
 
     RingCluster(final int count, final TotemParameters.Builder parameters) {
@@ -77,7 +88,7 @@ final class RingCluster implements AutoCloseable {
     }
 
     long nowNs() {
-        return world.nowNs();
+        return clockNs;
     }
 
     Node node(final int id) {
@@ -115,14 +126,35 @@ final class RingCluster implements AutoCloseable {
         return (nowNs() - start) / MS;
     }
 
-    /** Runs one simulation step, see {@link SimWorld#step}. */
+    /** Advances the clock to the next arrival or deadline and runs it. Returns false if that is after {@code end}. */
     boolean step(final long end) {
-        return world.step(end);
+        long next = arrivals.isEmpty() ? Long.MAX_VALUE : arrivals.peek().timeNs();
+        for (final Node node : nodes) {
+            next = node.runs() ? Math.min(next, node.nextNs()) : next;
+        }
+        if (next > end) {
+            clockNs = end;
+            return false;
+        }
+        stalledSteps = next > clockNs ? 0 : stalledSteps + 1;
+        if (stalledSteps > MAX_STALLED_STEPS) {
+            throw new AssertionError("livelock at " + clockNs + ": " + nodes);
+        }
+        clockNs = Math.max(clockNs, next);
+        while (!arrivals.isEmpty() && arrivals.peek().timeNs() <= clockNs) {
+            arrivals.remove().delivery().run();
+        }
+        for (final Node node : nodes) {
+            if (node.runs()) {
+                node.work();
+            }
+        }
+        return true;
     }
 
     /** Returns the number of frames in flight. */
     int inFlight() {
-        return world.inFlight();
+        return arrivals.size();
     }
 
     /** Returns the frames of the given type, starting at the given index of {@link #wire}. */
@@ -189,8 +221,7 @@ final class RingCluster implements AutoCloseable {
                     RingListener,
                     GroupListener,
                     RingIdStore,
-                    RingTrace,
-                    SimWorld.Host {
+                    RingTrace {
         final int id;
         final List<String> events = new ArrayList<>();
         final List<Hop> inbox = new ArrayList<>();
@@ -270,8 +301,7 @@ final class RingCluster implements AutoCloseable {
             ring.onInterfaceChange(true, nowNs());
         }
 
-        @Override
-        public boolean runs() {
+        boolean runs() {
             return alive && !paused;
         }
 
@@ -370,13 +400,11 @@ final class RingCluster implements AutoCloseable {
             }
         }
 
-        @Override
-        public long nextNs() {
+        long nextNs() {
             return ring.nextDeadlineNs(nowNs());
         }
 
-        @Override
-        public void work() {
+        void work() {
             ring.doWork(nowNs());
             if (synchronise) {
                 synchronise = false;
@@ -397,7 +425,7 @@ final class RingCluster implements AutoCloseable {
         private void transmit(final Node to, final byte[] bytes) {
             final Hop hop = new Hop(nowNs() + LATENCY_NS, hopIds++, id, to, to.incarnation, bytes);
             if (to.alive && !loss.test(hop)) {
-                world.at(hop.timeNs, () -> to.receive(hop));
+                arrivals.add(new Arrival(hop.timeNs, arrivalCount++, () -> to.receive(hop)));
             }
         }
 
