@@ -2,7 +2,6 @@ package org.gatun.engine.totem;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.gatun.engine.totem.RingId;
 import org.junit.jupiter.api.Test;
 
 class RingIdTest {

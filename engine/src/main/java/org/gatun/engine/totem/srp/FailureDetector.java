@@ -52,6 +52,8 @@ final class FailureDetector {
 
         private int windowLength;
         private long heardNs;
+        /** When the last join arrived. */
+        private long joinNs;
         /** When probes last passed in both directions, well enough that the peer could not exclude this node. */
         private long twoWayNs;
         /** When both directions were last usable. */
@@ -235,6 +237,20 @@ final class FailureDetector {
         }
     }
 
+    /** Records the arrival of a join, whatever its content. */
+    void onJoinReceived(final int nodeId, final long nowNs) {
+        final Peer peer = peer(nodeId, nowNs);
+        if (peer != null) {
+            peer.joinNs = nowNs;
+        }
+    }
+
+    /** Returns the time since the peer's last join; at least token + consensus if it has sent none. */
+    long sinceJoinNs(final int nodeId, final long nowNs) {
+        final Peer peer = peers.get(nodeId);
+        return peer == null ? timeoutNs() : nowNs - peer.joinNs;
+    }
+
     /** Returns true if the peer last announced the capability. */
     boolean supports(final int nodeId, final Capability capability) {
         final Peer peer = peers.get(nodeId);
@@ -253,6 +269,7 @@ final class FailureDetector {
         if (peer == null && nodeId != ring.myId && peers.size() < NodeSet.MAX) {
             peer = new Peer();
             peer.heardNs = nowNs - timeoutNs();
+            peer.joinNs = peer.heardNs;
             peer.twoWayNs = peer.heardNs;
             peer.usableNs = peer.heardNs;
             peers.put(nodeId, peer);

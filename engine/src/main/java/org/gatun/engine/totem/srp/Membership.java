@@ -74,6 +74,10 @@ final class Membership {
     private boolean ignoresJoins;
 
     private long resumedNs;
+    /** Whether {@link #firstForeignMessageNs} is set for the installed ring. */
+    private boolean hasSeenForeignMessage;
+
+    private long firstForeignMessageNs;
     /**
      * Set after the lists overflowed. Until a ring is installed, nodes that are only mentioned in other nodes' joins
      * are not added.
@@ -119,6 +123,7 @@ final class Membership {
         if (ring.state() != RingState.GATHER) {
             gatherStartNs = nowNs;
         }
+        hasSeenForeignMessage = false;
         abortRecovery();
         receiveWindow.restoreOld();
         procList.add(ring.myId);
@@ -320,13 +325,30 @@ final class Membership {
     void onForeignMcast(final int systemFrom, final long nowNs) {
         if (isForming()) {
             ring.counters.rxMsgDropped++;
-        } else {
+        } else if (!defersMerge(systemFrom, nowNs)) {
             onForeignFrame(
                     systemFrom,
                     GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL,
                     GatherReason.FOREIGN_MESSAGE_IN_GATHER,
                     nowNs);
         }
+    }
+
+    /**
+     * Returns true for one join interval from the first message of a foreign ring of C corosync. Such a node reports
+     * that it has lost quorum only when its service synchronization completes. That sends messages, and an immediate
+     * join in response would interrupt it and leave the node quorate for another gather. A later message or
+     * merge detect starts the merge.
+     */
+    private boolean defersMerge(final int systemFrom, final long nowNs) {
+        if (ring.state() != RingState.OPERATIONAL || detector.supports(systemFrom, Capability.LINK_STATE)) {
+            return false;
+        }
+        if (!hasSeenForeignMessage) {
+            hasSeenForeignMessage = true;
+            firstForeignMessageNs = nowNs;
+        }
+        return nowNs - firstForeignMessageNs < ring.parameters().join() * 1_000_000L;
     }
 
     void onForeignMergeDetect(final int systemFrom, final int ringCapabilities, final long nowNs) {
@@ -367,6 +389,7 @@ final class Membership {
             return;
         }
         detector.onCapabilities(join.systemFrom, join.capabilities, nowNs);
+        detector.onJoinReceived(join.systemFrom, nowNs);
         if (isStaleAfterPause(nowNs) || !admits(join.systemFrom, nowNs)) {
             return;
         }
@@ -515,6 +538,9 @@ final class Membership {
             if (changed) {
                 final boolean wasForming = isForming();
                 enterGather(GatherReason.MERGE_DURING_JOIN, nowNs);
+                if (!gainedNodes && join.failed.contains(ring.myId)) {
+                    shortenConsensusTimeout(nowNs);
+                }
                 if (!gainedNodes && !wasForming && hasSameLists()) {
                     // Only the failed list changed, and it now matches the sender's, so count its agreement without
                     // another join.
@@ -526,6 +552,29 @@ final class Membership {
         if (ring.state() == RingState.OPERATIONAL) {
             enterGather(GatherReason.JOIN_IN_OPERATIONAL, nowNs);
         }
+    }
+
+    /**
+     * Called when a peer has failed this node, and so may be about to install a quorate ring without it. The restarted
+     * consensus timeout then counts from the last join of any remaining candidate. If all are silent, a full timeout
+     * would only prolong this node's quorum.
+     */
+    private void shortenConsensusTimeout(final long nowNs) {
+        final TotemParameters p = ring.parameters();
+        if (p.isMajority(p.votesOf(ring.myId))) {
+            // A quorate singleton must not exclude the others sooner than C corosync would.
+            return;
+        }
+        candidates.setDifference(procList, failedList);
+        long silenceNs = nowNs - gatherStartNs;
+        for (int i = 0; i < candidates.size(); i++) {
+            if (candidates.get(i) != ring.myId) {
+                silenceNs = Math.min(silenceNs, detector.sinceJoinNs(candidates.get(i), nowNs));
+            }
+        }
+        // Leave one join interval for joins that are under way.
+        final long remainingMs = Math.max(p.join(), p.consensus() - silenceNs / 1_000_000L);
+        ring.timers.arm(RingTimers.CONSENSUS, (int) Math.min(remainingMs, p.consensus()), nowNs);
     }
 
     /**

@@ -36,6 +36,40 @@ final class MembershipChangeTest {
                 all -> all.sent(from, TotemHeader.ORF_TOKEN).stream().anyMatch(sent -> sent.from() == 3));
     }
 
+    /** Node 3 can send nothing and stops hearing node 2. The join that fails it arrives just before its own timeout. */
+    @Test
+    void shouldNotRestartTheWaitForSilentNodesWhenFailedByAPeer() {
+        try (RingCluster cluster = ring(3)) {
+            cluster.loss = hop -> hop.from() == 3;
+            cluster.runUntil("a gather", 5000, all -> all.node(1).ring.state() == RingState.GATHER
+                    || all.node(2).ring.state() == RingState.GATHER);
+            cluster.node(3).pause();
+            cluster.run(20);
+            cluster.node(3).resume(true);
+            cluster.run(100);
+            cluster.loss = hop -> hop.from() == 3 || hop.from() == 2 && hop.to().id == 3;
+            cluster.runUntil("a ring of two", 5000, all -> all.node(1).operational(1, 2));
+            cluster.runUntil("a ring of one", 200, all -> all.node(3).operational(3));
+        }
+    }
+
+    @Test
+    void shouldLetAForeignRingSynchronizeBeforeMergingWithIt() {
+        try (RingCluster cluster = ring(3)) {
+            cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
+            cluster.runUntil(
+                    "two rings", 10_000, all -> all.node(1).operational(1, 2) && all.node(3).operational(3));
+            cluster.run(1000);
+            cluster.loss = hop -> hop.type() == TotemHeader.MERGE_DETECT;
+            final int gathers = cluster.node(1).gathers.size();
+            cluster.node(3).send(1);
+            cluster.run(cluster.node(1).parameters.join() + 10);
+            assertEquals(gathers, cluster.node(1).gathers.size());
+            cluster.node(3).send(2);
+            cluster.runUntil("one ring", 100, all -> all.node(1).operational(1, 2, 3));
+        }
+    }
+
     @Test
     void shouldFormARingOfTheSurvivorsWhenANodeDies() {
         try (RingCluster cluster = ring(3)) {
@@ -280,7 +314,7 @@ final class MembershipChangeTest {
     }
 
     @Test
-    void shouldMergeImmediatelyWhenThereIsTraffic() {
+    void shouldMergeWithoutMergeDetectWhenThereIsTraffic() {
         try (RingCluster cluster = ring(2)) {
             cluster.loss = hop -> true;
             cluster.runUntil(
@@ -289,6 +323,8 @@ final class MembershipChangeTest {
                     all -> all.node(1).operational(1) && all.node(2).operational(2));
             cluster.loss = hop -> hop.type() == TotemHeader.MERGE_DETECT;
             cluster.node(2).send(1);
+            cluster.run(cluster.node(1).parameters.join() + 1);
+            cluster.node(2).send(2);
             final long took = cluster.runUntil(
                     "one ring", 1000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
             assertTrue(took < 20, "took " + took);

@@ -370,6 +370,9 @@ final class TokenTest {
             final MemorySegment foreign = MemorySegment.ofArray(new byte[Mcast.LENGTH]);
             Mcast.write(foreign, 0, TotemHeader.NOT_ENCAPSULATED, 9, 0);
             node.inject((byte[]) foreign.heapBase().orElseThrow());
+            cluster.run(node.parameters.join());
+            assertEquals(RingState.OPERATIONAL, node.ring.state());
+            node.inject((byte[]) foreign.heapBase().orElseThrow());
             assertEquals(RingState.GATHER, node.ring.state());
             assertEquals(GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL, node.gathers.getLast());
             cluster.runUntil(
