@@ -18,8 +18,8 @@
   <modules>
     <module>native-bindings</module>
     <module>ipc-shm</module>
-    <module>sim</module>
     <module>engine</module>
+    <module>sim</module>
     <module>client</module>
     <module>embedded</module>
     <module>examples</module>

@@ -1,5 +1,5 @@
-# Sourced by the other scripts in bin/, which set $root. build_image, build_bench and build_tests rebuild their target
-# if it is out of date. run_test_class runs a main class of the system tests.
+# Sourced by the other scripts in bin/, which set $root. The build_ functions rebuild their target if it is
+# out of date. run_test_class runs a main class of the system tests.
 . "$root/bin/jdk.sh"
 # Suppress JVM warnings about Maven's own libraries, and the ANSI colour codes that one of them always appends.
 export MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Djansi.noreset=true"
@@ -52,6 +52,9 @@ build_if_stale() {
 build_image() {
   build_if_stale "$root/target/image/.built" tools '-Dmaven.test.skip=true package' \
     "$root"/{native-bindings,ipc-shm,engine,client,tools}/{pom.xml,src/main} "$root/tools/src/build"
+}
+build_sim() {
+  build_if_stale "$root/sim/target/.built" sim compile "$root"/{native-bindings,ipc-shm,engine,sim}/{pom.xml,src/main}
 }
 # The benchmarks use the system test kit, so test classes are compiled but not run.
 build_bench() {

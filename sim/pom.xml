@@ -4,4 +4,27 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>org.gatun</groupId><artifactId>gatun</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>gatun-sim</artifactId>
+  <description>The deterministic cluster simulator and the checker for extended virtual synchrony</description>
+  <dependencies>
+    <dependency><groupId>org.gatun</groupId><artifactId>gatun-engine</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <!-- For "bin/gatun sim". -->
+        <executions><execution><phase>compile</phase><goals><goal>build-classpath</goal></goals>
+          <configuration><includeScope>runtime</includeScope><outputFile>${project.build.directory}/runtime.classpath</outputFile></configuration></execution></executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <!-- The long tests use all CPUs themselves. -->
+        <configuration><forkCount>1</forkCount></configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

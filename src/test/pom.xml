@@ -32,11 +32,27 @@
         <executions><execution><id>class-path</id><phase>test-compile</phase><goals><goal>build-classpath</goal></goals>
           <configuration><includeScope>test</includeScope><outputFile>${project.build.directory}/test.classpath</outputFile></configuration></execution></executions>
       </plugin>
+      <!-- Test classes run concurrently in one JVM: see resources/junit-platform.properties. -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
+        <!-- Tests that need neither root, the image nor C programs. -->
         <configuration>
-          <!-- Test classes run concurrently in one JVM: see resources/junit-platform.properties. -->
           <forkCount>1</forkCount>
+          <excludedGroups>slow,interop,full</excludedGroups>
+          <systemPropertyVariables><gatun.root>${project.basedir}/../..</gatun.root></systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <version>3.5.3</version>
+        <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+        <configuration>
+          <includes><include>**/*Test.java</include></includes>
+          <groups>slow,interop,full</groups>
+          <useModulePath>false</useModulePath>
+          <trimStackTrace>false</trimStackTrace>
+          <runOrder>reversealphabetical</runOrder>
+          <argLine>-ea -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${tests.vm}</argLine>
           <systemPropertyVariables><gatun.root>${project.basedir}/../..</gatun.root></systemPropertyVariables>
         </configuration>
       </plugin>

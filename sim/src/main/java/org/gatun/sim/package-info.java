@@ -1,5 +1,5 @@
 /**
- * The simulation core shared by all simulated clusters. It does not depend on the engine, so the engine's own tests can
- * use it too.
+ * Deterministic simulation of whole clusters on one thread. The engine's ring, group layer, service synchronization,
+ * CPG and votequorum run on a virtual clock, network and disk. All randomness comes from one seed.
  */
 package org.gatun.sim;

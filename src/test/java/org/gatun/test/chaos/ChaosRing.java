@@ -20,7 +20,7 @@ import org.gatun.test.engines.KnownCorosyncCrash;
 import org.gatun.test.engines.Observer;
 import org.gatun.test.engines.PrematureRecoveries;
 import org.gatun.test.engines.UnreportedDepartures;
-import org.gatun.test.evs.EngineExemptions;
+import org.gatun.sim.evs.EngineExemptions;
 import org.gatun.test.hosts.SmallDisk;
 
 /**

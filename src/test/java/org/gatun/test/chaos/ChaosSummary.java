@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.gatun.test.evs.CheckReport;
-import org.gatun.test.evs.EngineExemptions;
+import org.gatun.sim.evs.CheckReport;
+import org.gatun.sim.evs.EngineExemptions;
 
 /** Accumulates the results of chaos runs. Not thread-safe. */
 final class ChaosSummary {

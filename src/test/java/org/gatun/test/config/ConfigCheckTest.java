@@ -18,12 +18,11 @@ import org.gatun.engine.config.LoggingReader;
 import org.gatun.engine.config.SystemSettings;
 import org.gatun.engine.config.TotemReader;
 import org.gatun.engine.runtime.logging.LoggingSystem;
+import org.gatun.sim.SimLog;
 import org.gatun.test.hosts.Commands;
 import org.gatun.test.hosts.Requirement;
-import org.gatun.test.sim.DisableLoggingExtension;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,7 +32,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * files.
  */
 @Tag("interop")
-@ExtendWith(DisableLoggingExtension.class)
 class ConfigCheckTest {
     private static final int CRASHED = 128;
 
@@ -66,6 +64,11 @@ class ConfigCheckTest {
         }
         assertTrue(cases.size() > 150, "cases: " + cases.size());
         return cases;
+    }
+
+    @BeforeAll
+    static void disableLogging() {
+        SimLog.off();
     }
 
     @ParameterizedTest(name = "{0}")

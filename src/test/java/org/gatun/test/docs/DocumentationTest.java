@@ -25,7 +25,7 @@ class DocumentationTest {
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:]+)\\)");
     private static final Pattern COMMAND = Pattern.compile("(?:^|[` ])(bin/[a-z]+(?:\\.sh)?)\\b", Pattern.MULTILINE);
     /** Matches a test name after {@code -Dtest=} or in backticks. */
-    private static final Pattern TEST = Pattern.compile("(?:-Dtest='?|`(?=\\w+Test`))(\\w+)");
+    private static final Pattern TEST = Pattern.compile("(?:-D(?:it\\.)?test='?|`(?=\\w+Test`))(\\w+)");
 
     private static final Pattern ONE_LINE_SECTION = Pattern.compile("(`\\w+ \\{ \\w+: [^`]*}`)");
     private static final int MIN_PAGES = 8;

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * A process running {@code observer.c}: a CPG member that sends numbered messages and records all its callbacks in a
- * file for {@link org.gatun.test.evs.ObservedTrace}. The C file documents its commands and reports.
+ * file for {@link org.gatun.sim.evs.ObservedTrace}. The C file documents its commands and reports.
  */
 public final class Observer extends ClientProgram {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);

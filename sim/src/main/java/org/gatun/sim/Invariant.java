@@ -1,0 +1,20 @@
+package org.gatun.sim;
+
+import java.util.Locale;
+
+/** The rules of {@link SafetyChecker}. See docs/GUARANTEES.md. */
+enum Invariant {
+    FENCING_ORDER,
+    SHORT_OUTAGE,
+    NO_BYSTANDERS,
+    MOST_VOTES,
+    BOUNDED_STALL,
+    VIEWS_SETTLE,
+    NO_FORGERY,
+    FAST_FAILOVER;
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+}

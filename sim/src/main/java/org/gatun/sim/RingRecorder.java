@@ -1,0 +1,228 @@
+package org.gatun.sim;
+
+import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
+import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.srp.RingListener;
+import org.gatun.sim.evs.ConfigurationId;
+import org.gatun.sim.evs.ProcessTrace;
+
+/**
+ * Records the trace of one incarnation of a node. It intercepts the callbacks from the ring to the group layer and
+ * observes outgoing frames. Not thread-safe.
+ */
+final class RingRecorder implements RingListener {
+    private static final int[] NONE = {};
+
+    private final RingListener layer;
+    private final ProcessTrace trace;
+    private final int nodeId;
+    private final BiConsumer<ConfigurationId, int[]> installed;
+    private RingId lastSentIn;
+    private int lastSent;
+    private ConfigurationId current;
+    private int[] members = NONE;
+    private MemorySegment incoming;
+    private boolean acceptedToken;
+    private int[] requestsTaken = NONE;
+    private RingId deliveredIn;
+    private int deliveredUpTo;
+    private boolean deliveredAny;
+    /**
+     * The ring of the last delivery before the token arrived. The token may be held, and requesting messages that
+     * arrive meanwhile is legitimate.
+     */
+    private RingId visitIn;
+
+    private int visitUpTo;
+    /** The ring of the last token. The next fields are that token's seq and the highest aru seen in that ring. */
+    private RingId tokenIn;
+
+    private int tokenSeq;
+    private int highestAru;
+    private RingId passedIn;
+    private int passedSeq;
+
+    RingRecorder(
+            final RingListener layer,
+            final ProcessTrace trace,
+            final int nodeId,
+            final BiConsumer<ConfigurationId, int[]> installed) {
+        this.layer = layer;
+        this.trace = trace;
+        this.nodeId = nodeId;
+        this.installed = installed;
+    }
+
+    /** Returns the node's current configuration, or {@code null} before the first one. */
+    ConfigurationId current() {
+        return current;
+    }
+
+    int[] members() {
+        return members;
+    }
+
+    /** Records a quorum notification for a ring. */
+    void quorum(final RingId ring, final boolean quorate) {
+        trace.quorum(ring.representative(), ring.sequence(), quorate, false);
+    }
+
+    /** Called before an incoming frame is passed to the ring. */
+    void onIncoming(final MemorySegment frame) {
+        acceptedToken = false;
+        final MemorySegment content = Frames.unwrapRelay(frame);
+        incoming = content.byteSize() >= 57 && Frames.isToken(content, 0) ? content : null;
+    }
+
+    /** Called when the ring multicasts a frame. */
+    void onMulticast(final MemorySegment s, final long o, final int length) {
+        if (length < Frames.PAYLOAD || !Frames.isOrdinaryMcast(s, o)) {
+            return;
+        }
+        final RingId messageRing = Frames.messageRing(s, o);
+        final int epoch = trace.ringNumber(messageRing.representative(), messageRing.sequence());
+        final int seq = Frames.seq(s, o);
+        final int hash = Frames.hash(s, o, length);
+        final boolean fresh = Frames.origin(s, o) == nodeId && isUnsent(messageRing, seq);
+        if (fresh) {
+            lastSentIn = messageRing;
+            lastSent = seq;
+            trace.send(epoch, Integer.toUnsignedLong(Frames.counter(s, o)), seq, Frames.isSafe(s, o), hash);
+        } else {
+            trace.retransmit(
+                    Frames.origin(s, o),
+                    epoch,
+                    Integer.toUnsignedLong(Frames.counter(s, o)),
+                    messageRing.representative(),
+                    messageRing.sequence(),
+                    seq,
+                    hash);
+        }
+    }
+
+    /** Returns the seq field of the last accepted token. */
+    int tokenSeq() {
+        return tokenSeq;
+    }
+
+    /** Returns true if this node has seen a token of the ring whose aru is at least {@code seq}. */
+    boolean isCoveredByAru(final RingId ring, final int seq) {
+        return ring.equals(tokenIn) && highestAru - seq >= 0;
+    }
+
+    /** Returns true if the last incoming frame was a token that the ring accepted. */
+    boolean acceptedToken() {
+        return acceptedToken;
+    }
+
+    /** Called when the ring forwards the token. */
+    void onTokenForwarded(final MemorySegment s, final long o) {
+        if (!Frames.isToken(s, o)) {
+            return;
+        }
+        final RingId ring = Frames.tokenRing(s, o);
+        final int tokenSeq = Frames.tokenSeq(s, o);
+        if (ring.equals(passedIn) && tokenSeq == passedSeq) {
+            return;
+        }
+        passedIn = ring;
+        passedSeq = tokenSeq;
+        if (ring.equals(visitIn) && current.equals(ConfigurationId.regular(ring.representative(), ring.sequence()))) {
+            for (final int seq : Frames.requests(s, o)) {
+                if (Arrays.stream(requestsTaken).noneMatch(taken -> taken == seq)) {
+                    trace.requestRetransmit(ring.representative(), ring.sequence(), seq, visitUpTo);
+                }
+            }
+        }
+        trace.passToken(ring.representative(), ring.sequence(), tokenSeq, Frames.ringSeq(s, o), Frames.aru(s, o));
+    }
+
+    private boolean isUnsent(final RingId ring, final int seq) {
+        return !ring.equals(lastSentIn) || seq - lastSent > 0;
+    }
+
+    @Override
+    public void onDeliver(
+            final int originator,
+            final MemorySegment packet,
+            final long offset,
+            final int length,
+            final boolean foreignOrder) {
+        final long frame = offset - Frames.PAYLOAD;
+        final int seq = Frames.seq(packet, frame);
+        deliveredIn = Frames.messageRing(packet, frame);
+        if (originator == nodeId
+                && members().length == 1
+                && deliveredIn.sequence() == current().seq()
+                && isUnsent(deliveredIn, seq)) {
+            // An isolated node does not put its messages on the network.
+            onMulticast(packet, frame, Frames.PAYLOAD + length);
+        }
+        deliveredUpTo = seq;
+        deliveredAny = true;
+        trace.deliver(
+                Frames.origin(packet, frame),
+                trace.ringNumber(deliveredIn.representative(), deliveredIn.sequence()),
+                Integer.toUnsignedLong(Frames.counter(packet, frame)),
+                seq,
+                Frames.hash(packet, frame, Frames.PAYLOAD + length));
+        layer.onDeliver(originator, packet, offset, length, foreignOrder);
+    }
+
+    @Override
+    public void onConfigurationChange(
+            final boolean transitional,
+            final RingId ringId,
+            final int[] newMembers,
+            final int[] left,
+            final int[] joined) {
+        if (!transitional) {
+            current = ConfigurationId.regular(ringId.representative(), ringId.sequence());
+            members = newMembers.clone();
+            installed.accept(current, members);
+            deliveredAny = false;
+            trace.regular(ringId.representative(), ringId.sequence(), members);
+        } else if (current != null) {
+            trace.transitional(ringId.representative(), ringId.sequence(), current.rep(), current.seq(), newMembers);
+            current = ConfigurationId.transitional(
+                    ringId.representative(), ringId.sequence(), current.rep(), current.seq());
+            members = newMembers.clone();
+            installed.accept(current, members);
+        }
+        layer.onConfigurationChange(transitional, ringId, newMembers, left, joined);
+    }
+
+    @Override
+    public void onWaitingTransAck(final boolean waiting) {
+        layer.onWaitingTransAck(waiting);
+    }
+
+    @Override
+    public void onTokenReceived() {
+        visitIn = deliveredAny ? deliveredIn : null;
+        visitUpTo = deliveredUpTo;
+        acceptedToken = true;
+        if (incoming != null) {
+            requestsTaken = Frames.requests(incoming, 0);
+            final RingId ring = Frames.tokenRing(incoming, 0);
+            final int aru = Frames.aru(incoming, 0);
+            highestAru = ring.equals(tokenIn) && aru - highestAru < 0 ? highestAru : aru;
+            tokenIn = ring;
+            tokenSeq = Frames.ringSeq(incoming, 0);
+            trace.token(
+                    ring.representative(),
+                    ring.sequence(),
+                    Frames.tokenSeq(incoming, 0),
+                    Frames.ringSeq(incoming, 0),
+                    Frames.aru(incoming, 0));
+        }
+        layer.onTokenReceived();
+    }
+
+    @Override
+    public void onTokenSent() {
+        layer.onTokenSent();
+    }
+}

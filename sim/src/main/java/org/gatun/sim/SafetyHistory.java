@@ -1,0 +1,79 @@
+package org.gatun.sim;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * What the nodes reported during one episode of a {@link SafetyRun}: from a stable ring of all nodes, through some
+ * faults, to the next stable ring of all nodes. Times are milliseconds of the cluster's virtual clock. Not thread-safe.
+ */
+final class SafetyHistory {
+    /** A node installed a regular configuration. */
+    record View(long timeMs, int node, long ringSeq, List<Integer> members) {}
+
+    /** A node's quorum service notified its clients. A node that stops reports no members and no quorum. */
+    record Quorum(long timeMs, int node, long ringSeq, List<Integer> members, boolean quorate) {}
+
+    /** The interval during which a client waited for the delivery of its own message. */
+    record Stall(long startMs, long endMs, int node) {}
+
+    private record Line(long timeMs, String text) {}
+
+    final List<InjectedFault> faults;
+    /** The last notification of each node before the episode. */
+    final List<Quorum> initial = new ArrayList<>();
+
+    final List<View> views = new ArrayList<>();
+    final List<Quorum> quorums = new ArrayList<>();
+    final List<Stall> stalls = new ArrayList<>();
+
+    SafetyHistory(final List<InjectedFault> faults) {
+        this.faults = faults;
+    }
+
+    long startMs() {
+        return faults.stream().mapToLong(InjectedFault::startMs).min().orElse(0);
+    }
+
+    long endMs() {
+        return faults.stream().mapToLong(InjectedFault::endMs).max().orElse(0);
+    }
+
+    /** Returns a node's latest quorum notification at or before a time. */
+    Quorum quorumAt(final int node, final long timeMs) {
+        Quorum latest = initial.get(node - 1);
+        for (final Quorum quorum : quorums) {
+            if (quorum.node() == node && quorum.timeMs() <= timeMs) {
+                latest = quorum;
+            }
+        }
+        return latest;
+    }
+
+    /** Returns the timeline, in milliseconds after the first fault. */
+    @Override
+    public String toString() {
+        final List<Line> lines = new ArrayList<>();
+        for (final InjectedFault fault : faults) {
+            lines.add(new Line(fault.startMs(), "FAULT " + fault));
+            lines.add(new Line(fault.endMs(), "END of " + fault.kind()));
+        }
+        for (final View view : views) {
+            final String quorum = quorums.stream()
+                    .filter(q -> q.node() == view.node()
+                            && q.ringSeq() == view.ringSeq()
+                            && !q.members().isEmpty())
+                    .reduce((first, second) -> second)
+                    .map(q -> (q.quorate() ? "quorate" : "not quorate") + " at " + (q.timeMs() - startMs()))
+                    .orElse("never synchronised");
+            lines.add(new Line(
+                    view.timeMs(),
+                    "node " + view.node() + " installs ring " + view.ringSeq() + ' ' + view.members() + ", " + quorum));
+        }
+        lines.sort(Comparator.comparingLong(Line::timeMs));
+        final StringBuilder text = new StringBuilder();
+        lines.forEach(line -> text.append("%8d  %s%n".formatted(line.timeMs() - startMs(), line.text())));
+        return text.toString();
+    }
+}

@@ -1,0 +1,301 @@
+package org.gatun.sim;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.gatun.engine.config.ConfigSource;
+import org.gatun.engine.config.ConfigurationException;
+import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.TotemSettings;
+import org.gatun.sim.evs.CheckReport;
+import org.gatun.sim.evs.Checker;
+import org.gatun.sim.evs.Trace;
+
+/**
+ * A simulation that checks the safety invariants. Engines configured by a {@link SafetyPlan} form a ring and go through
+ * episodes. Each episode injects a few faults of known kind and duration, waits for a ring of all nodes, and is checked
+ * by a {@link SafetyChecker}. The whole run is checked for extended virtual synchrony. Deterministic for a given seed.
+ * Not thread-safe.
+ */
+final class SafetyRun {
+    static final int EPISODES = 6;
+    private static final long MS = 1_000_000L;
+    private static final int POLL_MS = 50;
+    private static final int FORGED_DATAGRAMS = 500;
+    /** Time limit for re-forming a ring of all nodes after the last fault, in multiples of token + consensus. */
+    private static final int RECOVERY_LIMIT = 10;
+    /** Limit of datagrams per episode, far above the normal number. Exceeding it indicates a livelock. */
+    private static final int DATAGRAMS_MAX = 5_000_000;
+
+    /**
+     * The outcome of a run.
+     *
+     * @param episodes the check results of the completed episodes
+     * @param failure the violations with their timelines, or {@code null} if there are none
+     * @param affected the number of datagrams that faults affected, indexed by the ordinal of the fault kind
+     */
+    record Result(
+            SafetyPlan plan,
+            List<InjectedFault> faults,
+            List<SafetyChecker> episodes,
+            CheckReport report,
+            String failure,
+            long[] affected,
+            long virtualNs) {}
+
+    private final SafetyPlan plan;
+    private final SafetyChecker.Cluster cluster;
+    private final List<SafetyHost> hosts = new ArrayList<>();
+    private final SimWorld world = new SimWorld(hosts, MS);
+    private final SafetyArbiter arbiter = new SafetyArbiter(this, hosts);
+    private final Trace trace = new Trace();
+    private final Random random;
+    private final FaultyNetwork network;
+    private final List<InjectedFault> injected = new ArrayList<>();
+    private final List<SafetyChecker> episodes = new ArrayList<>();
+    private final StringBuilder failure = new StringBuilder();
+    private SafetyHistory history = new SafetyHistory(List.of());
+    private int revision;
+    private int keyRevision;
+    private int datagrams;
+
+    private SafetyRun(final SafetyPlan plan) {
+        this.plan = plan;
+        cluster = describe(plan);
+        random = plan.random(5, 0);
+        network = new FaultyNetwork(plan.nodes(), plan.linksMax(), world, plan.random(6, 0), this::arrive);
+        for (int id = 1; id <= plan.nodes(); id++) {
+            hosts.add(new SafetyHost(this, id));
+        }
+    }
+
+    /** Runs the episodes generated from the plan's seed. Failures are reported in the result, not thrown. */
+    static Result run(final SafetyPlan plan) {
+        final SafetyRun run = new SafetyRun(plan);
+        return run.play(EPISODES, episode -> new FaultSchedule(plan, run.cluster, plan.random(7, episode))::generate);
+    }
+
+    /** Runs one episode with the faults that a function returns for the episode's start in milliseconds. */
+    static Result run(final SafetyPlan plan, final LongFunction<List<InjectedFault>> faults) {
+        return new SafetyRun(plan).play(1, episode -> faults);
+    }
+
+    /** Returns the votes and timeouts that the engines derive from the plan's configuration. */
+    static SafetyChecker.Cluster describe(final SafetyPlan plan) {
+        final TotemSettings totem;
+        try {
+            totem = new TotemReader(
+                            ConfigSource.ofText("corosync.conf", plan.configuration(1, 0, 0))
+                                    .read(),
+                            new SimHostNames(1))
+                    .read();
+        } catch (final ConfigurationException e) {
+            throw new IllegalArgumentException("the generated configuration is refused: " + e.getMessage(), e);
+        }
+        final TotemParameters parameters = totem.parameters();
+        final LinkSettings link = totem.links().getFirst();
+        return new SafetyChecker.Cluster(
+                plan.votes(),
+                plan.twoNode(),
+                plan.device(),
+                !plan.engines().contains(SafetyPlan.Engine.C_STAND_IN),
+                plan.engines().stream().allMatch(SafetyPlan.Engine.GATUN::equals),
+                parameters.token(),
+                parameters.tokenRetransmit(),
+                parameters.hold(),
+                parameters.consensus(),
+                plan.isKnet() ? (link.knetPongCount() + 1) * link.knetPingInterval() : 0);
+    }
+
+    private Result play(final int count, final Function<Integer, LongFunction<List<InjectedFault>>> schedules) {
+        final CheckReport report = new CheckReport();
+        try {
+            for (final SafetyHost host : hosts) {
+                host.start();
+                advance(random.nextInt(3) == 0 ? random.nextInt(cluster.tokenMs()) : 0);
+            }
+            awaitStableRing();
+            for (int episode = 0; episode < count; episode++) {
+                playEpisode(schedules.apply(episode).apply(nowMs() + 1 + random.nextInt(cluster.tokenMs())));
+            }
+            hosts.forEach(SafetyHost::finishSending);
+            awaitStableRing();
+            hosts.forEach(SafetyHost::settled);
+        } catch (final RuntimeException | AssertionError e) {
+            failure.append("episode ")
+                    .append(episodes.size() + 1)
+                    .append(": ")
+                    .append(Failures.describe(e))
+                    .append('\n')
+                    .append(history);
+        }
+        hosts.forEach(SafetyHost::close);
+        report.add(Checker.check(trace));
+        failure.append(report.broken());
+        final long[] affected = new long[FaultKind.values().length];
+        for (final FaultKind kind : FaultKind.values()) {
+            affected[kind.ordinal()] = network.affected(kind);
+        }
+        return new Result(
+                plan,
+                injected,
+                episodes,
+                report,
+                failure.isEmpty() ? null : cluster + "\n" + failure.toString().stripTrailing(),
+                affected,
+                nowNs());
+    }
+
+    private void playEpisode(final List<InjectedFault> faults) {
+        datagrams = 0;
+        history = new SafetyHistory(faults);
+        hosts.forEach(host -> history.initial.add(host.quorum()));
+        injected.addAll(faults);
+        for (final InjectedFault fault : faults) {
+            world.at(fault.startMs() * MS, () -> begin(fault));
+            world.at(fault.endMs() * MS, () -> end(fault));
+        }
+        if (random.nextBoolean()) {
+            world.at(history.startMs() * MS, () -> hosts.forEach(SafetyHost::submitNow));
+        }
+        advance(history.endMs() - nowMs() + 1);
+        awaitStableRing();
+        final SafetyChecker checker = new SafetyChecker(cluster, history);
+        episodes.add(checker);
+        checker.violations()
+                .forEach((invariant, evidence) -> failure.append("episode ")
+                        .append(episodes.size())
+                        .append(" violates \"")
+                        .append(invariant)
+                        .append("\": ")
+                        .append(evidence)
+                        .append('\n'));
+        if (!checker.violations().isEmpty()) {
+            failure.append(history);
+        }
+    }
+
+    private void begin(final InjectedFault fault) {
+        switch (fault.kind()) {
+            case PAUSE -> culprit(fault).pause(true);
+            case KILL, KILL_NOTICE_LOST, SHUTDOWN -> culprit(fault).stop(fault.kind());
+            case FORGERY -> {
+                final Forger forger = new Forger(plan, random);
+                for (int i = 0; i < FORGED_DATAGRAMS; i++) {
+                    later(random.nextLong((fault.endMs() - fault.startMs()) * MS), () -> network.inject(forger.next()));
+                }
+            }
+            case RELOAD, KEY_CHANGE -> {
+                revision++;
+                keyRevision += fault.kind() == FaultKind.KEY_CHANGE ? 1 : 0;
+                SafetyPlan.pick(random, hosts).requestReload();
+            }
+            default -> network.impair(fault);
+        }
+    }
+
+    private void end(final InjectedFault fault) {
+        if (fault.kind().isNetworkFault()) {
+            network.repair(fault);
+        } else if (fault.kind() == FaultKind.PAUSE) {
+            culprit(fault).pause(false);
+        } else if (fault.kind().stopsEngine()) {
+            culprit(fault).start();
+        }
+    }
+
+    private SafetyHost culprit(final InjectedFault fault) {
+        return hosts.get(fault.culprits().getFirst() - 1);
+    }
+
+    /**
+     * Waits for a ring of all nodes that delivers a message from each and lasts longer than a token timeout. This keeps
+     * lost tokens and dead links from carrying over into the next episode.
+     */
+    private void awaitStableRing() {
+        final long deadlineMs = nowMs() + (long) RECOVERY_LIMIT * cluster.exclusionMs();
+        final BooleanSupplier complete = () -> hosts.stream().allMatch(host -> host.isInRingOf(plan.nodes()));
+        int views;
+        do {
+            final long sinceNs = nowNs();
+            await(deadlineMs, () -> complete.getAsBoolean() && hosts.stream().noneMatch(h -> h.waitsSince(sinceNs)));
+            views = history.views.size();
+            advance(cluster.tokenMs() + cluster.retransmitMs());
+        } while (views != history.views.size() || !complete.getAsBoolean());
+    }
+
+    private void await(final long deadlineMs, final BooleanSupplier condition) {
+        while (nowMs() < deadlineMs) {
+            if (condition.getAsBoolean()) {
+                return;
+            }
+            advance(POLL_MS);
+        }
+        throw new AssertionError("no stable ring of all nodes " + RECOVERY_LIMIT * cluster.exclusionMs()
+                + " ms after the last fault: " + hosts);
+    }
+
+    private void advance(final long ms) {
+        final long endNs = nowNs() + ms * MS;
+        while (world.step(endNs)) {
+            continue;
+        }
+    }
+
+    private void arrive(final FaultyNetwork.Datagram datagram) {
+        if (++datagrams > DATAGRAMS_MAX) {
+            throw new AssertionError("a storm of datagrams: " + hosts);
+        }
+        hosts.get(datagram.to() - 1).onDatagram(datagram);
+    }
+
+    SafetyPlan plan() {
+        return plan;
+    }
+
+    /** Returns the current text of a node's {@code corosync.conf}. */
+    String configuration(final int node) {
+        return plan.configuration(node, revision, keyRevision);
+    }
+
+    Trace trace() {
+        return trace;
+    }
+
+    SafetyArbiter arbiter() {
+        return arbiter;
+    }
+
+    FaultyNetwork network() {
+        return network;
+    }
+
+    long nowNs() {
+        return world.nowNs();
+    }
+
+    long nowMs() {
+        return nowNs() / MS;
+    }
+
+    void later(final long ns, final Runnable action) {
+        world.at(nowNs() + ns, action);
+    }
+
+    void onView(final SafetyHistory.View view) {
+        history.views.add(view);
+    }
+
+    void onQuorum(final SafetyHistory.Quorum quorum) {
+        history.quorums.add(quorum);
+    }
+
+    void onStall(final SafetyHistory.Stall stall) {
+        history.stalls.add(stall);
+    }
+}

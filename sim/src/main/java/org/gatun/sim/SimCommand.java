@@ -1,0 +1,151 @@
+package org.gatun.sim;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The {@code bin/gatun sim} command, which runs seeded cluster simulations. */
+@Command(
+        name = "gatun sim",
+        sortOptions = false,
+        description =
+                "Runs simulated clusters under faults, each from a seed, and checks what their nodes and clients observed. The same seed gives the same run."
+                        + " Exit status 1: a run failed.")
+public final class SimCommand implements Callable<Integer> {
+    /** Maximum cluster size. Larger clusters exceed the frame limit of a run. */
+    private static final int NODES_MAX = 128;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "The first seed. Default: ${DEFAULT-VALUE}.",
+            defaultValue = "1")
+    private long seed;
+
+    @Option(
+            names = "--seeds",
+            paramLabel = "N",
+            description = "Number of consecutive seeds. Default: ${DEFAULT-VALUE}.",
+            defaultValue = "1")
+    private long seeds;
+
+    @Option(
+            names = "--minutes",
+            paramLabel = "N",
+            description = "Keeps running consecutive seeds for N minutes.",
+            defaultValue = "0")
+    private double minutes;
+
+    @Option(
+            names = "--safety",
+            description = "Runs clusters with the default timeouts and the real knet through"
+                    + " scheduled faults, and checks every view against the guarantees.")
+    private boolean safety;
+
+    @Option(
+            names = "--engine",
+            paramLabel = "ENGINE",
+            description =
+                    "With --safety, the engine on all nodes: ${COMPLETION-CANDIDATES}. Default: chosen by the seed.")
+    private SafetyPlan.Engine engine;
+
+    @Option(
+            names = "--load",
+            paramLabel = "LOAD",
+            description = "What clients send: ${COMPLETION-CANDIDATES}. Default: SMALL or BIG, chosen by the seed.")
+    private Load load;
+
+    @Option(
+            names = "--threads",
+            paramLabel = "N",
+            description = "Number of seeds to run in parallel. Default: one per CPU.")
+    private int threads = Runtime.getRuntime().availableProcessors();
+
+    @Option(
+            names = "--traces",
+            paramLabel = "DIR",
+            description = "Writes the node and client traces of failed runs, one directory per seed.")
+    private Path traces;
+
+    @Option(
+            names = "--pictures",
+            paramLabel = "DIR",
+            description = "Writes a space-time diagram (SVG) of each failed run.")
+    private Path pictures;
+
+    @Option(
+            names = "--picture",
+            paramLabel = "FILE",
+            description = "Writes a space-time diagram (SVG) of the first seed. It shows what led to the failure,"
+                    + " or else the end of the run.")
+    private Path picture;
+
+    @Option(
+            names = "--scale",
+            paramLabel = "N",
+            split = ",",
+            description = "Runs clusters of the given sizes, in which one node after another"
+                    + " is killed and no other fault occurs. Prints their costs in simulated time.")
+    private List<Integer> sizes = List.of();
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
+    private boolean help;
+
+    @Spec
+    private CommandSpec spec;
+
+    private SimCommand() {}
+
+    public static void main(final String[] arguments) {
+        System.exit(new CommandLine(new SimCommand()).execute(arguments));
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (threads < 1 || seeds < 1 || minutes < 0) {
+            throw new ParameterException(
+                    spec.commandLine(), "--threads and --seeds must be at least 1, --minutes at least 0");
+        }
+        if (sizes.stream().anyMatch(nodes -> nodes < 3 || nodes > NODES_MAX)) {
+            throw new ParameterException(spec.commandLine(), "--scale requires 3 to " + NODES_MAX + " nodes");
+        }
+        if (safety
+                ? load != null || traces != null || pictures != null || picture != null || !sizes.isEmpty()
+                : engine != null) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--engine needs --safety, which takes no --load, --traces, --pictures, --picture or --scale");
+        }
+        SimLog.off();
+        final long endNs = System.nanoTime() + (long) (minutes * 60e9);
+        if (safety) {
+            final SafetySummary summary = new SafetySummary(engine, System.out);
+            SimRunner.forEachSeed(seed, seeds, endNs, threads, summary::run);
+            System.out.print(summary);
+            return summary.failed().isEmpty() ? 0 : 1;
+        }
+        if (!sizes.isEmpty()) {
+            System.out.println(ScaleRun.HEADER);
+            sizes.forEach(nodes -> System.out.println(ScaleRun.of(nodes)));
+            return 0;
+        }
+        final SimSummary summary = new SimSummary();
+        new SimRunner(summary, load, System.out, traces, pictures).run(seed, seeds, endNs, threads);
+        if (picture != null) {
+            SpaceTimeDiagram.write(
+                    load == null ? SimPlan.of(seed) : SimPlan.of(seed).withLoad(load), picture);
+        }
+        System.out.print(summary);
+        return summary.failed().isEmpty() ? 0 : 1;
+    }
+}

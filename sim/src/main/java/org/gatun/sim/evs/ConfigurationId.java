@@ -1,0 +1,69 @@
+package org.gatun.sim.evs;
+
+/**
+ * The identity of a configuration. A regular configuration is identified by its ring id. A transitional one is
+ * identified by the new and the old ring, which distinguishes those that lead into the same merge. The text forms are
+ * {@code R:1.2c} and {@code T:1.2c/2.28}, with the representative in decimal and the sequence in hexadecimal, as in the
+ * logs.
+ *
+ * @param rep the ring's representative; that of the new ring for a transitional configuration
+ * @param seq the ring's sequence number
+ * @param oldRep the old ring's representative, or 0 for a regular configuration
+ * @param oldSeq the old ring's sequence number, or 0 for a regular configuration
+ */
+public record ConfigurationId(boolean transitional, int rep, long seq, int oldRep, long oldSeq) {
+    public static ConfigurationId regular(final int rep, final long seq) {
+        return new ConfigurationId(false, rep, seq, 0, 0);
+    }
+
+    /** Returns the id of the transitional configuration from one ring to another. */
+    public static ConfigurationId transitional(final int rep, final long seq, final int oldRep, final long oldSeq) {
+        return new ConfigurationId(true, rep, seq, oldRep, oldSeq);
+    }
+
+    /** Returns this id if it is regular, otherwise that of the preceding regular configuration. */
+    public ConfigurationId regularOf() {
+        return transitional ? regular(oldRep, oldSeq) : this;
+    }
+
+    /**
+     * Parses the text form.
+     *
+     * @throws IllegalArgumentException if the text is not a configuration id
+     */
+    static ConfigurationId parse(final String text) {
+        final String[] rings = text.substring(Math.min(2, text.length())).split("/", -1);
+        if (text.startsWith("R:") && rings.length == 1) {
+            return regular(rep(rings[0]), seq(rings[0]));
+        }
+        if (text.startsWith("T:") && rings.length == 2) {
+            return transitional(rep(rings[0]), seq(rings[0]), rep(rings[1]), seq(rings[1]));
+        }
+        throw new IllegalArgumentException("no configuration: " + text);
+    }
+
+    private static int rep(final String ring) {
+        return Integer.parseUnsignedInt(ring.substring(0, dot(ring)));
+    }
+
+    private static long seq(final String ring) {
+        return Long.parseUnsignedLong(ring.substring(dot(ring) + 1), 16);
+    }
+
+    private static int dot(final String ring) {
+        final int dot = ring.indexOf('.');
+        if (dot < 0) {
+            throw new IllegalArgumentException("no ring id: " + ring);
+        }
+        return dot;
+    }
+
+    private static String ring(final int rep, final long seq) {
+        return Integer.toUnsignedString(rep) + '.' + Long.toHexString(seq);
+    }
+
+    @Override
+    public String toString() {
+        return transitional ? "T:" + ring(rep, seq) + '/' + ring(oldRep, oldSeq) : "R:" + ring(rep, seq);
+    }
+}

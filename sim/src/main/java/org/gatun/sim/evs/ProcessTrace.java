@@ -1,0 +1,447 @@
+package org.gatun.sim.evs;
+
+import java.util.Arrays;
+import java.util.BitSet;
+
+/**
+ * The ordered events of one process across all its incarnations. Recording allocates no objects: each event is a few
+ * words in a growing array. Record an event before running the application's callback, or a crash in the callback would
+ * look like a missed delivery. Not thread-safe.
+ */
+public final class ProcessTrace {
+    /** Words per event: its kind, its position (incarnation and index), and its fields. */
+    static final int WORDS = 8;
+
+    static final int HEADER = 2;
+    /** Number of bits of a message's counter. The epoch occupies the bits above. */
+    private static final int COUNTER_BITS = 48;
+
+    private static final long LOW = 0xffff_ffffL;
+    private static final EventKind[] KINDS = EventKind.values();
+
+    private final Trace trace;
+    private final long id;
+    private long[] words = new long[64 * WORDS];
+    private int size;
+    private final BitSet unreportedDeparture = new BitSet();
+    private int incompleteFrom = Integer.MAX_VALUE;
+    /** Storage for list-valued fields, which events reference by start and length. */
+    private long[] lists = new long[64];
+
+    private int listsLength;
+    private int incarnation;
+    private int index;
+    private int current = Trace.NONE;
+    private int ring = Trace.NONE;
+    private int ringRep;
+    private long ringSeq;
+
+    ProcessTrace(final Trace trace, final long id) {
+        this.trace = trace;
+        this.id = id;
+    }
+
+    void clear() {
+        size = 0;
+        unreportedDeparture.clear();
+        incompleteFrom = Integer.MAX_VALUE;
+        listsLength = 0;
+        incarnation = 0;
+        index = 0;
+        current = Trace.NONE;
+        ring = Trace.NONE;
+    }
+
+    /**
+     * Records that the process starts or restarts. {@code incarnation} must exceed all earlier ones, and is 0 if this
+     * is never called.
+     */
+    public void begin(final int incarnation) {
+        this.incarnation = incarnation;
+        index = 0;
+        current = Trace.NONE;
+    }
+
+    /** Records the delivery of a regular configuration. */
+    public void regular(final int rep, final long seq, final int... members) {
+        install(ring(rep, seq), members);
+    }
+
+    /**
+     * Records the delivery of a transitional configuration, whose members move from the old ring to the new one
+     * together.
+     */
+    public void transitional(final int rep, final long seq, final int oldRep, final long oldSeq, final int... members) {
+        install(trace.number(ConfigurationId.transitional(rep, seq, oldRep, oldSeq)), members);
+    }
+
+    /** Same as {@link Trace#ringNumber}, but caches the most recently used ring. */
+    public int ringNumber(final int rep, final long seq) {
+        return ring(rep, seq);
+    }
+
+    private void install(final int configuration, final int[] members) {
+        final int at = add(EventKind.CONF);
+        words[at + 2] = configuration;
+        words[at + 3] = current;
+        words[at + 4] = list(members);
+        current = configuration;
+    }
+
+    /**
+     * Records that a message of this process gets its sequence number in the current configuration.
+     *
+     * @param epoch distinguishes equal counters of this process: its incarnation, or a {@link Trace#ringNumber}; at
+     *     most 65535, and the same in every event of the message
+     * @param counter identifies the message within the epoch; at most 2^48 - 1
+     * @param seq the sequence number on the ring, of which the low 32 bits are used
+     * @param safe whether safe delivery was requested
+     * @param hash a hash of the payload
+     */
+    public void send(final int epoch, final long counter, final long seq, final boolean safe, final long hash) {
+        final int at = addMessage(EventKind.SEND, id, epoch, counter, seq);
+        words[at + 6] = safe ? 1 : 0;
+        words[at + 7] = hash;
+    }
+
+    /**
+     * Records a delivery in the current configuration. The parameters are those that the origin passed to
+     * {@link #send}.
+     */
+    public void deliver(final int origin, final int epoch, final long counter, final long seq, final long hash) {
+        final int at = addMessage(EventKind.DLV, Integer.toUnsignedLong(origin), epoch, counter, seq);
+        words[at + 6] = hash;
+    }
+
+    /**
+     * Records that the process crashed or shut down. Called by the test that stopped it. Only {@link #begin} may
+     * follow.
+     */
+    public void fail() {
+        final int at = add(EventKind.FAIL);
+        words[at + 2] = current;
+    }
+
+    /** Records that faults have ended, the configuration is stable and the ring is idle. Called by the test harness. */
+    public void settled() {
+        add(EventKind.SETTLED);
+    }
+
+    /**
+     * Records whether the process reports its current or an earlier regular configuration as quorate.
+     *
+     * @param override whether an operator forced the result, for example by lowering the expected votes
+     */
+    public void quorum(final int rep, final long seq, final boolean quorate, final boolean override) {
+        final int at = add(EventKind.QUORUM);
+        words[at + 2] = ring(rep, seq);
+        words[at + 3] = quorate ? 1 : 0;
+        words[at + 4] = override ? 1 : 0;
+    }
+
+    /** Records that the process leaves the operational state. */
+    public void gather() {
+        add(EventKind.GATHER);
+    }
+
+    /**
+     * Records an accepted token with its fields as received. Dropped tokens are not recorded.
+     *
+     * @param seq the highest sequence number assigned to a message
+     * @param aru the sequence number up to which all members have received
+     */
+    public void token(final int rep, final long ringSeq, final long tokenSeq, final long seq, final long aru) {
+        addToken(EventKind.TOKEN, rep, ringSeq, tokenSeq, seq, aru);
+    }
+
+    /** Records that the token is forwarded after this visit's sends. Token retransmissions are not recorded. */
+    public void passToken(final int rep, final long ringSeq, final long tokenSeq, final long seq, final long aru) {
+        addToken(EventKind.PASS, rep, ringSeq, tokenSeq, seq, aru);
+    }
+
+    private void addToken(
+            final EventKind kind,
+            final int rep,
+            final long tokenRingSeq,
+            final long tokenSeq,
+            final long seq,
+            final long aru) {
+        final int at = add(kind);
+        words[at + 2] = ring(rep, tokenRingSeq);
+        words[at + 3] = tokenSeq & LOW;
+        words[at + 4] = seq & LOW;
+        words[at + 5] = aru & LOW;
+    }
+
+    /** Records the retransmission of any process's message. The parameters are as in {@link #deliver}. */
+    public void retransmit(
+            final int origin,
+            final int epoch,
+            final long counter,
+            final int rep,
+            final long ringSeq,
+            final long seq,
+            final long hash) {
+        final int at = add(EventKind.REPEAT);
+        words[at + 2] = Integer.toUnsignedLong(origin);
+        words[at + 3] = tag(epoch, counter);
+        words[at + 4] = ring(rep, ringSeq);
+        words[at + 5] = seq & LOW;
+        words[at + 6] = hash;
+    }
+
+    /** Records that a retransmit request for one message is added to the token. */
+    public void requestRetransmit(final int rep, final long ringSeq, final long seq, final long ownAru) {
+        final int at = add(EventKind.ASK);
+        words[at + 2] = ring(rep, ringSeq);
+        words[at + 3] = seq & LOW;
+        words[at + 4] = ownAru & LOW;
+    }
+
+    /** Records that the messages up to a sequence number are released and can no longer be retransmitted. */
+    public void discard(final int rep, final long ringSeq, final long seq) {
+        final int at = add(EventKind.DISCARD);
+        words[at + 2] = ring(rep, ringSeq);
+        words[at + 3] = seq & LOW;
+    }
+
+    /**
+     * Records the flow control limits, once per incarnation: the maximum number of new and retransmitted messages per
+     * token rotation and per visit.
+     */
+    public void limits(final int rotation, final int visit) {
+        final int at = add(EventKind.LIMITS);
+        words[at + 2] = rotation;
+        words[at + 3] = visit;
+    }
+
+    /** Records a client's successful call to join a group. */
+    public void join(final int group) {
+        words(EventKind.JOIN, group);
+    }
+
+    /** Records a client's call to leave its group. Use {@link #end} if it exited without leaving. */
+    public void leave(final int group) {
+        words(EventKind.LEAVE, group);
+    }
+
+    /** Records that the client's process exited. Use {@link #fail} if its node failed. */
+    public void end() {
+        words(EventKind.END);
+    }
+
+    /**
+     * Records a change of a group's membership.
+     *
+     * @param rep with {@code ringSeq}, the node's ring at that time; both are 0 if it is unknown
+     * @param members the ids from {@link MemberIds#id}, in callback order
+     * @param left the ids from {@link MemberIds#withReason}, in callback order, as for {@code joined}
+     */
+    public void view(
+            final int group,
+            final int rep,
+            final long ringSeq,
+            final long[] members,
+            final long[] left,
+            final long[] joined) {
+        final long ofMembers = list(members);
+        final long ofLeft = list(left);
+        words(
+                EventKind.VIEW,
+                group,
+                rep == 0 && ringSeq == 0 ? Trace.NONE : ring(rep, ringSeq),
+                ofMembers,
+                ofLeft,
+                list(joined));
+    }
+
+    /** Marks the next event as the first after nodes left and rejoined without the client being notified. */
+    public void unreportedDeparture() {
+        unreportedDeparture.set(size);
+    }
+
+    /** Returns whether {@link #unreportedDeparture} marked an event in this range, including {@code to}. */
+    boolean hasUnreportedDeparture(final int from, final int to) {
+        final int next = unreportedDeparture.nextSetBit(from);
+        return next >= 0 && next <= to;
+    }
+
+    /**
+     * Marks that from the next event on, the client lacks messages of the previous ring, including process joins and
+     * leaves.
+     */
+    public void incomplete() {
+        unreportedDeparture();
+        incompleteFrom = Math.min(incompleteFrom, size);
+    }
+
+    /** Returns whether {@link #incomplete} marked this event or an earlier one. */
+    boolean isIncomplete(final int event) {
+        return incompleteFrom <= event;
+    }
+
+    /** Records the ring change callback. */
+    public void ringChange(final int rep, final long ringSeq, final int... nodes) {
+        final long ofNodes = list(nodes);
+        words(EventKind.RINGCHANGE, ring(rep, ringSeq), ofNodes);
+    }
+
+    /** Records a notification from the quorum service. */
+    public void quorumRing(final int rep, final long ringSeq) {
+        words(EventKind.QUORUMRING, ring(rep, ringSeq));
+    }
+
+    /**
+     * Records that the engine accepted a send.
+     *
+     * @param counter identifies the message among this client's messages
+     * @param synchronising whether the node's services are still synchronizing with the other members
+     */
+    public void accepted(final int group, final long counter, final long hash, final boolean synchronising) {
+        words(EventKind.ACCEPTED, group, id, tag(0, counter), hash, synchronising ? 1 : 0);
+    }
+
+    /** Records that the engine rejected a send. */
+    public void refused(final int group, final boolean synchronising) {
+        words(EventKind.REFUSED, group, synchronising ? 1 : 0);
+    }
+
+    /** Records the delivery of a group message, with the counter and hash that its sender recorded. */
+    public void deliverToClient(final int group, final int nodeId, final int pid, final long counter, final long hash) {
+        words(EventKind.GOT, group, MemberIds.id(nodeId, pid), tag(0, counter), hash);
+    }
+
+    /** Appends an event with these field words. Store any lists first. */
+    private void words(final EventKind kind, final long... fields) {
+        final int at = add(kind);
+        System.arraycopy(fields, 0, words, at + HEADER, fields.length);
+    }
+
+    private int addMessage(
+            final EventKind kind, final long origin, final int epoch, final long counter, final long seq) {
+        final int at = add(kind);
+        words[at + 2] = origin;
+        words[at + 3] = tag(epoch, counter);
+        words[at + 4] = current;
+        words[at + 5] = seq & LOW;
+        return at;
+    }
+
+    static long tag(final int epoch, final long counter) {
+        return (long) epoch << COUNTER_BITS | counter;
+    }
+
+    static int epochOf(final long tag) {
+        return (int) (tag >>> COUNTER_BITS);
+    }
+
+    static long counterOf(final long tag) {
+        return tag & (1L << COUNTER_BITS) - 1;
+    }
+
+    private int add(final EventKind kind) {
+        final int at = size * WORDS;
+        if (at == words.length) {
+            words = Arrays.copyOf(words, 2 * at);
+        }
+        size++;
+        words[at] = kind.ordinal();
+        words[at + 1] = position(incarnation, index++);
+        return at;
+    }
+
+    private static long position(final int incarnation, final int index) {
+        return (long) incarnation << 32 | index;
+    }
+
+    /** Returns the number of a ring, caching the last lookup. */
+    private int ring(final int rep, final long seq) {
+        if (ring == Trace.NONE || rep != ringRep || seq != ringSeq) {
+            ring = trace.number(ConfigurationId.regular(rep, seq));
+            ringRep = rep;
+            ringSeq = seq;
+        }
+        return ring;
+    }
+
+    private long list(final int[] members) {
+        final long reference = reserve(members.length);
+        for (final int member : members) {
+            lists[listsLength++] = Integer.toUnsignedLong(member);
+        }
+        return reference;
+    }
+
+    private long reserve(final int length) {
+        if (listsLength + length > lists.length) {
+            lists = Arrays.copyOf(lists, 2 * (listsLength + length));
+        }
+        return (long) listsLength << 32 | length;
+    }
+
+    /** Appends an event verbatim, including its position. For the parser and for tests that falsify traces. */
+    void append(final EventKind kind, final int eventIncarnation, final int eventIndex, final long[] fields) {
+        final int at = add(kind);
+        words[at + 1] = position(eventIncarnation, eventIndex);
+        System.arraycopy(fields, 0, words, at + HEADER, fields.length);
+    }
+
+    /** Stores a list and returns the reference to put in an event's field. */
+    long list(final long[] entries) {
+        final long reference = reserve(entries.length);
+        System.arraycopy(entries, 0, lists, listsLength, entries.length);
+        listsLength += entries.length;
+        return reference;
+    }
+
+    public long id() {
+        return id;
+    }
+
+    /** Returns the number of events. */
+    public int size() {
+        return size;
+    }
+
+    EventKind kind(final int event) {
+        return KINDS[(int) words[event * WORDS]];
+    }
+
+    int incarnation(final int event) {
+        return (int) (words[event * WORDS + 1] >>> 32);
+    }
+
+    int index(final int event) {
+        return (int) words[event * WORDS + 1];
+    }
+
+    /** Returns the first word of a field. */
+    long get(final int event, final Field field) {
+        return words[event * WORDS + kind(event).slot(field)];
+    }
+
+    /** Returns the second word of a message id, which holds the epoch and counter. */
+    long tag(final int event) {
+        return words[event * WORDS + kind(event).slot(Field.M) + 1];
+    }
+
+    int configuration(final int event, final Field field) {
+        return (int) get(event, field);
+    }
+
+    /** Returns a copy of a list-valued field. */
+    long[] entries(final int event, final Field field) {
+        final long reference = get(event, field);
+        final int start = (int) (reference >>> 32);
+        return Arrays.copyOfRange(lists, start, start + (int) reference);
+    }
+
+    Trace trace() {
+        return trace;
+    }
+
+    /** Formats an event as a line of a trace file. */
+    String line(final int event) {
+        return EventText.line(this, event);
+    }
+}

@@ -1,0 +1,94 @@
+package org.gatun.sim.evs;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.gatun.ipc.message.CpgMessages;
+
+/**
+ * Checks that the reason codes in one client's views match what the other clients did and the ring change that follows.
+ */
+final class ViewReasons {
+    private final ClientTraceIndex clients;
+    private final CheckReport report;
+    private final int p;
+    private final ProcessTrace client;
+    /** Members that joined with their node and await the ring change. The next field is the view that awaits it. */
+    private final List<Long> cameUp = new ArrayList<>();
+
+    private int waiting = ClientTraceIndex.NEVER;
+
+    ViewReasons(final ClientTraceIndex clients, final CheckReport report, final int p) {
+        this.clients = clients;
+        this.report = report;
+        this.p = p;
+        client = clients.clients[p];
+    }
+
+    void reset() {
+        cameUp.clear();
+        waiting = ClientTraceIndex.NEVER;
+    }
+
+    void view(final int event) {
+        for (final long change : client.entries(event, Field.LEFT)) {
+            report.exercised(Property.C2);
+            switch (MemberIds.reason(change)) {
+                case CpgMessages.REASON_NODE_DOWN -> waiting = event;
+                case CpgMessages.REASON_LEAVE, CpgMessages.REASON_PROCESS_DOWN -> checkReason(change, event);
+                default -> report.broken(Property.C2, "no reason to be among those who left", clients.event(p, event));
+            }
+        }
+        for (final long change : client.entries(event, Field.JOINED)) {
+            report.exercised(Property.C2);
+            switch (MemberIds.reason(change)) {
+                case CpgMessages.REASON_NODE_UP -> {
+                    waiting = event;
+                    cameUp.add(change);
+                }
+                case CpgMessages.REASON_JOIN -> checkReason(change, event);
+                default ->
+                    report.broken(Property.C2, "no reason to be among those who joined", clients.event(p, event));
+            }
+        }
+    }
+
+    /** Checks that the affected client did what the reason code claims. */
+    private void checkReason(final long change, final int event) {
+        final Set<EventKind> kinds = clients.eventKinds(MemberIds.withoutReason(change));
+        for (final EventKind kind : ClientPass.justifyingEvents(MemberIds.reason(change))) {
+            if (kinds.contains(kind)) {
+                return;
+            }
+        }
+        report.broken(
+                Property.C2,
+                "it did nothing of the kind: " + EventText.process(MemberIds.withoutReason(change)),
+                clients.event(p, event));
+    }
+
+    /** Checks that no ring change is pending, since it must be reported before any message. */
+    void message(final int event) {
+        if (waiting != ClientTraceIndex.NEVER) {
+            report.broken(
+                    Property.C2,
+                    "nodes are said to have come or gone, without a ring change",
+                    clients.event(p, waiting),
+                    clients.event(p, event));
+            reset();
+        }
+    }
+
+    void ringChange(final int event, final long[] nodes) {
+        for (final long change : cameUp) {
+            if (!TraceIndex.contains(nodes, MemberIds.id(MemberIds.nodeId(change), 0))) {
+                report.broken(
+                        Property.C2,
+                        "said to have come with its node, which is not in the ring",
+                        clients.event(p, waiting),
+                        clients.event(p, event));
+            }
+        }
+        reset();
+    }
+}

@@ -1,0 +1,152 @@
+package org.gatun.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.gatun.engine.totem.srp.RingState;
+import org.gatun.sim.evs.ConfigurationId;
+import org.gatun.sim.evs.TraceFiles;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that the same seed reproduces the same events and traces, even in another JVM. */
+@Tag("slow")
+@ExtendWith(DisableLoggingExtension.class)
+final class DeterminismTest {
+    private static final int SEEDS = 120;
+
+    /** Records the events of a run, and optionally compares each with the events of an earlier run. */
+    private static final class Script implements SimObserver {
+        private final List<String> events = new ArrayList<>();
+        private final List<String> expected;
+
+        Script(final List<String> expected) {
+            this.expected = expected;
+        }
+
+        private void event(final long nowNs, final int node, final String what) {
+            final String event = nowNs + " node " + node + ' ' + what;
+            if (expected != null) {
+                final String other = events.size() < expected.size() ? expected.get(events.size()) : "the end";
+                if (!event.equals(other)) {
+                    throw new Difference("event " + events.size() + ": first " + other + ", then " + event);
+                }
+            }
+            events.add(event);
+        }
+
+        @Override
+        public void sent(final long nowNs, final int from, final int to, final byte[] frame, final long arrivesNs) {
+            event(
+                    nowNs,
+                    from,
+                    "sends to " + to + ' ' + frame.length + ' ' + Arrays.hashCode(frame) + " until " + arrivesNs);
+        }
+
+        @Override
+        public void lost(final long nowNs, final int from, final int to, final byte type) {
+            event(nowNs, from, "loses " + type + " to " + to);
+        }
+
+        @Override
+        public void arrived(final long nowNs, final int to, final byte[] frame) {
+            event(nowNs, to, "gets " + frame.length + ' ' + Arrays.hashCode(frame));
+        }
+
+        @Override
+        public void entered(final long nowNs, final int node, final RingState state) {
+            event(nowNs, node, state.toString());
+        }
+
+        @Override
+        public void installed(
+                final long nowNs, final int node, final ConfigurationId configuration, final int[] members) {
+            event(nowNs, node, configuration + Arrays.toString(members));
+        }
+
+        @Override
+        public void fault(final long nowNs, final int node, final Fault fault, final String detail) {
+            event(nowNs, node, fault + detail);
+        }
+    }
+
+    /** Thrown when two runs diverge. It is an Error so that the simulation does not report it as its own failure. */
+    private static final class Difference extends Error {
+        private static final long serialVersionUID = 1;
+
+        Difference(final String message) {
+            super(message);
+        }
+    }
+
+    @Test
+    void shouldRunTheSameEventsInTheSameOrder(@TempDir final Path directory) throws IOException {
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            final Script first = new Script(null);
+            final SimResult one = Simulation.run(SimPlan.of(seed), first);
+            final Script second = new Script(first.events);
+            final SimResult other = Simulation.run(SimPlan.of(seed), second);
+            assertEquals(first.events.size(), second.events.size(), "events of seed " + seed);
+            assertEquals(one.digest(), other.digest(), "seed " + seed);
+            assertEquals(one.report().toString(), other.report().toString(), "seed " + seed);
+            final Path traces = directory.resolve("one-" + seed);
+            final Path others = directory.resolve("other-" + seed);
+            TraceFiles.append(one.trace(), traces);
+            TraceFiles.append(other.trace(), others);
+            assertSame(traces, others);
+        }
+    }
+
+    private static void assertSame(final Path traces, final Path others) throws IOException {
+        try (Stream<Path> files = Files.list(traces)) {
+            for (final Path file : files.toList()) {
+                assertEquals(-1, Files.mismatch(file, others.resolve(file.getFileName())), () -> file + " differs");
+                Files.delete(file);
+                Files.delete(others.resolve(file.getFileName()));
+            }
+        }
+    }
+
+    /** Another JVM has a different {@code Set.of} iteration order and different identity hash codes. */
+    @Test
+    void shouldProduceSameDigestsInAnotherJvm() throws IOException, InterruptedException {
+        final Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-ea",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        DeterminismTest.class.getName())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try (BufferedReader digests =
+                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.US_ASCII))) {
+            for (long seed = 1; seed <= SEEDS; seed++) {
+                assertEquals(
+                        Long.toString(Simulation.run(SimPlan.of(seed)).digest()), digests.readLine(), "seed " + seed);
+            }
+        } finally {
+            process.destroy();
+        }
+        process.waitFor();
+    }
+
+    /** Prints the digest of the run for each seed. */
+    public static void main(final String[] arguments) {
+        SimLog.off();
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            System.out.println(Simulation.run(SimPlan.of(seed)).digest());
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package org.gatun.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.gatun.natives.linux.Errno;
+import org.gatun.sim.FaultyNetwork.Datagram;
+import org.junit.jupiter.api.Test;
+
+/** Tests the effect of each simulated network fault. Datagrams are identified by their length. */
+final class FaultyNetworkTest {
+    private static final long MS = 1_000_000L;
+    private static final List<Integer> HUNDRED = IntStream.range(0, 100).boxed().toList();
+
+    private final SimWorld world = new SimWorld(List.of(), 0);
+    private final List<Integer> arrived = new ArrayList<>();
+    private final FaultyNetwork network =
+            new FaultyNetwork(2, 2, world, new Random(1), datagram -> arrived.add(datagram.bytes().length));
+
+    private InjectedFault impair(final FaultKind kind, final int level) {
+        final InjectedFault fault =
+                new InjectedFault(kind, 0, 0, List.of(), List.of(new InjectedFault.Path(1, 2)), 0, level);
+        network.impair(fault);
+        return fault;
+    }
+
+    private int send(final int length) {
+        return network.send(new Datagram(0, 1, 2, new byte[length]));
+    }
+
+    private List<Integer> arrivedBy(final long timeMs) {
+        while (world.step(timeMs * MS)) {
+            continue;
+        }
+        return arrived;
+    }
+
+    @Test
+    void shouldCutOneDirectionOfOneLinkUntilRepaired() {
+        final InjectedFault fault = impair(FaultKind.CUT, 0);
+        send(1);
+        network.send(new Datagram(1, 1, 2, new byte[2]));
+        network.send(new Datagram(0, 2, 1, new byte[3]));
+        network.repair(fault);
+        send(4);
+        assertEquals(List.of(2, 3, 4), arrivedBy(1).stream().sorted().toList());
+        assertEquals(1, network.affected(FaultKind.CUT));
+    }
+
+    @Test
+    void shouldFailSendOnlyWhenLocalFirewallRejects() {
+        final InjectedFault remote = impair(FaultKind.REJECT_INPUT, 0);
+        assertEquals(0, send(1));
+        network.repair(remote);
+        impair(FaultKind.REJECT_OUTPUT, 0);
+        assertEquals(-Errno.EPERM, send(2));
+        assertEquals(List.of(), arrivedBy(1));
+    }
+
+    @Test
+    void shouldLoseShareOfDatagrams() {
+        impair(FaultKind.LOSS, 80);
+        HUNDRED.forEach(this::send);
+        assertEquals(20, arrivedBy(1).size(), 10);
+    }
+
+    @Test
+    void shouldDropInBursts() {
+        impair(FaultKind.BURSTS, 2);
+        for (int ms = 0; ms < 8; ms++) {
+            send(ms);
+            arrivedBy(ms + 1);
+        }
+        assertEquals(List.of(2, 3, 6, 7), arrived);
+    }
+
+    @Test
+    void shouldDelayAndJitterInOrder() {
+        impair(FaultKind.DELAY, 10);
+        impair(FaultKind.JITTER, 10);
+        HUNDRED.forEach(this::send);
+        assertEquals(List.of(), arrivedBy(10));
+        assertTrue(arrivedBy(15).size() < HUNDRED.size());
+        assertEquals(HUNDRED, arrivedBy(21));
+    }
+
+    @Test
+    void shouldReorderWithoutLoss() {
+        impair(FaultKind.REORDERING, 50);
+        HUNDRED.forEach(this::send);
+        assertNotEquals(HUNDRED, arrivedBy(100));
+        assertEquals(HUNDRED, arrived.stream().sorted().toList());
+    }
+
+    @Test
+    void shouldLimitRateAndDropBeyondQueue() {
+        impair(FaultKind.LINE_RATE, 800);
+        HUNDRED.forEach(i -> send(1000));
+        assertEquals(10, arrivedBy(101).size());
+        assertEquals(FaultyNetwork.QUEUE_BYTES / 1000, arrivedBy(10_000).size());
+    }
+
+    @Test
+    void shouldFailSendThatInterfaceCannotTake() {
+        impair(FaultKind.SMALL_MTU, 1000);
+        impair(FaultKind.SLOW_INTERFACE, 800);
+        assertEquals(-Errno.EMSGSIZE, send(1001));
+        for (int bytes = 0; bytes < FaultyNetwork.QUEUE_BYTES; bytes += 1000) {
+            assertEquals(0, send(1000));
+        }
+        assertEquals(-Errno.ENOBUFS, send(1000));
+    }
+
+    @Test
+    void shouldDropOnlyLongDatagramsInBlackHole() {
+        impair(FaultKind.MTU_BLACK_HOLE, 600);
+        assertEquals(0, send(601));
+        send(600);
+        assertEquals(List.of(600), arrivedBy(1));
+    }
+}

@@ -1,0 +1,87 @@
+package org.gatun.sim;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * Checks the safety invariants on clusters with default settings, for fixed seeds. Use {@code bin/gatun sim --safety}
+ * for other seeds.
+ */
+@Tag("slow")
+@ExtendWith(DisableLoggingExtension.class)
+final class SafetyTest {
+    private static final long FIXED_SEEDS = 30;
+
+    private static SafetyRun.Result forge(final boolean encrypted) {
+        final SafetyPlan plan = new SafetyPlan(
+                1,
+                Collections.nCopies(3, SafetyPlan.Engine.GATUN),
+                List.of(1, 1, 1),
+                false,
+                false,
+                false,
+                1,
+                "passive",
+                encrypted,
+                0,
+                false);
+        return SafetyRun.run(
+                plan,
+                startMs -> List.of(new InjectedFault(
+                        FaultKind.FORGERY, startMs, startMs + 1000, List.of(), List.of(), InjectedFault.ALL_LINKS, 0)));
+    }
+
+    @Test
+    void shouldKeepAllInvariantsForFixedSeeds() {
+        final SafetySummary summary = new SafetySummary(null, System.out);
+        SimRunner.forEachSeed(
+                1, FIXED_SEEDS, System.nanoTime(), Runtime.getRuntime().availableProcessors(), summary::run);
+        System.out.print(summary);
+        assertEquals(List.of(), summary.failed());
+        for (final Invariant invariant : Invariant.values()) {
+            assertTrue(summary.exercised(invariant) > 0, () -> "never exercised: " + invariant);
+        }
+        for (final FaultKind kind : FaultKind.values()) {
+            assertTrue(summary.scheduled(kind) > 0, () -> "never injected: " + kind);
+        }
+    }
+
+    /** Shows that the forgeries are well-formed and are rejected only because the attacker has no key. */
+    @Test
+    void shouldLetForgerChangeMembershipOnlyWithoutEncryption() {
+        assertNull(forge(true).failure());
+        final SafetyRun.Result clear = forge(false);
+        assertTrue(
+                clear.episodes().stream()
+                        .anyMatch(episode -> episode.violations().containsKey(Invariant.NO_FORGERY)),
+                clear::failure);
+    }
+
+    @Test
+    void shouldRepeatRunOfSeed() {
+        final SafetyPlan plan = new SafetyPlan(
+                2,
+                Collections.nCopies(3, SafetyPlan.Engine.GATUN),
+                List.of(1, 1, 1),
+                false,
+                false,
+                false,
+                2,
+                "passive",
+                true,
+                0,
+                false);
+        final SafetyRun.Result first = SafetyRun.run(plan);
+        final SafetyRun.Result second = SafetyRun.run(plan);
+        assertEquals(first.faults(), second.faults());
+        assertArrayEquals(first.affected(), second.affected());
+    }
+}

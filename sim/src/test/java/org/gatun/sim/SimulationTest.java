@@ -1,0 +1,65 @@
+package org.gatun.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import org.gatun.sim.evs.Property;
+import org.gatun.sim.evs.Verdict;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks all protocol properties under random faults, for fixed seeds. Use {@code bin/gatun sim} for other seeds. */
+@Tag("slow")
+@ExtendWith(DisableLoggingExtension.class)
+final class SimulationTest {
+    private static final long FIXED_SEEDS = 2000;
+    /**
+     * Minimum number of state table cells that the fixed seeds must reach: all but six. Exit notices are sent only in
+     * safety runs, and the other two cells occur once in several thousand runs.
+     */
+    private static final int MIN_CELLS = 116;
+    /**
+     * Limit for the 99th percentile of the merge time: one token timeout and two consensus timeouts. A quarter of the
+     * runs follow C corosync's rules, under which rings can fail each other once more before they merge.
+     */
+    private static final int CONVERGENCE_MS = 1000 + 2 * 1200;
+
+    private static SimSummary run(final Load load, final long seeds) {
+        final SimSummary summary = new SimSummary();
+        final SimRunner runs = new SimRunner(summary, load, System.out, null, Path.of("target/diagrams"));
+        runs.run(1, seeds, System.nanoTime(), Runtime.getRuntime().availableProcessors());
+        System.out.print(summary);
+        return summary;
+    }
+
+    @Test
+    void shouldSatisfyAllPropertiesForFixedSeeds() {
+        final SimSummary summary = run(null, FIXED_SEEDS);
+        assertTrue(summary.failed().isEmpty(), () -> "failed, see above: " + summary.failed());
+        for (final Property property : Property.values()) {
+            assertEquals(Verdict.HELD, summary.report().verdict(property), property::toString);
+        }
+        for (final Fault fault : Fault.values()) {
+            assertTrue(summary.faults().of(fault) > 0, () -> "never injected: " + fault);
+        }
+        assertTrue(
+                summary.coverage().reached() >= MIN_CELLS,
+                () -> summary.coverage().toString());
+        assertTrue(
+                summary.coverage().unexpected().isEmpty(),
+                () -> summary.coverage().toString());
+        assertTrue(summary.convergenceMs(99) <= CONVERGENCE_MS, summary::toString);
+    }
+
+    /** Covers rings that break while messages are queued or partly sent. */
+    @ParameterizedTest
+    @CsvSource({"MANY, 100", "FULL, 8"})
+    void shouldSatisfyAllPropertiesUnderLoad(final Load load, final long seeds) {
+        final SimSummary summary = run(load, seeds);
+        assertTrue(summary.failed().isEmpty(), () -> "failed, see above: " + summary.failed());
+    }
+}

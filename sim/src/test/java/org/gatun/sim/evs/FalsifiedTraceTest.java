@@ -1,0 +1,94 @@
+package org.gatun.sim.evs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Checks that the checker detects each mutation of a correct trace as a violation of the expected properties. */
+@Tag("slow")
+final class FalsifiedTraceTest {
+    private static final int SEEDS = 300;
+    private static final int MIN_APPLICATIONS = 10;
+    /** Correct traces by seed, shared by all mutations. */
+    private static final Map<Long, TraceEditor> CLUSTERS = new HashMap<>();
+
+    private static final Map<Long, TraceEditor> GROUPS = new HashMap<>();
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldDetectFalsifiedDeliveries(final DeliveryFalsification falsification) {
+        assertDetected(falsification);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldDetectFalsifiedConfigurationChanges(final ChangeFalsification falsification) {
+        assertDetected(falsification);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldDetectFalsifiedTokens(final TokenFalsification falsification) {
+        assertDetected(falsification);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldDetectFalsifiedGroupEvents(final GroupFalsification falsification) {
+        assertDetected(falsification, GROUPS, seed -> ModelGroup.settled(seed, 5, 30));
+    }
+
+    /** Two properties are falsified only in {@link HandwrittenTraceTest}. */
+    @Test
+    void shouldFalsifyEveryProperty() {
+        final Set<Property> falsified = EnumSet.of(Property.PRIMARY_CONTINUOUS, Property.ANY_START);
+        Stream.<Falsification[]>of(
+                        DeliveryFalsification.values(),
+                        ChangeFalsification.values(),
+                        TokenFalsification.values(),
+                        GroupFalsification.values())
+                .flatMap(Stream::of)
+                .forEach(falsification -> falsified.addAll(falsification.fault().violates()));
+        assertEquals(EnumSet.allOf(Property.class), falsified);
+    }
+
+    private static void assertDetected(final Falsification falsification) {
+        assertDetected(falsification, CLUSTERS, seed -> ModelCluster.settled(seed, 5, 12));
+    }
+
+    private static void assertDetected(
+            final Falsification falsification, final Map<Long, TraceEditor> known, final LongFunction<Trace> correct) {
+        int applied = 0;
+        int exactMatches = 0;
+        for (long seed = 1; seed <= SEEDS && (applied < MIN_APPLICATIONS || exactMatches == 0); seed++) {
+            final TraceEditor editor =
+                    new TraceEditor(known.computeIfAbsent(seed, missing -> new TraceEditor(correct.apply(missing))));
+            if (falsification.apply(editor, new Random(seed))) {
+                applied++;
+                final CheckReport report = Checker.check(editor.trace());
+                final Set<Property> violated = report.violated();
+                final Set<Property> allowed =
+                        EnumSet.copyOf(falsification.fault().violates());
+                allowed.addAll(falsification.fault().mayViolate());
+                assertTrue(
+                        violated.containsAll(falsification.fault().violates()) && allowed.containsAll(violated),
+                        () -> falsification + " breaks " + falsification.fault().violates() + ", found " + violated
+                                + '\n' + report);
+                exactMatches += violated.equals(falsification.fault().violates()) ? 1 : 0;
+            }
+        }
+        assertTrue(applied >= 5, "places found in too few traces: " + applied);
+        assertTrue(exactMatches > 0, "never without something else");
+    }
+}

@@ -1,0 +1,120 @@
+package org.gatun.sim.mutation;
+
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.gatun.sim.DisableLoggingExtension;
+import org.gatun.sim.SafetySeedRun;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Checks that the simulator detects each mutation within a limited number of seeds, and finds nothing in the unmodified
+ * engine. {@code -Dgatun.mutations=ID,…} selects mutations, and {@code -Dgatun.mutation.seeds=N} sets the number of
+ * seeds. Uses all CPUs.
+ */
+@Tag("slow")
+@ExtendWith(DisableLoggingExtension.class)
+class MutationTest {
+    private static final int SEEDS = Integer.getInteger("gatun.mutation.seeds", 1500);
+    /** Number of seeds for the unmodified engine. {@code SimulationTest} runs the full set. */
+    private static final int CONTROL_SEEDS = Math.min(SEEDS, 600);
+
+    private static final String CHOSEN = System.getProperty("gatun.mutations", "");
+    /** Mutations whose id has this prefix are tested with safety runs. */
+    private static final String SAFETY = "safety-";
+
+    private static final int SAFETY_SEEDS = Math.min(SEEDS, 20);
+    private static final String NONE = "(none)";
+    private static final Queue<String> TABLE = new ConcurrentLinkedQueue<>();
+    private static final Map<String, Future<String>> FINDINGS = new HashMap<>();
+    private static ExecutorService pool;
+
+    static Stream<Mutation> mutations() {
+        final Set<String> chosen = Set.of(CHOSEN.split(","));
+        return Mutation.all().stream().filter(mutation -> CHOSEN.isEmpty() || chosen.contains(mutation.id()));
+    }
+
+    @BeforeAll
+    static void start() {
+        pool = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
+        submitSearch(NONE, () -> firstFinding(NONE, Map.of(), CONTROL_SEEDS));
+        submitSearch(SAFETY + NONE, () -> firstFinding(SAFETY + NONE, Map.of(), SAFETY_SEEDS));
+        mutations()
+                .forEach(mutation -> submitSearch(
+                        mutation.id(),
+                        () -> firstFinding(
+                                mutation.id(),
+                                InMemoryCompiler.classes(mutation.className(), mutation.source()),
+                                seedsFor(mutation))));
+    }
+
+    private static int seedsFor(final Mutation mutation) {
+        return mutation.id().startsWith(SAFETY) ? SAFETY_SEEDS : SEEDS;
+    }
+
+    private static void submitSearch(final String what, final Callable<String> search) {
+        FINDINGS.put(what, pool.submit(search));
+    }
+
+    private static String finding(final String what) throws InterruptedException {
+        try {
+            return FINDINGS.get(what).get();
+        } catch (final ExecutionException e) {
+            throw new AssertionError(what, e.getCause());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutations")
+    void shouldDetectMutation(final Mutation mutation) throws InterruptedException {
+        assertNotNull(
+                finding(mutation.id()),
+                () -> "nothing found in " + seedsFor(mutation) + " seeds: " + mutation.breaks());
+    }
+
+    @Test
+    void shouldFindNothingInUnmodifiedEngine() throws InterruptedException {
+        assertNull(finding(NONE));
+        assertNull(finding(SAFETY + NONE));
+    }
+
+    private static String firstFinding(final String what, final Map<String, byte[]> classes, final int seeds)
+            throws ReflectiveOperationException {
+        final LongFunction<String> simulator =
+                new MutatedEngine(classes).simulator(what.startsWith(SAFETY) ? SafetySeedRun.class : SeedRun.class);
+        final long startNs = System.nanoTime();
+        String found = null;
+        long seed = 0;
+        while (found == null && seed < seeds) {
+            found = simulator.apply(++seed);
+        }
+        TABLE.add(String.format(
+                "%-34s %5d %8.1f  %s", what, seed, (System.nanoTime() - startNs) / 1e9, found == null ? "-" : found));
+        return found;
+    }
+
+    @AfterAll
+    static void print() {
+        pool.shutdownNow();
+        System.out.printf("%-34s %5s %8s  %s%n", "fault", "seed", "seconds", "found by");
+        TABLE.forEach(System.out::println);
+    }
+}

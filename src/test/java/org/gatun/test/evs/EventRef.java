@@ -1,8 +1,0 @@
-package org.gatun.test.evs;
-
-/** A reference to one event of a process, used in counterexamples. */
-public record EventRef(ProcessTrace process, int event) {
-    String line() {
-        return process.line(event);
-    }
-}
