@@ -406,7 +406,7 @@ final class Membership {
             }
             case GATHER -> process(nowNs);
             case COMMIT -> {
-                if (concernsNewRing()) {
+                if (concernsNewRing() || precludesNewRing()) {
                     process(nowNs);
                     enterGather(GatherReason.JOIN_IN_COMMIT, nowNs);
                 }
@@ -463,6 +463,24 @@ final class Membership {
 
     private boolean concernsNewRing() {
         return ring.newMembers().contains(join.systemFrom) && Long.compareUnsigned(join.ringSeq, ring.seq()) >= 0;
+    }
+
+    /**
+     * Returns whether a member that the commit token has not reached has failed this node since. Its failed list only
+     * grows, so it will never accept the token. Waiting for the token timeout would only prolong this node's quorum.
+     */
+    private boolean precludesNewRing() {
+        return !usesLinkState()
+                && join.failed.contains(ring.myId)
+                && ring.members().contains(join.systemFrom)
+                && ring.newMembers().contains(join.systemFrom)
+                && Long.compareUnsigned(join.ringSeq, oldRing.seq()) >= 0
+                && !hasMajorityAlone();
+    }
+
+    /** Returns whether this node is quorate alone. It must then not exclude others sooner than C corosync would. */
+    private boolean hasMajorityAlone() {
+        return ring.parameters().isMajority(ring.parameters().votesOf(ring.myId));
     }
 
     /**
@@ -538,7 +556,7 @@ final class Membership {
             if (changed) {
                 final boolean wasForming = isForming();
                 enterGather(GatherReason.MERGE_DURING_JOIN, nowNs);
-                if (!gainedNodes && join.failed.contains(ring.myId)) {
+                if (!gainedNodes && join.failed.contains(ring.myId) && !hasMajorityAlone()) {
                     shortenConsensusTimeout(nowNs);
                 }
                 if (!gainedNodes && !wasForming && hasSameLists()) {
@@ -561,10 +579,6 @@ final class Membership {
      */
     private void shortenConsensusTimeout(final long nowNs) {
         final TotemParameters p = ring.parameters();
-        if (p.isMajority(p.votesOf(ring.myId))) {
-            // A quorate singleton must not exclude the others sooner than C corosync would.
-            return;
-        }
         candidates.setDifference(procList, failedList);
         long silenceNs = nowNs - gatherStartNs;
         for (int i = 0; i < candidates.size(); i++) {

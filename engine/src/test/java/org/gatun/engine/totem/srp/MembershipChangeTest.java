@@ -53,6 +53,16 @@ final class MembershipChangeTest {
         }
     }
 
+    /** Node 1 hears both others agree, but its commit token never reaches node 2. */
+    @Test
+    void shouldAbandonTheCommitWhenFailedByAMember() {
+        try (RingCluster cluster = ring(3)) {
+            cluster.loss = hop -> hop.from() == 1 && hop.to().id == 2;
+            cluster.runUntil("a ring of two", 10_000, all -> all.node(2).operational(2, 3));
+            cluster.runUntil("a ring of one", 200, all -> all.node(1).operational(1));
+        }
+    }
+
     @Test
     void shouldLetAForeignRingSynchronizeBeforeMergingWithIt() {
         try (RingCluster cluster = ring(3)) {
