@@ -341,7 +341,10 @@ final class Membership {
      * merge detect starts the merge.
      */
     private boolean defersMerge(final int systemFrom, final long nowNs) {
-        if (ring.state() != RingState.OPERATIONAL || detector.supports(systemFrom, Capability.LINK_STATE)) {
+        // A message from a member's foreign ring shows that it is this node whose quorum is stale.
+        if (ring.state() != RingState.OPERATIONAL
+                || ring.members().contains(systemFrom)
+                || detector.supports(systemFrom, Capability.LINK_STATE)) {
             return false;
         }
         if (!hasSeenForeignMessage) {
@@ -406,8 +409,13 @@ final class Membership {
             }
             case GATHER -> process(nowNs);
             case COMMIT -> {
-                if (concernsNewRing() || precludesNewRing()) {
+                if (concernsNewRing()) {
                     process(nowNs);
+                    enterGather(GatherReason.JOIN_IN_COMMIT, nowNs);
+                } else if (precludesNewRing()) {
+                    // Yield alone. A failed list with only some of the members would compete with the sender's.
+                    failedList.merge(ring.newMembers());
+                    failedList.remove(ring.myId);
                     enterGather(GatherReason.JOIN_IN_COMMIT, nowNs);
                 }
             }
@@ -466,21 +474,17 @@ final class Membership {
     }
 
     /**
-     * Returns whether a member that the commit token has not reached has failed this node since. Its failed list only
-     * grows, so it will never accept the token. Waiting for the token timeout would only prolong this node's quorum.
+     * Returns whether a member that the commit token has not reached now proposes a ring of several nodes without this
+     * one. It will never accept the token, and waiting for the token timeout would only prolong this node's quorum.
      */
     private boolean precludesNewRing() {
         return !usesLinkState()
                 && join.failed.contains(ring.myId)
+                && join.proc.size() - join.failed.size() > 1
                 && ring.members().contains(join.systemFrom)
                 && ring.newMembers().contains(join.systemFrom)
                 && Long.compareUnsigned(join.ringSeq, oldRing.seq()) >= 0
-                && !hasMajorityAlone();
-    }
-
-    /** Returns whether this node is quorate alone. It must then not exclude others sooner than C corosync would. */
-    private boolean hasMajorityAlone() {
-        return ring.parameters().isMajority(ring.parameters().votesOf(ring.myId));
+                && linkState.othersHaveMajority();
     }
 
     /**
@@ -556,7 +560,7 @@ final class Membership {
             if (changed) {
                 final boolean wasForming = isForming();
                 enterGather(GatherReason.MERGE_DURING_JOIN, nowNs);
-                if (!gainedNodes && join.failed.contains(ring.myId) && !hasMajorityAlone()) {
+                if (!gainedNodes && join.failed.contains(ring.myId) && linkState.othersHaveMajority()) {
                     shortenConsensusTimeout(nowNs);
                 }
                 if (!gainedNodes && !wasForming && hasSameLists()) {
