@@ -247,30 +247,30 @@ public final class Cpg implements AutoCloseable {
     }
 
     /** Returns the processes of all groups, in the engine's order. */
-    public List<CpgProcess> processes() throws CsException {
+    public List<CpgIterationEntry> processes() throws CsException {
         return iterate(CpgMessages.ITERATE_ALL, new byte[0]);
     }
 
     /** Returns the processes of one group, in the engine's order. */
-    public List<CpgProcess> processes(final byte[] groupName) throws CsException {
+    public List<CpgIterationEntry> processes(final byte[] groupName) throws CsException {
         return iterate(CpgMessages.ITERATE_ONE_GROUP, groupName);
     }
 
     /** Returns one entry per group, in the engine's order, with node id and pid set to 0. */
-    public List<CpgProcess> groups() throws CsException {
+    public List<CpgIterationEntry> groups() throws CsException {
         return iterate(CpgMessages.ITERATE_NAMES, new byte[0]);
     }
 
-    private List<CpgProcess> iterate(final int type, final byte[] groupName) throws CsException {
+    private List<CpgIterationEntry> iterate(final int type, final byte[] groupName) throws CsException {
         RequestHeader.put(head, 0, CpgMessages.ITERATION_INITIALISE, CpgMessages.ITERATION_INITIALISE_LENGTH);
         Marshal.putCpgName(head, CpgMessages.REQUEST_GROUP, groupName);
         Marshal.putLong(head, CpgMessages.ITERATION_TYPE, type);
         check("iteration", CpgMessages.ITERATION_INITIALISE_LENGTH, CpgMessages.ITERATION_INITIALISE_RESPONSE_LENGTH);
         final long handle = Marshal.getLong(response, CpgMessages.ITERATION_HANDLE);
-        final List<CpgProcess> found = new ArrayList<>();
+        final List<CpgIterationEntry> found = new ArrayList<>();
         CsError error = next(handle);
         while (error == CsError.OK) {
-            found.add(new CpgProcess(
+            found.add(new CpgIterationEntry(
                     Marshal.getCpgName(response, CpgMessages.ITERATION_GROUP),
                     Marshal.getInt(response, CpgMessages.ITERATION_NODE_ID),
                     Marshal.getInt(response, CpgMessages.ITERATION_PID)));

@@ -13,7 +13,7 @@ import org.gatun.client.Cpg;
 import org.gatun.client.CpgBuffer;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
-import org.gatun.client.CpgProcess;
+import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.CsException;
 import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CpgMessages;
@@ -191,7 +191,7 @@ final class CpgCalls extends LibraryCalls<Cpg> {
 
     private void iterate(final Command command) throws CsException {
         final Cpg cpg = handle(command);
-        final List<CpgProcess> found = switch (command.integer(2)) {
+        final List<CpgIterationEntry> found = switch (command.integer(2)) {
             case 1 -> cpg.groups();
             case 2 -> cpg.processes(command.text(3).getBytes(StandardCharsets.UTF_8));
             default -> cpg.processes();

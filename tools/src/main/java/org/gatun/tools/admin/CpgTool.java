@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.gatun.client.Cfg;
 import org.gatun.client.Cpg;
-import org.gatun.client.CpgProcess;
+import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.CsException;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
@@ -77,8 +77,8 @@ public final class CpgTool extends Tool {
         }
     }
 
-    private void names(final List<CpgProcess> groups, final boolean isDelimited) {
-        for (final CpgProcess group : groups) {
+    private void names(final List<CpgIterationEntry> groups, final boolean isDelimited) {
+        for (final CpgIterationEntry group : groups) {
             name(group.group());
             output().print(isDelimited ? delimiter : "\n");
         }
@@ -87,22 +87,22 @@ public final class CpgTool extends Tool {
         }
     }
 
-    private void rows(final List<CpgProcess> processes) {
+    private void rows(final List<CpgIterationEntry> processes) {
         output().line("GRP_NAME" + delimiter + "PID" + delimiter + "NODEID");
-        for (final CpgProcess process : processes) {
+        for (final CpgIterationEntry process : processes) {
             name(process.group());
             output().line(delimiter + process.pid() + delimiter + Output.unsigned(process.nodeId()));
         }
     }
 
-    private void table(final List<CpgProcess> processes) throws CsException {
+    private void table(final List<CpgIterationEntry> processes) throws CsException {
         output().line("Group Name\t" + Output.right("PID", WIDTH) + "\t" + Output.right("Node ID", WIDTH));
         if (processes.isEmpty()) {
             return;
         }
         byte[] group = null;
         try (Cfg cfg = Cfg.open(endpoint(), (kind, error) -> {})) {
-            for (final CpgProcess process : processes) {
+            for (final CpgIterationEntry process : processes) {
                 if (!Arrays.equals(group, process.group())) {
                     group = process.group();
                     name(group);
@@ -115,9 +115,9 @@ public final class CpgTool extends Tool {
         }
     }
 
-    private void json(final List<CpgProcess> processes) {
+    private void json(final List<CpgIterationEntry> processes) {
         final Json json = new Json().array();
-        for (final CpgProcess process : processes) {
+        for (final CpgIterationEntry process : processes) {
             json.object().field("group", Escapes.escape(process.group(), process.group().length));
             if (!isNamesOnly) {
                 json.field("pid", process.pid()).field("nodeId", Integer.toUnsignedLong(process.nodeId()));

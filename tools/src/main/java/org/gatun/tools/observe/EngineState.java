@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.gatun.client.CmapValue;
-import org.gatun.client.CpgProcess;
+import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.engine.service.MemberKeys;
 import org.gatun.ipc.message.RingId;
@@ -33,7 +33,7 @@ public record EngineState(
         SortedSet<Integer> members,
         int localNodeId,
         Map<Integer, VoteQuorumInfo> votes,
-        List<CpgProcess> processes) {
+        List<CpgIterationEntry> processes) {
 
     private static final String NODES = "nodelist.node.";
 

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.gatun.client.CpgProcess;
+import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.ipc.message.RingId;
 import org.gatun.tools.observe.DurationHistogram;
@@ -142,7 +142,7 @@ final class TopView {
 
     private void addGroups() {
         final Map<String, TreeSet<String>> groups = new TreeMap<>();
-        for (final CpgProcess process : now.processes()) {
+        for (final CpgIterationEntry process : now.processes()) {
             groups.computeIfAbsent(printable(process.groupName()), name -> new TreeSet<>())
                     .add(Integer.toUnsignedString(process.nodeId()) + ":" + Integer.toUnsignedString(process.pid()));
         }

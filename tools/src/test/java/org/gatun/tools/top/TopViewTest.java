@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.gatun.client.CmapValue;
-import org.gatun.client.CpgProcess;
+import org.gatun.client.CpgIterationEntry;
 import org.gatun.ipc.message.RingId;
 import org.gatun.tools.observe.EngineState;
 import org.junit.jupiter.api.Test;
@@ -59,7 +59,7 @@ class TopViewTest {
                 new TreeSet<>(List.of(1, 2)),
                 1,
                 Map.of(),
-                List.of(new CpgProcess("g\n".getBytes(), 1, 77), new CpgProcess("g\n".getBytes(), 2, 78)));
+                List.of(new CpgIterationEntry("g\n".getBytes(), 1, 77), new CpgIterationEntry("g\n".getBytes(), 2, 78)));
     }
 
     @Test
