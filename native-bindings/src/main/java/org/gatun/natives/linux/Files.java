@@ -19,7 +19,9 @@ public final class Files {
     public static final int O_APPEND = 0x400;
     public static final int O_NONBLOCK = 0x800;
     public static final int O_SYNC = 0x101000;
-    public static final int O_DIRECTORY = 0x10000;
+    /** On aarch64, the x86-64 value means {@code O_DIRECT}. */
+    public static final int O_DIRECTORY = "aarch64".equals(System.getProperty("os.arch")) ? 0x4000 : 0x10000;
+
     public static final int O_CLOEXEC = 0x80000;
     public static final int O_PATH = 0x200000;
     public static final int F_GETFD = 1;
