@@ -36,8 +36,8 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <aeron.version>1.51.0</aeron.version>
-    <aircompressor.version>3.4</aircompressor.version>
-    <archunit.version>1.4.1</archunit.version>
+    <aircompressor.version>3.16</aircompressor.version>
+    <archunit.version>1.5.1</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <disruptor.version>4.0.0</disruptor.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -45,17 +45,17 @@
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <junit.version>5.13.4</junit.version>
-    <logback.version>1.5.21</logback.version>
+    <junit.version>5.14.5</junit.version>
+    <logback.version>1.6.10</logback.version>
     <opentest4j.version>1.3.0</opentest4j.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <!-- Tags of the tests that Surefire skips. Override with -DexcludedGroups= to run all tests. -->
     <excludedGroups>full</excludedGroups>
     <!-- Extra options for the JVMs that run tests. -->
     <tests.vm/>
-    <xz.version>1.12</xz.version>
+    <xz.version>1.13</xz.version>
   </properties>
   <dependencyManagement>
     <dependencies>
@@ -85,13 +85,13 @@
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
           <configuration><propertiesEncoding>UTF-8</propertiesEncoding></configuration>
         </plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
-        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.1</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
@@ -107,7 +107,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <compilerArgs><arg>-Xlint:all,-processing,-requires-automatic</arg><arg>-Werror</arg></compilerArgs>
           </configuration>
@@ -120,7 +120,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <goals><goal>enforce</goal></goals>
@@ -160,12 +160,12 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.4.0</version>
             <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
           </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.2</version>
+            <version>3.12.0</version>
             <configuration><quiet>true</quiet><doclint>none</doclint><detectOfflineLinks>false</detectOfflineLinks></configuration>
             <executions><execution><goals><goal>jar</goal></goals></execution></executions>
           </plugin>
