@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
  * @param firstPending the lowest sequence number whose result that replica still needs
  * @param command the command, or {@code null} for a no-op, which serves as a read barrier
  */
+@SuppressWarnings("ArrayRecordComponent") // Never compared, and the command is not copied.
 record LogEntry(long replica, long number, long firstPending, byte[] command) {
     private static final int HEADER_LENGTH = 3 * Long.BYTES + 1;
 

@@ -288,6 +288,7 @@ final class EventLoop implements ListenerDispatcher {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback only wakes this thread.
     public void pollFor(final CompletableFuture<?> event, final long timeoutNs) {
         if (!hasThread) {
             event.whenComplete((value, failure) -> signalChange());
@@ -306,6 +307,7 @@ final class EventLoop implements ListenerDispatcher {
      *
      * @throws IllegalStateException if called from a listener
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback only wakes this thread.
     <T> T callWhileDispatching(final Supplier<T> request) {
         checkNotInListener();
         if (hasThread) {

@@ -276,6 +276,7 @@ abstract class Subscription<P extends EventPort> {
     }
 
     /** Waits until the subscription has ended and its listener has returned. */
+    @SuppressWarnings("LockNotBeforeTry") // Takes the lock only to wait for the listener.
     final void awaitEnd(final String operation) {
         if (isInListener()) {
             throw new IllegalStateException("a listener cannot wait for its own termination: " + operation);

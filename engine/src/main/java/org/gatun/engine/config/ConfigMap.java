@@ -150,7 +150,7 @@ public final class ConfigMap {
     }
 
     private static long weight(final String key, final Value value) {
-        return ENTRY_WEIGHT + key.length() + value.length();
+        return (long) ENTRY_WEIGHT + key.length() + value.length();
     }
 
     /**

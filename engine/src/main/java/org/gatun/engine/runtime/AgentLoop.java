@@ -86,6 +86,7 @@ final class AgentLoop {
         return ready;
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // Yielding is a configured idle strategy.
     private void spinOrYield() {
         if (idle == Idle.YIELD) {
             Thread.yield();

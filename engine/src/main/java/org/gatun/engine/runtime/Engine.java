@@ -296,9 +296,9 @@ final class Engine implements EngineControl {
         server.wakeClients(System.nanoTime());
     }
 
-    private int serveClients(final long waitNs) {
+    private void serveClients(final long waitNs) {
         wakeClients();
-        return waiter.clients().poll(waitNs);
+        waiter.clients().poll(waitNs);
     }
 
     /**

@@ -14,6 +14,7 @@ import org.gatun.ipc.message.RingId;
  * Emits ring events to Java Flight Recorder. The event classes are not loaded until JFR has been initialized.
  * Thread-safe.
  */
+@SuppressWarnings("UnusedVariable") // JFR reads the fields of the events.
 final class RingJfrEvents {
     private static final String CATEGORY = "Gatun";
 

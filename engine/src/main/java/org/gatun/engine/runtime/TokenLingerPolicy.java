@@ -3,8 +3,8 @@ package org.gatun.engine.runtime;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.LongToIntFunction;
 import org.gatun.engine.totem.IdConflict;
 import org.gatun.engine.totem.TokenHolder;
 import org.gatun.engine.totem.TotemInput;
@@ -54,7 +54,7 @@ final class TokenLingerPolicy implements TotemInput {
 
     private final boolean allowed;
     private final TokenHolder ring;
-    private final LongToIntFunction serveClients;
+    private final LongConsumer serveClients;
     private final LongSupplier queued;
     private final LongSupplier events;
     private final IntSupplier tokenTimeoutMs;
@@ -135,7 +135,7 @@ final class TokenLingerPolicy implements TotemInput {
     TokenLingerPolicy(
             final boolean allowed,
             final TokenHolder ring,
-            final LongToIntFunction serveClients,
+            final LongConsumer serveClients,
             final LongSupplier queued,
             final LongSupplier events,
             final IntSupplier tokenTimeoutMs,
@@ -249,7 +249,7 @@ final class TokenLingerPolicy implements TotemInput {
         final long queuedBefore = queued.getAsLong();
         final long beganNs = clock.getAsLong();
         LockSupport.parkNanos(rotationNs / (2L * ring.memberCount()));
-        serveClients.applyAsInt(0);
+        serveClients.accept(0);
         recordLinger(beganNs, queued.getAsLong() != queuedBefore);
     }
 
@@ -269,7 +269,7 @@ final class TokenLingerPolicy implements TotemInput {
         if (newEvents == 0 || newEvents > MAX_EVENTS_FOR_REPLY || hasNewMessage()) {
             return;
         }
-        serveClients.applyAsInt(0);
+        serveClients.accept(0);
         if (!hasNewMessage() && replies.isLikely()) {
             final long beganNs = clock.getAsLong();
             serveClients(beganNs + maxWaitNs());
@@ -282,7 +282,7 @@ final class TokenLingerPolicy implements TotemInput {
         for (long left = deadlineNs - clock.getAsLong();
                 left > 0 && !hasNewMessage();
                 left = deadlineNs - clock.getAsLong()) {
-            serveClients.applyAsInt(left);
+            serveClients.accept(left);
         }
     }
 

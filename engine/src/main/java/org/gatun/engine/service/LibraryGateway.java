@@ -38,7 +38,7 @@ public final class LibraryGateway {
     private final MemorySegment rejection = Arena.ofAuto().allocate(ResponseHeader.LENGTH, 8);
     private boolean ready;
     /** The statistics of each session, looked up only on rejections and disconnects. */
-    private final Map<ClientSession, ConnectionStatistics> connections = new IdentityHashMap<>();
+    private final IdentityHashMap<ClientSession, ConnectionStatistics> connections = new IdentityHashMap<>();
 
     private final StatisticsMap statistics;
     private long connectionsMade;
@@ -123,9 +123,9 @@ public final class LibraryGateway {
         try {
             flowControl.evaluate();
             if (reserved < 0 || entry == null || length < entry.minimumLength()) {
-                reject(service, entry, session, CsError.INVALID_PARAM);
+                reject(entry, session, CsError.INVALID_PARAM);
             } else if (entry.flowControlled() && (reserved == 0 || synchroniser.inProgress())) {
-                reject(service, entry, session, CsError.TRY_AGAIN);
+                reject(entry, session, CsError.TRY_AGAIN);
             } else {
                 entry.handler().onRequest(session, request, offset, length);
             }
@@ -157,8 +157,7 @@ public final class LibraryGateway {
         return serviceId >= 0 && serviceId < services.length ? services[serviceId] : null;
     }
 
-    private void reject(
-            final Service service, final LibraryRequest entry, final ClientSession session, final CsError error) {
+    private void reject(final LibraryRequest entry, final ClientSession session, final CsError error) {
         if (entry != null && !entry.hasResponse()) {
             count(session, error);
         } else {

@@ -9,6 +9,7 @@ public enum GroupName {
     /** The group for service synchronisation. */
     SYNC("sync");
 
+    @SuppressWarnings("ImmutableEnumChecker") // Never modified.
     private final byte[] bytes;
 
     GroupName(final String text) {

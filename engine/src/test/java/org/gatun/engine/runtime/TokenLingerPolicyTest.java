@@ -88,19 +88,18 @@ final class TokenLingerPolicyTest {
     }
 
     /** Simulates a client that takes some time to reply. */
-    private int serveClients(final long waitNs) {
+    private void serveClients(final long waitNs) {
         if (waitNs == 0) {
-            return 0;
+            return;
         }
         done.add("wait");
         if (clientRepliesInTime) {
             requests++;
             nowNs += replyDelayNs;
-            return 1;
+            return;
         }
         waitedNs += waitNs;
         nowNs += waitNs;
-        return 0;
     }
 
     private void receive(final byte type) {

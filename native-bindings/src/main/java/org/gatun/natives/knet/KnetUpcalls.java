@@ -86,7 +86,7 @@ final class KnetUpcalls {
                                     long.class,
                                     long.class));
         } catch (final ReflectiveOperationException e) {
-            throw new AssertionError(e);
+            throw new LinkageError("cannot find the filter callback", e);
         }
         return Linker.nativeLinker().upcallStub(target, FILTER, arena);
     }
@@ -130,6 +130,7 @@ final class KnetUpcalls {
                 arena);
     }
 
+    @SuppressWarnings("unused") // Called by libknet through a method handle.
     private int onFilter(
             final long data,
             final long message,

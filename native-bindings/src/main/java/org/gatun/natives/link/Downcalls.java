@@ -32,7 +32,8 @@ final class Downcalls {
 
     private static CallInterceptor findInterceptor() {
         try {
-            return (CallInterceptor) Class.forName("org.gatun.natives.link.FaultInjector")
+            return Class.forName("org.gatun.natives.link.FaultInjector")
+                    .asSubclass(CallInterceptor.class)
                     .getDeclaredConstructor()
                     .newInstance();
         } catch (final ClassNotFoundException e) {

@@ -105,6 +105,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         applySettings(settings, current.files());
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // Closing is tracked through the output, not awaited.
     private void applySettings(final LoggingSettings settings, final Map<String, LogOutput> before) {
         closing.removeIf(LogOutput::isTerminated);
         if (closing.size() > CLOSING_MAX) {

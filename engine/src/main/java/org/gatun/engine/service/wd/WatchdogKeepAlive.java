@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 final class WatchdogKeepAlive {
     private static final Logger LOGGER = LoggerFactory.getLogger("WD");
     private static final long NANOS_PER_MS = 1_000_000;
-    private static final int MS_PER_S = 1000;
+    private static final long MS_PER_S = 1000;
 
     private final Timers.Timer timer;
     private WatchdogHardware.Device device;

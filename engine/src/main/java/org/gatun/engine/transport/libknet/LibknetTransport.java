@@ -114,7 +114,7 @@ public final class LibknetTransport implements RingTransport {
         for (KnetRouting.Notification notification = routing.poll();
                 notification != null;
                 notification = routing.poll()) {
-            onNotification(notification, nowNs);
+            onNotification(notification);
             work++;
         }
         if (!reported && knet != null && reportNs - nowNs <= 0) {
@@ -317,7 +317,7 @@ public final class LibknetTransport implements RingTransport {
         }
     }
 
-    private void onNotification(final KnetRouting.Notification notification, final long nowNs) {
+    private void onNotification(final KnetRouting.Notification notification) {
         switch (notification) {
             case KnetRouting.Notification.Host host ->
                 LOG.debug(
