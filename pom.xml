@@ -40,13 +40,18 @@
     <archunit.version>1.5.1</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <disruptor.version>4.0.0</disruptor.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <jcstress.version>0.16</jcstress.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jmh.version>1.37</jmh.version>
+    <!-- From 1.10, jqwik restricts who may use it, and writes a notice about that to the test output. -->
     <jqwik.version>1.9.3</jqwik.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
     <logback.version>1.6.10</logback.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <opentest4j.version>1.3.0</opentest4j.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -55,6 +60,8 @@
     <excludedGroups>full</excludedGroups>
     <!-- Extra options for the JVMs that run tests. -->
     <tests.vm/>
+    <!-- The JVM option for JaCoCo's agent, set by the profile "coverage". -->
+    <jacoco.agent/>
     <xz.version>1.13</xz.version>
   </properties>
   <dependencyManagement>
@@ -71,8 +78,10 @@
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>org.jgroups</groupId><artifactId>jgroups</artifactId><version>${jgroups.version}</version></dependency>
+      <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit.version}</version><scope>test</scope></dependency>
+      <dependency><groupId>org.openjdk.jcstress</groupId><artifactId>jcstress-core</artifactId><version>${jcstress.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
@@ -101,7 +110,7 @@
             <!-- One JVM per CPU, as some tests mostly wait. The engine's slowest tests sort last, so start there. -->
             <forkCount>1C</forkCount>
             <runOrder>reversealphabetical</runOrder>
-            <argLine>-ea -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${tests.vm}</argLine>
+            <argLine>-ea -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${tests.vm} @{jacoco.agent}</argLine>
             <systemPropertyVariables><jazzer.hooks>false</jazzer.hooks></systemPropertyVariables>
           </configuration>
         </plugin>
@@ -153,6 +162,76 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- Static analysis of main code: Error Prone, and NullAway and doclint on the public API. bin/verify activates it. -->
+      <id>lint</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <annotationProcessorPaths combine.children="append">
+                    <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                    <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                  </annotationProcessorPaths>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xdoclint:all/protected,-missing</arg>
+                    <arg>-Xdoclint/package:org.gatun,org.gatun.client,org.gatun.embedded</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>
+                      -Xplugin:ErrorProne -XepExcludedPaths:.*/generated(-sources)?/.*
+                      -XepOpt:NullAway:OnlyNullMarked=true
+                      -Xep:EnumOrdinal:OFF <!-- Arrays indexed by ordinal avoid allocation and boxing. -->
+                      -Xep:InlineFormatString:OFF <!-- Style. -->
+                      -Xep:JavaTimeDefaultTimeZone:OFF <!-- Logs and tools print local time, as in C corosync. -->
+                      -Xep:MissingSummary:OFF <!-- Style. -->
+                      -Xep:MustBeClosedChecker:OFF <!-- Most arenas outlive the method that opens them. -->
+                      -Xep:NonApiType:OFF <!-- Style. -->
+                      -Xep:OperatorPrecedence:OFF <!-- Style. -->
+                      -Xep:ReachabilityFenceUsage:OFF <!-- A fence after a downcall needs no finally block: nothing uses the memory after a throw. -->
+                      -Xep:RedundantControlFlow:OFF <!-- Style: "continue" marks a block that is empty on purpose. -->
+                      -Xep:ReferenceEquality:OFF <!-- Connections, links and buffers are compared by identity on purpose. -->
+                      -Xep:MemorySegmentReferenceEquality:OFF <!-- As above. -->
+                      -Xep:StringSplitter:OFF <!-- The suggested replacement is Guava's. -->
+                    </arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Measures each module's unit test coverage: target/site/jacoco/index.html. Optional, as the agent disturbs allocation tests. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals><goal>prepare-agent</goal></goals>
+                <configuration><propertyName>jacoco.agent</propertyName><includes><include>org.gatun.*</include></includes></configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals><goal>report</goal></goals>
+                <configuration><excludes><exclude>**/generated/**</exclude></excludes></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Builds source and Javadoc jars for application developers. -->
       <id>jars</id>

@@ -5,6 +5,7 @@
 module org.gatun.client {
     requires org.gatun.natives;
     requires transitive org.gatun.ipc;
+    requires static transitive org.jspecify;
 
     exports org.gatun;
     exports org.gatun.client;

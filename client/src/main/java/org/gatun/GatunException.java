@@ -2,6 +2,7 @@ package org.gatun;
 
 import java.util.Objects;
 import org.gatun.ipc.message.CsError;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown when a call fails. Carries the {@code cs_error_t} that the C libraries return for the same failure. */
 public class GatunException extends RuntimeException {
@@ -14,7 +15,7 @@ public class GatunException extends RuntimeException {
      *
      * @param message a description of what failed
      */
-    public GatunException(final String message, final CsError error, final Throwable cause) {
+    public GatunException(final String message, final CsError error, final @Nullable Throwable cause) {
         super(message + ": " + error.symbol() + " (error=" + error.code() + ")", cause);
         this.error = Objects.requireNonNull(error);
     }

@@ -16,4 +16,7 @@
  * <p>Except for {@link org.gatun.GatunBuilder}, the types are interfaces and records, so applications can be tested
  * with their own fakes. Latency-critical applications can use the low-level API in {@link org.gatun.client}.
  */
+@NullMarked
 package org.gatun;
+
+import org.jspecify.annotations.NullMarked;

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes cmap change events and routes them to listeners by track instance. One thread may add and remove listeners
@@ -33,7 +34,7 @@ final class CmapEvents {
         }
         final long newLength = Marshal.getLong(event, offset + CmapMessages.EVENT_NEW_LENGTH);
         final long oldLength = Marshal.getLong(event, offset + CmapMessages.EVENT_OLD_LENGTH);
-        final long available = length - CmapMessages.EVENT_VALUES;
+        final long available = (long) length - CmapMessages.EVENT_VALUES;
         final CmapListener.Change change = change(Marshal.getInt(event, offset + CmapMessages.EVENT_KIND));
         if (change == null
                 || newLength < 0
@@ -55,7 +56,7 @@ final class CmapEvents {
         return true;
     }
 
-    private static CmapListener.Change change(final int kind) {
+    private static CmapListener.@Nullable Change change(final int kind) {
         return switch (kind) {
             case DELETED -> CmapListener.Change.DELETED;
             case MODIFIED -> CmapListener.Change.MODIFIED;
@@ -64,7 +65,7 @@ final class CmapEvents {
         };
     }
 
-    private static CmapValue value(final MemorySegment event, final long type, final long at, final int length) {
+    private static @Nullable CmapValue value(final MemorySegment event, final long type, final long at, final int length) {
         final byte[] bytes = new byte[length];
         MemorySegment.copy(event, ValueLayout.JAVA_BYTE, at, bytes, 0, length);
         return CmapValue.of(CmapType.of(Marshal.getU8(event, type)), bytes);

@@ -1,5 +1,7 @@
 package org.gatun.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Receives changes of tracked keys. Called inside {@link Cmap#dispatch}; may call any other method of the connection.
  */
@@ -18,5 +20,5 @@ public interface CmapListener {
      * @param oldValue the previous value, or {@code null} if there was none or it is not reported, as for the engine's
      *     own counters
      */
-    void changed(Change change, String key, CmapValue newValue, CmapValue oldValue);
+    void changed(Change change, String key, @Nullable CmapValue newValue, @Nullable CmapValue oldValue);
 }

@@ -1,5 +1,7 @@
 package org.gatun.client;
 
+import org.jspecify.annotations.Nullable;
+
 /** The type of a cmap value. */
 public enum CmapType {
     INT8(1, "i8", 1),
@@ -55,12 +57,12 @@ public enum CmapType {
     }
 
     /** Returns the type with the given code, or {@code null} if there is none. */
-    public static CmapType of(final int number) {
+    public static @Nullable CmapType of(final int number) {
         return number >= 1 && number <= TYPES.length ? TYPES[number - 1] : null;
     }
 
     /** Returns the type with the given short name, or {@code null} if there is none. */
-    public static CmapType ofShortName(final String shortName) {
+    public static @Nullable CmapType ofShortName(final String shortName) {
         for (final CmapType type : TYPES) {
             if (type.shortName.equals(shortName)) {
                 return type;

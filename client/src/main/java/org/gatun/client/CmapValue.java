@@ -5,6 +5,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /** A typed cmap value. Immutable and thread-safe. */
 public final class CmapValue {
@@ -21,7 +22,7 @@ public final class CmapValue {
      *
      * @return the value, or {@code null} if the length does not match the type
      */
-    static CmapValue of(final CmapType type, final byte[] bytes) {
+    static @Nullable CmapValue of(final @Nullable CmapType type, final byte[] bytes) {
         return type == null || type.length() != 0 && type.length() != bytes.length ? null : new CmapValue(type, bytes);
     }
 

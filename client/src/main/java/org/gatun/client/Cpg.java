@@ -16,6 +16,7 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to the closed process group (CPG) service of Gatun or C corosync. A connection can join one group, once.
@@ -49,7 +50,7 @@ public final class Cpg implements AutoCloseable {
     private final MemorySegment head = arena.allocate(HEAD_CAPACITY, 8);
     private final MemorySegment response = arena.allocate(CpgMessages.MEMBERSHIP_RESPONSE_LENGTH, 8);
     private final int pid = (int) ProcessHandle.current().pid();
-    private byte[] group;
+    private byte @Nullable [] group;
 
     private Cpg(final IpcClient client, final CpgListener listener, final int flags) {
         this.client = client;

@@ -13,6 +13,7 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.SamMessages;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client of the simple availability manager (SAM), a supervisor that stops or restarts this application when its
@@ -50,7 +51,7 @@ public final class Sam implements AutoCloseable {
     private final int intervalMs;
     private final SamPolicy policy;
     private volatile State state = State.INITIALISED;
-    private SamHealthSender health;
+    private @Nullable SamHealthSender health;
 
     private Sam(final SamChannel channel, final int intervalMs, final SamPolicy policy) {
         this.channel = channel;
@@ -87,7 +88,7 @@ public final class Sam implements AutoCloseable {
         try {
             return SamChannel.connect(name);
         } catch (final IpcException e) {
-            throw new CsException(e.getMessage(), CsError.NOT_EXIST);
+            throw new CsException(String.valueOf(e.getMessage()), CsError.NOT_EXIST);
         }
     }
 
@@ -115,13 +116,13 @@ public final class Sam implements AutoCloseable {
     }
 
     /** Sends a request and returns the response, or {@code null} if the connection to the supervisor is lost. */
-    private MemorySegment exchange(final MemorySegment request) {
+    private @Nullable MemorySegment exchange(final MemorySegment request) {
         // Ignore send errors: a supervisor that rejects this process responds and closes before reading the request.
         channel.send(request);
         return channel.receive();
     }
 
-    private static CsError error(final MemorySegment response) {
+    private static CsError error(final @Nullable MemorySegment response) {
         if (response == null || response.byteSize() < ResponseHeader.LENGTH) {
             return CsError.LIBRARY;
         }
@@ -133,7 +134,7 @@ public final class Sam implements AutoCloseable {
             throws CsException {
         final MemorySegment response = exchange(request);
         ServiceConnection.check(operation, error(response));
-        if (response.byteSize() < responseLength) {
+        if (response == null || response.byteSize() < responseLength) {
             throw new CsException(operation, CsError.MESSAGE_ERROR);
         }
         return response;

@@ -9,7 +9,7 @@ final class SamHealthSender implements AutoCloseable {
 
     private final BooleanSupplier send;
     private final long pauseNs;
-    private volatile BooleanSupplier healthCheck;
+    private volatile BooleanSupplier healthCheck = () -> true;
     private boolean isRunning;
     private boolean isClosed;
 

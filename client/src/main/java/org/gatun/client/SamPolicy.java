@@ -1,5 +1,7 @@
 package org.gatun.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The SAM recovery policy: what the supervisor does when a started application fails. Immutable.
  *
@@ -35,7 +37,7 @@ public record SamPolicy(boolean isRestart, boolean isQuorum, boolean isReported)
     }
 
     /** Returns the policy for a {@code sam_recovery_policy_t} value, or {@code null} if the value is invalid. */
-    public static SamPolicy of(final int number) {
+    public static @Nullable SamPolicy of(final int number) {
         final SamPolicy policy =
                 new SamPolicy((number & RESTART_NUMBER) != 0, (number & QUORUM_FLAG) != 0, (number & CMAP_FLAG) != 0);
         return policy.number() == number ? policy : null;

@@ -22,6 +22,7 @@ import org.gatun.ipc.IpcException;
 import org.gatun.ipc.message.CsError;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.Processes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Configures an embedded engine. Settings have the same meaning as in {@code corosync.conf}, and the nodes must agree
@@ -54,11 +55,11 @@ public final class GatunEngineBuilder {
     /** The builder methods called so far that conflict with a configuration file. */
     private final Set<String> calledMethods = new TreeSet<>();
 
-    private Path file;
-    private Path stateDirectory;
+    private @Nullable Path file;
+    private @Nullable Path stateDirectory;
     private int self;
     private int port = 5405;
-    private byte[] key;
+    private byte @Nullable [] key;
     private boolean servesLocalClients;
 
     GatunEngineBuilder() {
