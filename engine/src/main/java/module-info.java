@@ -13,6 +13,7 @@ module org.gatun.engine {
     requires org.tukaani.xz;
 
     exports org.gatun.engine.config;
+    exports org.gatun.engine.log;
     exports org.gatun.engine.runtime;
     exports org.gatun.engine.runtime.logging;
     exports org.gatun.engine.service;

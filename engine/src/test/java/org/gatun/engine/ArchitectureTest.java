@@ -59,6 +59,7 @@ final class ArchitectureTest {
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("org.gatun.engine");
     private static final String CONFIG = "org.gatun.engine.config..";
+    private static final String LOG = "org.gatun.engine.log..";
     private static final String TOTEM = "org.gatun.engine.totem..";
     private static final String TRANSPORT = "org.gatun.engine.transport..";
     /** Excludes the subpackage {@code host}. */
@@ -96,6 +97,7 @@ final class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> KNET_MAY_USE = resideInAnyPackage(
                     KNET,
                     CONFIG,
+                    LOG,
                     "org.gatun.engine.totem",
                     "org.gatun.engine.transport",
                     "org.slf4j",
@@ -165,7 +167,7 @@ final class ArchitectureTest {
 
     private static final ArchRule CORE_READS_NO_CLOCK_AND_NO_ENVIRONMENT = noClasses()
             .that()
-            .resideInAnyPackage(TOTEM, KNET)
+            .resideInAnyPackage(TOTEM, KNET, LOG)
             .should()
             .accessTargetWhere(describe(
                     "owner is System, except for copies of arrays",
@@ -200,6 +202,13 @@ final class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage(TOTEM, TRANSPORT, SERVICE, RUNTIME);
 
+    private static final ArchRule LOG_USES_NO_OTHER_PART = noClasses()
+            .that()
+            .resideInAPackage(LOG)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(CONFIG, TOTEM, TRANSPORT, SERVICE, RUNTIME);
+
     private static final ArchRule TRANSPORT_KNOWS_NO_SERVICE = noClasses()
             .that()
             .resideInAPackage(TRANSPORT)
@@ -223,6 +232,7 @@ final class ArchitectureTest {
                 CORE_HAS_DETERMINISTIC_ITERATION_ORDER,
                 EACH_FIELD_OF_THE_RING_HAS_ONE_WRITER,
                 CONFIG_USES_NO_OTHER_PART,
+                LOG_USES_NO_OTHER_PART,
                 TRANSPORT_KNOWS_NO_SERVICE,
                 SERVICE_KNOWS_NO_SOCKET);
     }

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.FileErrors;
-import org.gatun.engine.config.LogMarkers;
+import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.totem.RingIdStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,7 +5,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.gatun.engine.config.ConfigurationException;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.LogMarkers;
+import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.transport.TransportFailedException;

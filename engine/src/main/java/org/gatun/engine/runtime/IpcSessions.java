@@ -1,6 +1,8 @@
 package org.gatun.engine.runtime;
 
 import java.lang.foreign.MemorySegment;
+import java.util.function.Consumer;
+import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.ClientSessions;
 import org.gatun.engine.service.LibraryGateway;
 import org.gatun.engine.service.ServiceStartException;
@@ -26,10 +28,14 @@ final class IpcSessions implements ClientSessions {
     private static final int SERVICES = 64;
     private static final int ROOT = 0;
     private static final int PID = Processes.getpid();
+    private static final int LOG_LINES = 10;
+    private static final long LOG_INTERVAL_NS = 10_000_000_000L;
+    /** The maximum number of uids with their own log limit. One user may control thousands of uids. */
+    private static final int LOG_USERS = 32;
 
     private final IpcServer server;
     private final IpcService[] services = new IpcService[SERVICES];
-    private final PerUserLogLimiter denied = new PerUserLogLimiter();
+    private final RateLimiter denied = new RateLimiter(LOG_LINES, LOG_INTERVAL_NS);
     private LibraryGateway gateway;
 
     IpcSessions(final IpcServer server) {
@@ -74,15 +80,26 @@ final class IpcSessions implements ClientSessions {
         }
     }
 
+    /** Calls {@code log} unless the user has exceeded the limit, with a suffix that reports any suppressed messages. */
+    private static void logPerUser(final RateLimiter limiter, final int uid, final Consumer<String> log) {
+        final long nowNs = System.nanoTime();
+        final RateLimiter limit = limiter.forKey(uid, LOG_USERS, nowNs);
+        if (limit.permits(nowNs)) {
+            final long suppressed = limit.takeSuppressed();
+            log.accept(suppressed == 0 ? "" : " (" + suppressed + " similar messages for this user suppressed)");
+        }
+    }
+
     /** Logs the IPC server's events, rate-limited per user. */
     static final class Reports implements IpcServerListener {
-        private final PerUserLogLimiter dropped = new PerUserLogLimiter();
-        private final PerUserLogLimiter failed = new PerUserLogLimiter();
-        private final PerUserLogLimiter queueEmpty = new PerUserLogLimiter();
+        private final RateLimiter dropped = new RateLimiter(LOG_LINES, LOG_INTERVAL_NS);
+        private final RateLimiter failed = new RateLimiter(LOG_LINES, LOG_INTERVAL_NS);
+        private final RateLimiter queueEmpty = new RateLimiter(LOG_LINES, LOG_INTERVAL_NS);
 
         @Override
         public void dropped(final IpcConnection connection, final String reason) {
-            dropped.write(
+            logPerUser(
+                    dropped,
                     connection.uid(),
                     more -> LOG.error(
                             "Disconnected client with pid {} from service {}: {}{}",
@@ -94,13 +111,13 @@ final class IpcSessions implements ClientSessions {
 
         @Override
         public void failed(final String service, final int uid, final String reason) {
-            failed.write(
-                    uid, more -> LOG.error("A client could not connect to service {}: {}{}", service, reason, more));
+            logPerUser(
+                    failed, uid, more -> LOG.error("A client could not connect to service {}: {}{}", service, reason, more));
         }
 
         @Override
         public void queueEmpty(final IpcConnection connection, final int queued, final int sent) {
-            queueEmpty.write(connection.uid(), more -> LOG.info("Q empty, queued:{} sent:{}.{}", queued, sent, more));
+            logPerUser(queueEmpty, connection.uid(), more -> LOG.info("Q empty, queued:{} sent:{}.{}", queued, sent, more));
         }
     }
 
@@ -116,7 +133,8 @@ final class IpcSessions implements ClientSessions {
             // An in-process client already has all of the engine's privileges, so treat it as root.
             final int accepted = gateway.accept(serviceId, pid == PID ? ROOT : uid, gid);
             if (accepted == LibraryGateway.DENIED) {
-                denied.write(
+                logPerUser(
+                        denied,
                         uid,
                         more -> MAIN_LOG.error(
                                 "Denied connection attempt from {}:{}{}",

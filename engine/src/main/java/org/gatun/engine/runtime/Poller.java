@@ -3,7 +3,7 @@ package org.gatun.engine.runtime;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.locks.LockSupport;
-import org.gatun.engine.config.RateLimiter;
+import org.gatun.engine.log.RateLimiter;
 import org.gatun.ipc.EventFdSignal;
 import org.gatun.natives.linux.Clock;
 import org.gatun.natives.linux.Epoll;

@@ -3,8 +3,9 @@ package org.gatun.engine.runtime;
 import java.util.Arrays;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.totem.IdConflict;
 import org.gatun.engine.totem.srp.GatherReason;
 import org.gatun.engine.totem.srp.RingState;
@@ -19,10 +20,12 @@ import org.slf4j.LoggerFactory;
  */
 final class RingLog implements RingTrace {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final long BAD_FRAME_LOG_INTERVAL_NS = 10_000_000_000L;
 
     private final RingHistory history;
     private final Supplier<TotemParameters> parameters;
     private final Runnable onRingInstalled;
+    private final RateLimiter badFrameLimit = new RateLimiter(BAD_FRAME_LOG_INTERVAL_NS);
     private long badFrames;
 
     /**
@@ -168,8 +171,7 @@ final class RingLog implements RingTrace {
     @Override
     public void badFrame(final int length) {
         badFrames++;
-        // Log only when the count doubles, so that a flood of invalid frames does not flood the log.
-        if (Long.bitCount(badFrames) == 1) {
+        if (badFrameLimit.permits(System.nanoTime())) {
             LOG.warn(
                     "Message received has bad magic number, version or type... ignoring. length={}, total={}",
                     length,

@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.FileErrors;
-import org.gatun.engine.config.RateLimiter;
+import org.gatun.engine.config.LogPriority;
+import org.gatun.engine.log.RateLimiter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,10 +31,15 @@ final class LogOutput {
         default void close() throws IOException {}
     }
 
+    /** The maximum number of messages per template and interval in a rate-limited output. */
+    static final int LINES_PER_TEMPLATE = 100;
+
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final String LOST = "Dropped {} log messages for {}: the output was too slow or not writable";
     private static final int LINES_MAX = 8192;
-    private static final long ERROR_LOG_INTERVAL_NS = 10_000_000_000L;
+    private static final long LOG_INTERVAL_NS = 10_000_000_000L;
+    /** The maximum number of templates tracked. The engine has fewer, but libraries may generate theirs dynamically. */
+    private static final int TEMPLATES_MAX = 2000;
 
     /**
      * Holds messages and control tasks. Lock-free, because the engine could otherwise block on a lock holder that it
@@ -43,9 +49,11 @@ final class LogOutput {
 
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicLong lost = new AtomicLong();
-    private final RateLimiter failures = new RateLimiter(ERROR_LOG_INTERVAL_NS);
-    private final RateLimiter losses = new RateLimiter(ERROR_LOG_INTERVAL_NS);
+    private final RateLimiter failures = new RateLimiter(LOG_INTERVAL_NS);
+    private final RateLimiter losses = new RateLimiter(LOG_INTERVAL_NS);
+    private final RateLimiter templates = new RateLimiter(LINES_PER_TEMPLATE, LOG_INTERVAL_NS);
     private final String name;
+    private final boolean isRateLimited;
     private final Sink sink;
     private final Thread thread;
     private volatile boolean started;
@@ -56,9 +64,11 @@ final class LogOutput {
      * Creates the output and starts its thread.
      *
      * @param name the output's name in log messages
+     * @param isRateLimited whether to limit each template, since clients and peers can trigger most messages at will
      */
-    LogOutput(final String name, final Sink sink) {
+    LogOutput(final String name, final boolean isRateLimited, final Sink sink) {
         this.name = name;
+        this.isRateLimited = isRateLimited;
         this.sink = sink;
         thread = Thread.ofPlatform().name("log: " + name).daemon().unstarted(this::run);
         start();
@@ -161,7 +171,9 @@ final class LogOutput {
 
     private void write(final LogLine line) {
         try {
-            sink.write(line);
+            if (permits(line)) {
+                sink.write(line);
+            }
             failing = false;
             if (lost.get() > 0 && queued.get() < LINES_MAX / 2 && losses.permits(System.nanoTime())) {
                 LOG.warn(LOST, lost.getAndSet(0), name);
@@ -174,6 +186,24 @@ final class LogOutput {
             lost.incrementAndGet();
             logFailure(e.toString());
         }
+    }
+
+    /** Applies the rate limit, except to debug and trace messages, which only an administrator can enable. */
+    private boolean permits(final LogLine line) {
+        if (!isRateLimited || line.priority().compareTo(LogPriority.DEBUG) >= 0) {
+            return true;
+        }
+        final long nowNs = System.nanoTime();
+        final String template = String.valueOf(line.event().getMessage());
+        final RateLimiter limit = templates.forKey(template, TEMPLATES_MAX, nowNs);
+        if (!limit.permits(nowNs)) {
+            return false;
+        }
+        final long suppressed = limit.takeSuppressed();
+        if (suppressed > 0) {
+            LOG.warn("Suppressed {} similar messages in {}: {}", suppressed, name, template);
+        }
+        return true;
     }
 
     private void logFailure(final String reason) {

@@ -43,6 +43,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final FlightRing flight = new FlightRing(FLIGHT_BYTES);
     private final LogOutput blackBox = new LogOutput(
             "the black box",
+            false,
             line -> flight.add(
                     line.event().getTimeStamp(),
                     line.priority(),
@@ -81,12 +82,14 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
             final JsonFormat json) {
         this.stderr = stderr == null
                 ? null
-                : limited(
+                : new LogOutput(
                         "standard error",
+                        true,
                         line -> stderr.write((line.format().stderrLine(line.event(), line.priority()) + '\n')
                                 .getBytes(StandardCharsets.UTF_8)));
-        this.syslog = limited(
+        this.syslog = new LogOutput(
                 "the system log",
+                true,
                 line -> syslog.write(
                         line.target().syslogFacility() | line.priority().syslogNumber(),
                         line.format().syslogLine(line.event())));
@@ -94,10 +97,6 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         this.process = process;
         this.json = json;
         applySettings(settings, Map.of());
-    }
-
-    private static LogOutput limited(final String name, final LogOutput.Sink sink) {
-        return new LogOutput(name, new RateLimitedSink(name, sink));
     }
 
     /** Applies new settings to messages logged from now on. Must not be called concurrently. */
@@ -116,7 +115,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
             if (open != null) {
                 files.put(name, open);
             } else if (files.size() + closing.size() < FILES_MAX) {
-                files.put(name, limited("log file " + name, new LogFile(name)));
+                files.put(name, new LogOutput("log file " + name, true, new LogFile(name)));
             } else {
                 LOG.error(
                         "Cannot open log file {}: {} previous log files are still blocked on I/O. Messages for this file will be dropped",

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.gatun.engine.config.LogMarkers;
+import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.Service;

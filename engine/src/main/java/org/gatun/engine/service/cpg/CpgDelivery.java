@@ -3,17 +3,22 @@ package org.gatun.engine.service.cpg;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.Timers;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies delivered cpg executive messages: processes joins and leaves, and forwards multicasts to local clients.
  * Forwarding does not allocate. Not thread-safe.
  */
 final class CpgDelivery {
+    private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
+    private static final long LOG_INTERVAL_NS = 10_000_000_000L;
     private static final List<GroupMember> NO_MEMBERS = List.of();
 
     private final int localNodeId;
@@ -22,8 +27,9 @@ final class CpgDelivery {
     private final CpgNotifier notifier;
     private final ProcessListSync exchange;
     private final DeliveryLatencySampler times;
-    private final RateLimitedWarning wrongLength;
-    private final RateLimitedWarning unknownSender;
+    private final Timers timers;
+    private final RateLimiter wrongLength = new RateLimiter(LOG_INTERVAL_NS);
+    private final RateLimiter unknownSender = new RateLimiter(LOG_INTERVAL_NS);
     private final MemorySegment deliverHead = Arena.ofAuto().allocate(CpgMessages.DELIVER_DATA, 8);
     private final MemorySegment partialHead = Arena.ofAuto().allocate(CpgMessages.PARTIAL_DELIVER_DATA, 8);
 
@@ -41,9 +47,19 @@ final class CpgDelivery {
         this.notifier = notifier;
         this.exchange = exchange;
         this.times = times;
-        wrongLength = new RateLimitedWarning(timers, "Discarded CPG message from node {}: invalid length {}");
-        unknownSender = new RateLimitedWarning(
-                timers, "Discarded CPG message from node {}: the sender is not a group member according to node {}");
+        this.timers = timers;
+    }
+
+    private void logWrongLength(final int nodeId, final int length) {
+        if (wrongLength.permits(timers.nowNs())) {
+            LOGGER.warn("Discarded CPG message from node {}: invalid length {} ({} similar messages suppressed)", Integer.toUnsignedString(nodeId), length, wrongLength.takeSuppressed());
+        }
+    }
+
+    private void logUnknownSender(final int nodeId) {
+        if (unknownSender.permits(timers.nowNs())) {
+            LOGGER.warn("Discarded CPG message from node {}: the sender is not a group member according to node {} ({} similar messages suppressed)", Integer.toUnsignedString(nodeId), localNodeId, unknownSender.takeSuppressed());
+        }
     }
 
     void onJoin(final int nodeId, final MemorySegment message, final long offset, final int length) {
@@ -98,7 +114,7 @@ final class CpgDelivery {
             return;
         }
         if (dataLength < 0 || dataLength > length - CpgExec.MULTICAST_DATA || dataLength > CpgExec.MESSAGE_MAX) {
-            wrongLength.log(Integer.toUnsignedLong(nodeId), dataLength);
+            logWrongLength(nodeId, dataLength);
             return;
         }
         final MemorySegment head = deliverHead;
@@ -122,7 +138,7 @@ final class CpgDelivery {
         if (fragmentLength < 0
                 || fragmentLength > length - CpgExec.PARTIAL_DATA
                 || fragmentLength > CpgExec.FRAGMENT_MAX) {
-            wrongLength.log(Integer.toUnsignedLong(nodeId), fragmentLength);
+            logWrongLength(nodeId, fragmentLength);
             return;
         }
         final MemorySegment head = partialHead;
@@ -165,7 +181,7 @@ final class CpgDelivery {
         for (int i = 0; i < connections.length; i++) {
             if (connections[i].receives()) {
                 if (!group.hasProcessOn(nodeId)) {
-                    unknownSender.log(Integer.toUnsignedLong(nodeId), localNodeId);
+                    logUnknownSender(nodeId);
                     return false;
                 }
                 return true;

@@ -2,18 +2,23 @@ package org.gatun.engine.service.cpg;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.service.Timers;
 import org.gatun.engine.service.cpg.CpgConnection.State;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.natives.linux.Errno;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Handles cpg client requests. The multicast path does not allocate. Not thread-safe. */
 final class CpgRequestHandler {
+    private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
+    private static final long LOG_INTERVAL_NS = 10_000_000_000L;
+
     private final ServiceContext context;
     private final CpgSender sender;
     private final GroupTable groups;
@@ -21,11 +26,11 @@ final class CpgRequestHandler {
     private final CpgNotifier notifier;
     private final CpgIterations iterations;
     private final MemorySegment response = Arena.ofAuto().allocate(CpgMessages.MEMBERSHIP_RESPONSE_LENGTH, 8);
-    private final RateLimitedWarning notJoined;
-    private final RateLimitedWarning wrongLength;
-    private final RateLimitedWarning queueFull;
-    private final RateLimitedWarning bufferRejected;
-    private final RateLimitedWarning bufferTruncated;
+    private final RateLimiter notJoined = new RateLimiter(LOG_INTERVAL_NS);
+    private final RateLimiter wrongLength = new RateLimiter(LOG_INTERVAL_NS);
+    private final RateLimiter queueFull = new RateLimiter(LOG_INTERVAL_NS);
+    private final RateLimiter bufferRejected = new RateLimiter(LOG_INTERVAL_NS);
+    private final RateLimiter bufferTruncated = new RateLimiter(LOG_INTERVAL_NS);
     /** Staging buffer for messages copied from clients' zero-copy buffers. Allocated on the first zero-copy request. */
     private MemorySegment message = MemorySegment.NULL;
 
@@ -42,16 +47,12 @@ final class CpgRequestHandler {
         this.processes = processes;
         this.notifier = notifier;
         this.iterations = iterations;
-        final Timers timers = context.timers();
-        notJoined = new RateLimitedWarning(
-                timers, "Dropped a multicast from a client that has not joined the group: pid={}, length={}");
-        wrongLength =
-                new RateLimitedWarning(timers, "Dropped a client multicast with an invalid length: pid={}, length={}");
-        queueFull = new RateLimitedWarning(
-                timers, "Dropped a client multicast because the send queue is full: pid={}, length={}");
-        bufferRejected = new RateLimitedWarning(timers, "Cannot map a client's zero-copy buffer: pid={}, errno={}");
-        bufferTruncated =
-                new RateLimitedWarning(timers, "A client truncated the file of its zero-copy buffer: pid={}, uid={}");
+    }
+
+    private void warn(final RateLimiter limit, final String format, final ClientSession session, final long value) {
+        if (limit.permits(context.timers().nowNs())) {
+            LOGGER.warn(format + " ({} similar messages suppressed)", session.pid(), value, limit.takeSuppressed());
+        }
     }
 
     void join(final ClientSession session, final MemorySegment request, final long offset) {
@@ -123,14 +124,14 @@ final class CpgRequestHandler {
         final CpgConnection connection = connection(session);
         final int dataLength = Marshal.getInt(request, offset + CpgMessages.MULTICAST_MESSAGE_LENGTH);
         if (!connection.canSend()) {
-            notJoined.log(session.pid(), dataLength);
+            warn(notJoined, "Dropped a multicast from a client that has not joined the group: pid={}, length={}", session, dataLength);
         } else if (dataLength < 0
                 || dataLength > length - CpgMessages.MULTICAST_DATA
                 || dataLength > CpgExec.MESSAGE_MAX) {
-            wrongLength.log(session.pid(), dataLength);
+            warn(wrongLength, "Dropped a client multicast with an invalid length: pid={}, length={}", session, dataLength);
         } else if (!sender.multicast(
                 connection, isSafe(request, offset), request, offset + CpgMessages.MULTICAST_DATA, dataLength)) {
-            queueFull.log(session.pid(), dataLength);
+            warn(queueFull, "Dropped a client multicast because the send queue is full: pid={}, length={}", session, dataLength);
         }
     }
 
@@ -244,7 +245,7 @@ final class CpgRequestHandler {
                         session.gid(),
                         result -> {
                             if (result < 0) {
-                                bufferRejected.log(session.pid(), -result);
+                                warn(bufferRejected, "Cannot map a client's zero-copy buffer: pid={}, errno={}", session, -result);
                             }
                             respond(session, 0, result < 0 ? CsError.LIBRARY : CsError.OK);
                         });
@@ -264,7 +265,7 @@ final class CpgRequestHandler {
                 .copyMessage(Marshal.getLong(request, offset + CpgMessages.EXECUTE_SERVER_ADDRESS), message);
         final CsError error;
         if (length == -Errno.EFAULT) {
-            bufferTruncated.log(session.pid(), Integer.toUnsignedLong(session.uid()));
+            warn(bufferTruncated, "A client truncated the file of its zero-copy buffer: pid={}, uid={}", session, Integer.toUnsignedLong(session.uid()));
             error = CsError.LIBRARY;
         } else if (length < 0) {
             error = CsError.INVALID_PARAM;

@@ -4,7 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Locale;
 import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.LogMarkers;
+import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;

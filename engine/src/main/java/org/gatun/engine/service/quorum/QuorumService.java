@@ -6,7 +6,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import org.gatun.engine.config.LogMarkers;
+import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;

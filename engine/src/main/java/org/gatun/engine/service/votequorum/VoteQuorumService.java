@@ -2,10 +2,10 @@ package org.gatun.engine.service.votequorum;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.TieBreaker;
 import org.gatun.engine.config.Value;
 import org.gatun.engine.config.ValueType;
+import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;

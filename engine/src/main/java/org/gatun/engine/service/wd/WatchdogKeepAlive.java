@@ -1,6 +1,6 @@
 package org.gatun.engine.service.wd;
 
-import org.gatun.engine.config.LogMarkers;
+import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.Timers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

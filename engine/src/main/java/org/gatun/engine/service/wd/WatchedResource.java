@@ -2,10 +2,10 @@ package org.gatun.engine.service.wd;
 
 import java.util.function.Consumer;
 import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.Track;
 import org.gatun.engine.config.Value;
 import org.gatun.engine.config.ValueType;
+import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ResourceState;
 import org.gatun.engine.service.ResourceState.Event;
 import org.gatun.engine.service.ResourceState.State;

@@ -1,7 +1,7 @@
 package org.gatun.engine.transport.knet;
 
 import org.gatun.engine.config.AddressText;
-import org.gatun.engine.config.RateLimiter;
+import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.totem.IdConflict;
 import org.gatun.engine.totem.TotemInput;
 import org.slf4j.Logger;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.gatun.engine.config.AddressText;
-import org.gatun.engine.config.RateLimiter;
+import org.gatun.engine.log.RateLimiter;
 import org.gatun.natives.linux.SocketAddresses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

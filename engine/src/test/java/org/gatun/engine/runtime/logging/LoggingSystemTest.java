@@ -25,10 +25,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.gatun.engine.config.ConfigFile;
 import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.LogTarget;
 import org.gatun.engine.config.LoggingReader;
 import org.gatun.engine.config.LoggingSettings;
+import org.gatun.engine.log.LogMarkers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -334,7 +334,7 @@ class LoggingSystemTest {
         CPG.warn("another kind");
         logging.flush();
         assertEquals(
-                RateLimitedSink.LINES,
+                LogOutput.LINES_PER_TEMPLATE,
                 written().lines().filter(line -> line.contains("flood ")).count());
         assertEquals(
                 1000, written().lines().filter(line -> line.contains("detail ")).count());

@@ -1,4 +1,4 @@
-package org.gatun.engine.config;
+package org.gatun.engine.log;
 
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;

@@ -1,4 +1,4 @@
-package org.gatun.engine.config;
+package org.gatun.engine.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -24,9 +24,27 @@ class RateLimiterTest {
         assertTrue(limit.permits(0));
         assertTrue(limit.permits(99));
         assertFalse(limit.permits(99));
-        assertFalse(limit.isIntervalOver(99));
-        assertTrue(limit.isIntervalOver(100));
         assertTrue(limit.permits(100));
         assertEquals(1, limit.takeSuppressed());
+    }
+
+    @Test
+    void shouldLimitEachKeySeparately() {
+        final RateLimiter limit = new RateLimiter(100);
+        assertTrue(limit.forKey("a", 2, 0).permits(0));
+        assertTrue(limit.forKey("b", 2, 0).permits(0));
+        assertFalse(limit.forKey("a", 2, 0).permits(0));
+        assertEquals(0, limit.forKey("b", 2, 0).takeSuppressed());
+        assertEquals(1, limit.forKey("a", 2, 100).takeSuppressed());
+    }
+
+    @Test
+    void shouldShareOneLimitAmongExcessKeysUntilOthersExpire() {
+        final RateLimiter limit = new RateLimiter(100);
+        for (int key = 0; key < 1000; key++) {
+            assertEquals(key < 3, limit.forKey(key, 2, 0).permits(0), "key " + key);
+        }
+        assertTrue(limit.forKey("a", 2, 100).permits(100));
+        assertTrue(limit.forKey("b", 2, 100).permits(100));
     }
 }

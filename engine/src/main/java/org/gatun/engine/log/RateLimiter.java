@@ -1,4 +1,7 @@
-package org.gatun.engine.config;
+package org.gatun.engine.log;
+
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Limits one kind of log message, which peers or clients could trigger without bound, to a fixed number per interval,
@@ -12,6 +15,7 @@ package org.gatun.engine.config;
 public final class RateLimiter {
     private final int lines;
     private final long intervalNs;
+    private final Map<Object, RateLimiter> byKey = new HashMap<>();
     private long nextNs;
     private int written;
     private boolean started;
@@ -46,8 +50,23 @@ public final class RateLimiter {
         return true;
     }
 
-    /** Returns whether the next message would start a new interval. */
-    public boolean isIntervalOver(final long nowNs) {
+    /**
+     * Returns a separate limiter with the same rate for a key, such as a user, so that one key's flood does not suppress
+     * the messages of another.
+     *
+     * @param maxKeys bounds the memory: while this many keys are active, all further keys share this limiter
+     */
+    public RateLimiter forKey(final Object key, final int maxKeys, final long nowNs) {
+        if (byKey.size() >= maxKeys && !byKey.containsKey(key)) {
+            byKey.values().removeIf(limiter -> limiter.isIntervalOver(nowNs));
+            if (byKey.size() >= maxKeys) {
+                return this;
+            }
+        }
+        return byKey.computeIfAbsent(key, any -> new RateLimiter(lines, intervalNs));
+    }
+
+    private boolean isIntervalOver(final long nowNs) {
         return !started || nextNs - nowNs <= 0;
     }
 
