@@ -49,7 +49,7 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
             return new DaemonConfiguration(
                     EngineConfiguration.check(source, file, new TotemReader(file, host)), logging);
         } catch (final ConfigurationException e) {
-            LOGGER.error(e.getMessage());
+            LOGGER.error("{}", e.getMessage());
             Gatund.logExit(e.exitStatus());
             logging.close();
             throw e;

@@ -102,17 +102,16 @@ final class IpcSessions implements ClientSessions {
                     dropped,
                     connection.uid(),
                     more -> LOG.error(
-                            "Disconnected client with pid {} from service {}: {}{}",
+                            "Disconnected client with pid {} from service {}: {}",
                             connection.pid(),
                             connection.service().name(),
-                            reason,
-                            more));
+                            reason + more));
         }
 
         @Override
         public void failed(final String service, final int uid, final String reason) {
             logPerUser(
-                    failed, uid, more -> LOG.error("A client could not connect to service {}: {}{}", service, reason, more));
+                    failed, uid, more -> LOG.error("A client could not connect to service {}: {}", service, reason + more));
         }
 
         @Override

@@ -70,12 +70,17 @@ final class RingLog implements RingTrace {
         onRingInstalled.run();
         history.onRingFormed(ringId, members, joined, left, failedToAnnounce);
         RingJfrEvents.membershipChanged(parameters.get().nodeId(), ringId, members, joined, left);
-        LOG.info(
-                LogMarkers.NOTICE,
-                "A new membership ({}) was formed. Members{}{}",
-                ringId,
-                joined.length == 0 ? "" : " joined: " + text(joined),
-                left.length == 0 ? "" : " left: " + text(left));
+        LOG.atInfo()
+                .addMarker(LogMarkers.NOTICE)
+                .addKeyValue("id", "membership-changed")
+                .addKeyValue("ring", ringId)
+                .addKeyValue("joined", text(joined))
+                .addKeyValue("left", text(left))
+                .log(
+                        "A new membership ({}) was formed. Members{}{}",
+                        ringId,
+                        joined.length == 0 ? "" : " joined: " + text(joined),
+                        left.length == 0 ? "" : " left: " + text(left));
         if (failedToAnnounce.length > 0) {
             LOG.info(LogMarkers.NOTICE, "Failed to receive the leave message. failed: {}", text(failedToAnnounce));
         }

@@ -58,11 +58,11 @@ final class SchedulingMonitor implements Agent {
                 final String cause = causes.explain(pauseNs / NANOS_PER_MS);
                 LOG.warn(
                         "Corosync main process was not scheduled (@{}) for {} ms (threshold is {} ms)."
-                                + " Consider token timeout increase. {}",
+                                + " Consider token timeout increase.{}",
                         atMs,
                         pause,
                         threshold,
-                        cause);
+                        " " + cause);
                 RingJfrEvents.enginePaused(pauseNs / NANOS_PER_MS, cause);
             });
             misses.add(atMs, pauseNs / (float) NANOS_PER_MS);

@@ -60,11 +60,6 @@ public final class ExplainTool extends ToolWithHelp {
     static LogMessage find(final String line) {
         final LogMessage.Match found =
                 LogMessage.find(line.replaceFirst(LINE_PREFIX, "").strip());
-        return found != null
-                ? found.message()
-                : LogMessage.all().stream()
-                        .filter(message -> message.id().equals(line))
-                        .findFirst()
-                        .orElse(null);
+        return found != null ? found.message() : LogMessage.byId(line);
     }
 }

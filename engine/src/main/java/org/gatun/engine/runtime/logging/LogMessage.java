@@ -6,15 +6,19 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.event.KeyValuePair;
+import org.slf4j.helpers.MessageFormatter;
 
 /**
- * An entry of the log message catalog {@code messages.txt}: an id, what the message means and what to do. Log lines
- * keep corosync's format and carry no id, so entries are matched by text. Immutable.
+ * An entry of the log message catalog {@code messages.txt}: an id, what the message means and what to do. Immutable.
  *
  * @param part the catalog section
  * @param id a stable id that survives changes to the text
@@ -22,6 +26,8 @@ import java.util.regex.Pattern;
  */
 public record LogMessage(String part, String id, String help, List<Template> templates) {
     private static final String LIST = "messages.txt";
+    /** The SLF4J formats that only relay a text from elsewhere: libknet, or an exception in C corosync's wording. */
+    private static final Set<String> RELAYED = Set.of("{}", "{}: {}");
 
     /** A named variable part of a message. */
     public record LogField(String name, Kind kind) {}
@@ -75,6 +81,11 @@ public record LogMessage(String part, String id, String help, List<Template> tem
             return new Template(
                     text, Pattern.compile(pattern.toString(), Pattern.DOTALL), List.copyOf(fields), isFromC);
         }
+
+        /** Returns the template as an SLF4J format. */
+        String format() {
+            return PLACEHOLDER.matcher(text).replaceAll("{}");
+        }
     }
 
     /** A matched catalog entry with its field values, in text order. */
@@ -86,7 +97,47 @@ public record LogMessage(String part, String id, String help, List<Template> tem
     }
 
     /**
-     * Finds the catalog entry for a message.
+     * Finds the catalog entry for an SLF4J call. The format identifies the entry, and the arguments are its fields. A
+     * call that composes its text passes key-value pairs instead: first {@code id}, then the fields.
+     *
+     * @param arguments the arguments of the format, or {@code null}
+     * @param pairs the key-value pairs, or {@code null}
+     * @return the match, or {@code null} if the message is not in the catalog
+     */
+    public static Match of(final String format, final Object[] arguments, final List<KeyValuePair> pairs) {
+        if (pairs != null) {
+            return of(pairs);
+        }
+        if (format != null && RELAYED.contains(format)) {
+            return find(MessageFormatter.basicArrayFormat(format, arguments));
+        }
+        final Map.Entry<LogMessage, Template> entry = CatalogHolder.BY_FORMAT.get(format);
+        return entry == null ? null : entry.getKey().match(entry.getValue(), i -> arguments[i]);
+    }
+
+    private static Match of(final List<KeyValuePair> pairs) {
+        final LogMessage message = byId(String.valueOf(pairs.getFirst().value));
+        if (message == null) {
+            return null;
+        }
+        final Map<LogField, String> fields = new LinkedHashMap<>();
+        for (final KeyValuePair pair : pairs) {
+            final String value = String.valueOf(pair.value).strip();
+            message.templates.stream()
+                    .flatMap(template -> template.fields.stream())
+                    .filter(field -> field.name.equals(pair.key) && !value.isEmpty())
+                    .forEach(field -> fields.put(field, value));
+        }
+        return new Match(message, fields);
+    }
+
+    /** Returns the entry with this id, or {@code null} if there is none. */
+    public static LogMessage byId(final String id) {
+        return all().stream().filter(message -> message.id.equals(id)).findFirst().orElse(null);
+    }
+
+    /**
+     * Finds the catalog entry for a message of which only the text is known, such as a line of a log file.
      *
      * @param text the message without its log line prefix
      * @return the match, or {@code null} if the message is not in the catalog
@@ -96,23 +147,33 @@ public record LogMessage(String part, String id, String help, List<Template> tem
             for (final Template template : message.templates) {
                 final Matcher matcher = template.pattern.matcher(text);
                 if (matcher.matches()) {
-                    final Map<LogField, String> fields = new LinkedHashMap<>();
-                    for (int i = 0; i < template.fields.size(); i++) {
-                        if (!template.fields.get(i).name.isEmpty()) {
-                            fields.put(
-                                    template.fields.get(i), matcher.group(i + 1).strip());
-                        }
-                    }
-                    return new Match(message, fields);
+                    return message.match(template, i -> matcher.group(i + 1));
                 }
             }
         }
         return null;
     }
 
+    private Match match(final Template template, final IntFunction<Object> values) {
+        final Map<LogField, String> fields = new LinkedHashMap<>();
+        for (int i = 0; i < template.fields.size(); i++) {
+            if (!template.fields.get(i).name.isEmpty()) {
+                fields.put(template.fields.get(i), String.valueOf(values.apply(i)).strip());
+            }
+        }
+        return new Match(this, fields);
+    }
+
     /** Loads the catalog lazily, since most engines never use it. */
     private static final class CatalogHolder {
         private static final List<LogMessage> ALL = read();
+        private static final Map<String, Map.Entry<LogMessage, Template>> BY_FORMAT = new HashMap<>();
+
+        static {
+            for (final LogMessage message : ALL) {
+                message.templates.forEach(template -> BY_FORMAT.put(template.format(), Map.entry(message, template)));
+            }
+        }
 
         private static List<LogMessage> read() {
             final List<LogMessage> messages = new ArrayList<>();

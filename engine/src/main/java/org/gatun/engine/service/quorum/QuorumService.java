@@ -118,21 +118,26 @@ public final class QuorumService extends Service implements QuorumCallback {
         joined = Arrays.stream(newMembers)
                 .filter(id -> !contains(oldMembers, id) || contains(left, id))
                 .toArray();
-        log("Sync members", newMembers);
+        log("Sync members", "members", newMembers);
         if (joined.length > 0) {
-            log("Sync joined", joined);
+            log("Sync joined", "joined", joined);
         }
         if (left.length > 0) {
-            log("Sync left", left);
+            log("Sync left", "left", left);
         }
     }
 
-    private static void log(final String label, final int[] nodeIds) {
+    private static void log(final String label, final String field, final int[] nodeIds) {
         final StringBuilder text = new StringBuilder();
         for (final int id : nodeIds) {
             text.append(' ').append(Integer.toUnsignedString(id));
         }
-        LOGGER.info(LogMarkers.NOTICE, "{}[{}]:{}", label, nodeIds.length, text);
+        LOGGER.atInfo()
+                .addMarker(LogMarkers.NOTICE)
+                .addKeyValue("id", "members")
+                .addKeyValue("count", nodeIds.length)
+                .addKeyValue(field, text)
+                .log("{}[{}]:{}", label, nodeIds.length, text);
     }
 
     @Override
@@ -159,7 +164,7 @@ public final class QuorumService extends Service implements QuorumCallback {
         quorate = nowQuorate;
         view = nowMembers;
         viewRingId = ringId;
-        log("Members", view);
+        log("Members", "members", view);
         for (final QuorumTracker tracker : trackers) {
             sendQuorum(tracker);
         }

@@ -75,14 +75,14 @@ final class VoteConfigurator {
 
     private void apply(final VoteSettings s, final boolean starting) {
         if (s.nodes() == 0 && s.expectedVotes() == 0) {
-            reportConflict(starting, "configuration error: nodelist or quorum.expected_votes must be configured!");
+            reportConflict(starting, "nodelist or quorum.expected_votes must be configured!");
             return;
         }
         boolean operate = s.device();
         boolean twoNode = s.twoNode();
         if (twoNode && s.device()) {
             reportConflict(
-                    starting, "configuration error: two_node and quorum device cannot be configured at the same time!");
+                    starting, "two_node and quorum device cannot be configured at the same time!");
             twoNode = !count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED);
             operate &= !twoNode;
         }
@@ -91,14 +91,14 @@ final class VoteConfigurator {
         }
         if (twoNode && count.tieBreaker.isOn()) {
             LOGGER.error(
-                    "configuration error: two_node and auto_tie_breaker are incompatible but enabled, disabling two_node");
+                    "configuration error: {}", "two_node and auto_tie_breaker are incompatible but enabled, disabling two_node");
             twoNode = false;
         }
         if (count.tieBreaker.isOn() && s.nodelistVotes() % 2 != 0 && !count.waitForAll) {
             if (count.lastManStanding) {
                 reportConflict(
                         starting,
-                        "configuration error: auto_tie_breaker with an odd number of votes and last_man_standing"
+                        "auto_tie_breaker with an odd number of votes and last_man_standing"
                                 + " needs wait_for_all!");
             }
             count.tieBreaker = TieBreaker.NONE;
@@ -106,7 +106,7 @@ final class VoteConfigurator {
         if (s.device() && (count.lastManStanding || count.tieBreaker.isOn() || count.allowDownscale)) {
             reportConflict(
                     starting,
-                    "configuration error: quorum device is incompatible with last_man_standing, auto_tie_breaker and allow_downscale!");
+                    "quorum device is incompatible with last_man_standing, auto_tie_breaker and allow_downscale!");
             operate = false;
         }
         operate &= checkDevice(s, starting);
@@ -133,11 +133,11 @@ final class VoteConfigurator {
         }
         String error = null;
         if (s.expectedVotes() > 0 && s.deviceVotes() < 0) {
-            error = "configuration error: quorum.device.votes must be specified when quorum.expected_votes is set!";
+            error = "quorum.device.votes must be specified when quorum.expected_votes is set!";
         } else if (s.deviceVotes() < 0 && s.nodes() > 0 && !s.oneVotePerNode()) {
-            error = "configuration error: quorum.device.votes must be specified when not all nodes votes 1!";
+            error = "quorum.device.votes must be specified when not all nodes votes 1!";
         } else if (s.deviceVotes() > 0 && expected(s) - s.deviceVotes() < 2) {
-            error = "configuration error: quorum.device.votes is too high or expected_votes is too low!";
+            error = "quorum.device.votes is too high or expected_votes is too low!";
         }
         if (error != null) {
             reportConflict(starting, error);
@@ -158,10 +158,10 @@ final class VoteConfigurator {
         count.us.expectedVotes = votes.expected();
     }
 
-    private static void reportConflict(final boolean starting, final String text) {
+    private static void reportConflict(final boolean starting, final String reason) {
         if (starting) {
-            throw new ServiceStartException(text);
+            throw new ServiceStartException("configuration error: " + reason);
         }
-        LOGGER.error(text);
+        LOGGER.error("configuration error: {}", reason);
     }
 }

@@ -118,7 +118,7 @@ public final class Nozzle {
         try {
             mac = NozzleAddress.mac(requested, nodeId);
         } catch (final IllegalArgumentException e) {
-            LOG.error(e.getMessage());
+            LOG.error("{}", e.getMessage());
             return;
         }
         LOG.info("Local nozzle MAC address is {}", mac);
@@ -147,7 +147,7 @@ public final class Nozzle {
         try {
             address = NozzleAddress.of(current, nodeId);
         } catch (final IllegalArgumentException e) {
-            LOG.error(e.getMessage());
+            LOG.error("{}", e.getMessage());
             return false;
         }
         LOG.info("Local nozzle IP address is {} / {}", address.ip(), address.prefix());

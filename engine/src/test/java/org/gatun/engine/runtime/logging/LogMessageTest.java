@@ -33,6 +33,13 @@ class LogMessageTest {
     /** Matches an SLF4J placeholder or the compiler's string concatenation placeholder. */
     private static final String PLACEHOLDER = "\\{}|\\u0001";
 
+    private static final int ARGUMENTS_MAX = 9;
+    /** A suffix that some callers append to their formats. */
+    private static final String SUPPRESSED = " ({} similar messages suppressed)";
+    /** The messages with a template that is not an SLF4J format, because its text is composed or relayed. */
+    private static final Set<String> COMPOSED =
+            Set.of("membership-changed", "members", "config-invalid", "cipher-unavailable");
+
     private static List<ClassModel> engine() throws IOException {
         final List<ClassModel> classes = new ArrayList<>();
         try (Stream<Path> files = Files.walk(Path.of("target", "classes"))) {
@@ -106,6 +113,14 @@ class LogMessageTest {
                 || Pattern.compile(pattern).matcher(line).lookingAt();
     }
 
+    private static boolean isUsed(
+            final LogMessage message, final LogMessage.Template template, final Set<String> constants) {
+        if (COMPOSED.contains(message.id())) {
+            return constants.stream().anyMatch(constant -> canProduce(template, constant));
+        }
+        return constants.contains(template.format()) || constants.contains(template.format().replace(SUPPRESSED, ""));
+    }
+
     @Test
     void shouldListEveryWarningAndError() throws IOException {
         final Set<String> warningsAndErrors = warningsAndErrors();
@@ -113,7 +128,7 @@ class LogMessageTest {
         assertEquals(
                 List.of(),
                 warningsAndErrors.stream()
-                        .filter(text -> LogMessage.find(sample(text)) == null)
+                        .filter(text -> LogMessage.of(text, new Object[ARGUMENTS_MAX], null) == null)
                         .sorted()
                         .toList());
     }
@@ -124,9 +139,8 @@ class LogMessageTest {
         assertEquals(
                 List.of(),
                 LogMessage.all().stream()
-                        .flatMap(message -> message.templates().stream())
-                        .filter(template -> !template.isFromC()
-                                && constants.stream().noneMatch(constant -> canProduce(template, constant)))
+                        .flatMap(message -> message.templates().stream()
+                                .filter(template -> !template.isFromC() && !isUsed(message, template, constants)))
                         .map(LogMessage.Template::text)
                         .toList());
     }
@@ -136,6 +150,22 @@ class LogMessageTest {
         final List<String> ids = LogMessage.all().stream().map(LogMessage::id).toList();
         assertEquals(ids.stream().distinct().toList(), ids);
         ids.forEach(id -> assertTrue(id.matches("[a-z]+(-[a-z]+)*"), id));
+    }
+
+    @Test
+    void shouldTakeFieldsFromArgumentsNotFromText() {
+        final LogMessage.Match found =
+                LogMessage.of("Can't read {}, resetting expected votes tracking: {}", new Object[] {"a, resetting expected votes tracking: b", "c"}, null);
+        assertEquals("votes-not-saved", found.message().id());
+        assertEquals(List.of("a, resetting expected votes tracking: b", "c"), List.copyOf(found.fields().values()));
+        assertNull(LogMessage.of("Token has not been received in 2250 ms", null, null));
+    }
+
+    @Test
+    void shouldMatchRelayedLibknetMessageByText() {
+        final LogMessage.Match found = LogMessage.of("{}: {}", new Object[] {"link", "host: 2 link: 1 is down"}, null);
+        assertEquals("link-down", found.message().id());
+        assertEquals(List.of("2", "1"), List.copyOf(found.fields().values()));
     }
 
     @Test

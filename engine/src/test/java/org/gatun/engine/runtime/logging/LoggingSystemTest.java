@@ -355,7 +355,13 @@ class LoggingSystemTest {
         CPG.debug("hidden");
         CPG.info("a \"quoted\"\nline");
         QUORUM.warn("Token has not been received in {} ms", 2250);
-        QUORUM.info(LogMarkers.NOTICE, "A new membership ({}) was formed. Members{}{}", "1.2c", " joined: 2 3", "");
+        QUORUM.atInfo()
+                .addMarker(LogMarkers.NOTICE)
+                .addKeyValue("id", "membership-changed")
+                .addKeyValue("ring", "1.2c")
+                .addKeyValue("joined", "2 3")
+                .addKeyValue("left", "")
+                .log("A new membership ({}) was formed. Members{}{}", "1.2c", " joined: 2 3", "");
         assertEquals("""
             info    [CPG   ] a "quoted"
             line
