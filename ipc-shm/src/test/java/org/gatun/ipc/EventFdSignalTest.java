@@ -65,6 +65,50 @@ class EventFdSignalTest {
     }
 
     @Test
+    void shouldWriteEventFdOnlyWhileArmed() {
+        eventFd.disarm();
+        eventFd.signal();
+        assertFalse(eventFd.arm());
+        assertFalse(eventFd.drain());
+        eventFd.disarm();
+        assertTrue(eventFd.arm());
+        eventFd.signal();
+        eventFd.disarm();
+        assertTrue(eventFd.drain());
+        eventFd.close();
+    }
+
+    /** Publishes with release ordering, as the Disruptor does, and waits for each value so that none hides a loss. */
+    @Test
+    void shouldNeverLoseWakeUpOfSleepingConsumer() throws InterruptedException {
+        final AtomicLong published = new AtomicLong();
+        final AtomicLong seen = new AtomicLong();
+        final long endNs = System.nanoTime() + 500_000_000L;
+        eventFd.disarm();
+        final Thread producer = Thread.ofPlatform().daemon().start(() -> {
+            for (long value = 1; System.nanoTime() - endNs < 0; value++) {
+                published.setRelease(value);
+                eventFd.signal();
+                while (seen.get() < value && System.nanoTime() - endNs < 0) {
+                    Thread.onSpinWait();
+                }
+            }
+            published.setRelease(Long.MAX_VALUE);
+            eventFd.signal();
+        });
+        while (seen.get() < Long.MAX_VALUE) {
+            if (eventFd.arm()) {
+                assertEquals(Files.POLLIN, poll.poll(Files.POLLIN, TIMEOUT_MS));
+                eventFd.drain();
+            }
+            eventFd.disarm();
+            seen.setRelease(published.getAcquire());
+        }
+        producer.join();
+        eventFd.close();
+    }
+
+    @Test
     void shouldWakeEdgeTriggeredConsumerAfterEachReset() throws InterruptedException {
         final int epollFd = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
         final MemorySegment events = Epoll.allocateEvents(Arena.ofAuto(), 1);

@@ -1,11 +1,10 @@
 package org.gatun.engine.runtime;
 
 import org.gatun.engine.config.GatunSettings.Idle;
-import org.gatun.engine.runtime.queue.Doorbell;
 
 /**
  * The event loop of one thread. Each duty cycle polls the file descriptors, runs the agents, and then sleeps until the
- * next I/O event, deadline or {@link #doorbell} signal. Descriptors come first, so that input that has already arrived
+ * next I/O event, deadline or {@link Waiter#wake}. Descriptors come first, so that input that has already arrived
  * is processed before a timer expires.
  */
 final class AgentLoop {
@@ -16,7 +15,6 @@ final class AgentLoop {
 
     private final Waiter waiter;
     private final Idle idle;
-    private final Doorbell doorbell;
     private final DutyCycleTracker cycles;
     private final Agent[] agents;
     private volatile boolean running = true;
@@ -24,18 +22,15 @@ final class AgentLoop {
     /**
      * Creates a loop.
      *
-     * @param doorbell wakes the loop when another thread submits work for its agents
      * @param cycles records the duration of each duty cycle, excluding sleep
      */
     AgentLoop(
             final Waiter waiter,
             final Idle idle,
-            final Doorbell doorbell,
             final DutyCycleTracker cycles,
             final Agent... agents) {
         this.waiter = waiter;
         this.idle = idle;
-        this.doorbell = doorbell;
         this.cycles = cycles;
         this.agents = agents.clone();
     }
@@ -72,8 +67,6 @@ final class AgentLoop {
     }
 
     private int sleep(final long nowNs) {
-        // Arm before querying the agents, so that work submitted from now on ends the sleep.
-        doorbell.arm();
         long deadlineNs = nowNs + MAX_SLEEP_NS;
         for (final Agent agent : agents) {
             final long next = agent.nextDeadlineNs(nowNs);
@@ -81,9 +74,7 @@ final class AgentLoop {
                 deadlineNs = next;
             }
         }
-        final int ready = waiter.poll(Math.max(0, deadlineNs - nowNs));
-        doorbell.disarm();
-        return ready;
+        return waiter.poll(Math.max(0, deadlineNs - nowNs));
     }
 
     private void spinOrYield() {

@@ -12,7 +12,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.GatunSettings.Idle;
 import org.gatun.engine.runtime.queue.CommandQueue;
 import org.gatun.engine.runtime.queue.DeliveryQueue;
-import org.gatun.engine.runtime.queue.Doorbell;
 import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.pg.PacketListener;
@@ -32,7 +31,6 @@ final class DedicatedRing implements Executor {
     private static final long SERVICES_BEHIND_PAUSE_NS = 50_000;
 
     private final Poller poller = new Poller();
-    private final Doorbell doorbell = new Doorbell(poller::wake);
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final DutyCycleTracker cycles = new DutyCycleTracker();
     private final Arena arena;
@@ -47,13 +45,13 @@ final class DedicatedRing implements Executor {
      * Creates the ring's side without starting its thread.
      *
      * @param arena a shared arena that owns the queue buffers
-     * @param servicesDoorbell wakes the service thread
+     * @param wakeServices wakes the service thread
      * @param services receives the ring's packets on the service thread
      */
-    DedicatedRing(final Arena arena, final Doorbell servicesDoorbell, final Unpacker services) {
+    DedicatedRing(final Arena arena, final Runnable wakeServices, final Unpacker services) {
         this.arena = arena;
         this.services = services;
-        this.deliveries = new DeliveryQueue(arena, servicesDoorbell);
+        this.deliveries = new DeliveryQueue(arena, wakeServices);
     }
 
     /** Returns the poller for the ring's file descriptors. */
@@ -78,7 +76,7 @@ final class DedicatedRing implements Executor {
     Groups serviceProxy(final GroupLayer groups) {
         multicasts = new CommandQueue(
                 arena,
-                doorbell,
+                poller::wake,
                 groups.localNodeId(),
                 groups.bytesPerUnit(),
                 groups.maximumBytes(),
@@ -108,7 +106,7 @@ final class DedicatedRing implements Executor {
             final Runnable onFailure) {
         final QueuedRingAgent agent = new QueuedRingAgent(ring, groups);
         poller.owner(owner, agent);
-        loop = new AgentLoop(poller, idle, doorbell, cycles, agent);
+        loop = new AgentLoop(poller, idle, cycles, agent);
         // A daemon thread: the ring is useless once the service thread has exited, for whatever reason.
         final FutureTask<Void> start = new FutureTask<>(onStart, null);
         thread = Thread.ofPlatform().name("gatun-ring").daemon().start(() -> {
@@ -150,7 +148,7 @@ final class DedicatedRing implements Executor {
     public void execute(final Runnable task) {
         final FutureTask<Void> future = new FutureTask<>(task, null);
         tasks.add(future);
-        doorbell.ring();
+        poller.wake();
         while (thread.isAlive()) {
             try {
                 future.get(ALIVE_CHECK_MS, TimeUnit.MILLISECONDS);

@@ -10,7 +10,6 @@ import java.util.function.Consumer;
 import org.gatun.engine.config.GatunSettings;
 import org.gatun.engine.config.TotemParameters;
 import org.gatun.engine.log.LogMarkers;
-import org.gatun.engine.runtime.queue.Doorbell;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.ServiceManager;
@@ -108,10 +107,9 @@ final class Engine implements EngineControl {
             process.initializeInBackground();
             return () -> {};
         });
-        final Doorbell doorbell = new Doorbell(waiter::wake);
         final Unpacker unpacker = new Unpacker(deliveries, groupCounters);
         dedicated = gatun.threading() == GatunSettings.Threading.DEDICATED
-                ? closer.add(new DedicatedRing(arena, doorbell, unpacker), DedicatedRing::close)
+                ? closer.add(new DedicatedRing(arena, waiter::wake, unpacker), DedicatedRing::close)
                 : null;
         final RingHistory history = new RingHistory();
         final RingLog ringLog = new RingLog(this::ringParameters, history, this::onRingInstalled);
@@ -200,7 +198,7 @@ final class Engine implements EngineControl {
         process.services().forEach(services::load);
         services.load(new QuorumService());
         final HistoryQuery historyQuery =
-                new HistoryQuery(parameters.nodeId(), statistics, history::text, doorbell::ring);
+                new HistoryQuery(parameters.nodeId(), statistics, history::text, waiter::wake);
         final HistoryExchange historyExchange = ring.exchangeHistory(historyQuery);
         historyQuery.track(configuration.keys(), () -> ringThread.execute(historyExchange::request));
         ringAgent = new RingAgent(transport, ring);
@@ -225,7 +223,7 @@ final class Engine implements EngineControl {
         if (idle != gatun.idle()) {
             LOG.warn("Ignoring gatun.idle_strategy: it needs more CPUs than the {} available to the engine", cpus);
         }
-        loop = new AgentLoop(waiter, idle, doorbell, cycles, agents.toArray(Agent[]::new));
+        loop = new AgentLoop(waiter, idle, cycles, agents.toArray(Agent[]::new));
     }
 
     private TotemParameters ringParameters() {

@@ -59,7 +59,8 @@ final class Poller implements Waiter {
         }
         Errno.check("epoll_create1", epollFd);
         Files.setPollFd(epollPollFd, 0, epollFd, Files.POLLIN);
-        owners[0] = (data, bits, nowNs) -> wakeup.consume();
+        wakeup.disarm();
+        owners[0] = (data, bits, nowNs) -> wakeup.drain();
         final int watched = Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, wakeup.fd(), Epoll.EPOLLIN, 0);
         if (watched < 0) {
             close();
@@ -90,7 +91,11 @@ final class Poller implements Waiter {
      * @return the number of ready descriptors, to pass to {@link #dispatch}
      */
     int await(final long timeoutNs) {
-        final int ready = timeoutNs <= 0 ? Epoll.epollWait(epollFd, events, 0) : sleep(timeoutNs);
+        final int ready = timeoutNs > 0 && wakeup.arm() ? sleep(timeoutNs) : Epoll.epollWait(epollFd, events, 0);
+        // A spinning loop leaves the signal set, so that producers only read its cache line.
+        if (timeoutNs > 0) {
+            wakeup.disarm();
+        }
         if (ready < 0 && ready != -Errno.EINTR) {
             if (failures.permits(System.nanoTime())) {
                 LOG.error("Polling for network and client events failed: {}", Errno.describe("epoll_wait", ready));

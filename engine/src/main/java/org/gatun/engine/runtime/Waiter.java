@@ -12,7 +12,7 @@ interface Waiter extends AutoCloseable {
     /** Returns the {@link System#nanoTime} at which the last non-empty {@link #poll} started dispatching. */
     long lastDispatchNs();
 
-    /** Makes a blocked {@link #poll} return. Thread-safe. */
+    /** Makes a blocked {@link #poll} return, or else the next one that would block. Thread-safe. */
     void wake();
 
     @Override

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.GatunSettings;
-import org.gatun.engine.runtime.queue.Doorbell;
 import org.junit.jupiter.api.Test;
 
 final class AgentLoopTest {
@@ -36,7 +35,7 @@ final class AgentLoopTest {
         final DutyCycleTracker tracker = new DutyCycleTracker();
         final StoppingAgent agent = new StoppingAgent();
         try (Poller poller = new Poller()) {
-            agent.loop = new AgentLoop(poller, GatunSettings.Idle.BLOCK, new Doorbell(poller::wake), tracker, agent);
+            agent.loop = new AgentLoop(poller, GatunSettings.Idle.BLOCK, tracker, agent);
             agent.loop.run();
         }
         // A busy machine may make some cycles slow, but not all of them.

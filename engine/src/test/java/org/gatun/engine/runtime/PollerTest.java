@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
@@ -53,12 +55,36 @@ final class PollerTest {
                 EventFds.eventfdWrite(fd, 1);
                 assertEquals(1, poller.poll(LONG_NS));
                 assertEquals(1, seen[0]);
-                poller.wake();
-                assertEquals(1, poller.poll(LONG_NS));
+                wakeWhileAsleep(poller);
                 assertEquals(1, seen[0]);
                 Files.close(fd);
             }
         });
+    }
+
+    /** Wakes the poller from another thread, and repeats until the wake-up has arrived during the sleep. */
+    private static void wakeWhileAsleep(final Poller poller) {
+        final long start = System.nanoTime();
+        do {
+            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS).execute(poller::wake);
+            assertTrue(System.nanoTime() - start < LONG_NS);
+        } while (poller.poll(LONG_NS) == 0);
+    }
+
+    @Test
+    void shouldSkipOneSleepWhenWokenWhileAwake() {
+        try (Poller poller = new Poller()) {
+            poller.wake();
+            assertEquals(0, poller.poll(0));
+            final long start = System.nanoTime();
+            assertEquals(0, poller.poll(LONG_NS));
+            assertTrue(System.nanoTime() - start < LONG_NS);
+            final long second = System.nanoTime();
+            assertEquals(0, poller.poll(SHORT_NS));
+            assertTrue(System.nanoTime() - second >= SHORT_NS);
+            wakeWhileAsleep(poller);
+            assertEquals(0, poller.poll(0));
+        }
     }
 
     @Test

@@ -42,7 +42,7 @@ public class SpscQueueBenchmark {
     public void setUp() {
         message = Arena.ofAuto().allocate(bytes);
         slot = Arena.ofAuto().allocate(bytes);
-        deliveries = new DeliveryQueue(Arena.ofAuto(), new Doorbell(() -> {}));
+        deliveries = new DeliveryQueue(Arena.ofAuto(), () -> {});
     }
 
     @Benchmark

@@ -51,7 +51,7 @@ public final class CommandQueue implements Groups {
     /**
      * Creates the queue.
      *
-     * @param doorbell wakes the ring agent
+     * @param wake wakes the ring agent
      * @param bytesPerUnit the payload bytes per frame, as counted by the group layer
      * @param maximumBytes the size from which a message can never fit
      * @param capacityUnits the capacity of the ring's send queue
@@ -59,14 +59,14 @@ public final class CommandQueue implements Groups {
      */
     public CommandQueue(
             final Arena arena,
-            final Doorbell doorbell,
+            final Runnable wake,
             final int localNodeId,
             final int bytesPerUnit,
             final long maximumBytes,
             final int capacityUnits,
             final Runnable onSynchronised) {
-        this.ordinary = new SpscQueue(arena, doorbell);
-        this.synchronisation = new SpscQueue(arena, doorbell);
+        this.ordinary = new SpscQueue(arena, wake);
+        this.synchronisation = new SpscQueue(arena, wake);
         this.localNodeId = localNodeId;
         this.bytesPerUnit = bytesPerUnit;
         this.maximumBytes = maximumBytes;

@@ -23,10 +23,10 @@ public final class DeliveryQueue implements PacketListener {
     /**
      * Creates the queue.
      *
-     * @param doorbell wakes the service agent
+     * @param wake wakes the service agent
      */
-    public DeliveryQueue(final Arena arena, final Doorbell doorbell) {
-        this.queue = new SpscQueue(arena, doorbell);
+    public DeliveryQueue(final Arena arena, final Runnable wake) {
+        this.queue = new SpscQueue(arena, wake);
     }
 
     @Override

@@ -21,12 +21,12 @@ final class SpscQueue {
             RingBuffer.createSingleProducer(QueueSlot::new, SLOTS, new YieldingWaitStrategy());
     private final Sequence consumed = new Sequence();
     private final PayloadArea payloads;
-    private final Doorbell doorbell;
+    private final Runnable wake;
     private long claimed = -1;
 
-    SpscQueue(final Arena arena, final Doorbell doorbell) {
+    SpscQueue(final Arena arena, final Runnable wake) {
         this.payloads = new PayloadArea(arena, PAYLOAD_BYTES);
-        this.doorbell = doorbell;
+        this.wake = wake;
         ring.addGatingSequences(consumed);
         consumed.set(ring.getCursor());
     }
@@ -72,7 +72,7 @@ final class SpscQueue {
     /** Publishes the last claimed slot and wakes the consumer if it is sleeping. Producer only. */
     void publish() {
         ring.publish(claimed);
-        doorbell.ring();
+        wake.run();
     }
 
     /** Returns whether the last published event is of this kind and has not been consumed. Producer only. */

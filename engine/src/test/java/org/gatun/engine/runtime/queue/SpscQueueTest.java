@@ -11,7 +11,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.Groups;
@@ -24,8 +23,7 @@ import org.junit.jupiter.api.Test;
 
 final class SpscQueueTest {
     private final Arena arena = Arena.ofShared();
-    private final AtomicInteger wakeUps = new AtomicInteger();
-    private final Doorbell doorbell = new Doorbell(wakeUps::incrementAndGet);
+    private final Runnable wake = () -> {};
 
     @AfterEach
     void close() {
@@ -34,7 +32,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldDeliverEventsInOrder() {
-        final DeliveryQueue queue = new DeliveryQueue(arena, doorbell);
+        final DeliveryQueue queue = new DeliveryQueue(arena, wake);
         final Recorder recorder = new Recorder();
         queue.onConfigurationChange(true, new RingId(1, 5), new int[] {1}, new int[0], new int[0]);
         deliver(queue, 7);
@@ -48,7 +46,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldBacklogEventsInOrderWhenQueueIsFull() {
-        final DeliveryQueue queue = new DeliveryQueue(arena, doorbell);
+        final DeliveryQueue queue = new DeliveryQueue(arena, wake);
         final Recorder recorder = new Recorder();
         final int count = SpscQueue.SLOTS + 100;
         for (int i = 0; i < count; i++) {
@@ -66,14 +64,12 @@ final class SpscQueueTest {
     }
 
     @Test
-    void shouldRingOnlyWhileTheConsumerSleeps() {
-        final DeliveryQueue queue = new DeliveryQueue(arena, doorbell);
-        deliver(queue, 1);
-        assertEquals(0, wakeUps.get());
-        doorbell.arm();
-        deliver(queue, 2);
-        deliver(queue, 3);
-        assertEquals(1, wakeUps.get());
+    void shouldWakeTheConsumerAfterPublishing() {
+        final List<Boolean> wasEmpty = new ArrayList<>();
+        final DeliveryQueue[] queue = new DeliveryQueue[1];
+        queue[0] = new DeliveryQueue(arena, () -> wasEmpty.add(queue[0].isEmpty()));
+        deliver(queue[0], 1);
+        assertEquals(List.of(false), wasEmpty);
     }
 
     @Test
@@ -91,7 +87,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldKeepAMessageAtTheHeadWhileTheSendQueueIsFull() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 1 << 20, 100, () -> {});
         final Target target = new Target();
         final MemorySegment bytes = arena.allocate(8);
         assertTrue(queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0));
@@ -106,7 +102,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldRejectOversizedMessage() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 22, 100, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 1 << 22, 100, () -> {});
         final MemorySegment bytes = arena.allocate(2 << 20);
         assertThrows(
                 IllegalArgumentException.class,
@@ -117,7 +113,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldAcceptCommandsWhenFullOfMessages() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 1 << 20, 100, () -> {});
         final MemorySegment bytes = arena.allocate(8);
         int messages = 0;
         while (queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0)) {
@@ -136,7 +132,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldKeepOlderMessagesOutOfASynchronisation() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 1 << 20, 100, () -> {});
         final Target target = new Target();
         final MemorySegment bytes = arena.allocate(16);
         queue.multicast(GroupName.SERVICES, bytes, 0, 1, bytes, 0, 0);
@@ -158,7 +154,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldReserveFromPublishedCapacity() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 4_000_000, 4, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 4_000_000, 4, () -> {});
         assertEquals(0, queue.reserve(10));
         queue.publishCapacity(2);
         assertEquals(2, queue.reserve(1400));
@@ -181,7 +177,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldPassEveryMessageBetweenTwoThreads() throws InterruptedException {
-        final DeliveryQueue queue = new DeliveryQueue(arena, doorbell);
+        final DeliveryQueue queue = new DeliveryQueue(arena, wake);
         final int count = 200_000;
         final AtomicReference<String> wrong = new AtomicReference<>();
         final Thread consumer = new Thread(() -> {
