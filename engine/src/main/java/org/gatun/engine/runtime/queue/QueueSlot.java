@@ -24,8 +24,6 @@ final class QueueSlot {
     boolean foreignOrder;
     long payload;
     int length;
-    /** The position up to which the payload buffer is released when this slot is consumed. */
-    long payloadEnd;
     /** The number of the configuration being reported, or of the one in which a command was issued. */
     long configuration;
 

@@ -7,36 +7,40 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * A single-producer, single-consumer queue made of a Disruptor ring buffer and a payload buffer. The producer never
- * blocks; {@link #tryClaim} fails instead. The consumer peeks at the oldest event and removes it only after handling
- * it.
+ * A single-producer, single-consumer queue made of a Disruptor ring buffer and a circular payload buffer. The producer
+ * never blocks; {@link #tryClaim} fails instead. The consumer peeks at the oldest event and removes it only after
+ * handling it. Each payload is contiguous. Payload positions increase monotonically.
  */
 final class SpscQueue {
     /** The number of slots. */
     static final int SLOTS = 4096;
-    /** The size of the payload buffer in bytes, enough for a dozen maximum-size messages. */
+    /** The size of the payload buffer in bytes: a power of two, enough for a dozen maximum-size messages. */
     static final long PAYLOAD_BYTES = 16L << 20;
 
     private final RingBuffer<QueueSlot> ring =
             RingBuffer.createSingleProducer(QueueSlot::new, SLOTS, new YieldingWaitStrategy());
     private final Sequence consumed = new Sequence();
-    private final PayloadArea payloads;
+    private final MemorySegment payloads;
     private final Runnable wake;
     private long claimed = -1;
+    /** The position just after the last claimed payload byte. */
+    private long payloadEnd;
+    /** The position before which the consumer has released all payload bytes. */
+    private volatile long payloadReleased;
 
     SpscQueue(final Arena arena, final Runnable wake) {
-        this.payloads = new PayloadArea(arena, PAYLOAD_BYTES);
+        this.payloads = arena.allocate(PAYLOAD_BYTES, 64);
         this.wake = wake;
         ring.addGatingSequences(consumed);
         consumed.set(ring.getCursor());
     }
 
     MemorySegment payloads() {
-        return payloads.segment();
+        return payloads;
     }
 
     long payloadOffset(final QueueSlot event) {
-        return payloads.offset(event.payload);
+        return event.payload & (PAYLOAD_BYTES - 1);
     }
 
     /**
@@ -56,16 +60,17 @@ final class SpscQueue {
         if (!ring.hasAvailableCapacity(1 + spare)) {
             return null;
         }
-        final long position = payloads.claim(length);
-        if (position < 0) {
+        final long tail = PAYLOAD_BYTES - (payloadEnd & (PAYLOAD_BYTES - 1));
+        final long position = length <= tail ? payloadEnd : payloadEnd + tail;
+        if (position + length - payloadReleased > PAYLOAD_BYTES) {
             return null;
         }
+        payloadEnd = position + length;
         claimed = ring.next();
         final QueueSlot event = ring.get(claimed);
         event.kind = kind;
         event.payload = position;
         event.length = length;
-        event.payloadEnd = payloads.end();
         return event;
     }
 
@@ -88,7 +93,7 @@ final class SpscQueue {
 
     /** Removes the event returned by {@link #peek}. Consumer only. */
     void take(final QueueSlot event) {
-        payloads.release(event.payloadEnd);
+        payloadReleased = event.payload + event.length;
         event.clear();
         consumed.set(consumed.get() + 1);
     }
@@ -106,6 +111,6 @@ final class SpscQueue {
     /** Returns the percentage of slots or payload bytes in use, whichever is higher. Producer only. */
     int percentUsed() {
         final long slots = ring.getCursor() - consumed.get();
-        return (int) Math.max(slots * 100 / SLOTS, payloads.used() * 100 / PAYLOAD_BYTES);
+        return (int) Math.max(slots * 100 / SLOTS, (payloadEnd - payloadReleased) * 100 / PAYLOAD_BYTES);
     }
 }

@@ -74,15 +74,26 @@ final class SpscQueueTest {
 
     @Test
     void shouldNotReuseUnreleasedPayloadBytes() {
-        final PayloadArea area = new PayloadArea(arena, 1024);
-        assertEquals(0, area.claim(600));
-        assertEquals(-1, area.claim(600));
-        assertEquals(600, area.claim(400));
-        area.release(600);
-        assertEquals(1024, area.claim(600));
-        assertEquals(-1, area.claim(1));
-        area.release(1000);
-        assertEquals(1624, area.claim(400));
+        final SpscQueue queue = new SpscQueue(arena, wake);
+        assertEquals(0, claim(queue, 600));
+        assertEquals(-1, claim(queue, 600));
+        assertEquals(600, claim(queue, 400));
+        queue.take(queue.peek());
+        assertEquals(0, claim(queue, 600));
+        assertEquals(-1, claim(queue, 1));
+        queue.take(queue.peek());
+        assertEquals(600, claim(queue, 400));
+    }
+
+    /** Publishes a payload and returns its offset, or -1 if it does not fit. The unit is 1/1024 of the buffer. */
+    private static long claim(final SpscQueue queue, final int units) {
+        final int unit = (int) (SpscQueue.PAYLOAD_BYTES / 1024);
+        final QueueSlot slot = queue.tryClaim(QueueSlot.Kind.MESSAGE, units * unit);
+        if (slot == null) {
+            return -1;
+        }
+        queue.publish();
+        return queue.payloadOffset(slot) / unit;
     }
 
     @Test
