@@ -5,6 +5,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.gatun.engine.runtime.logging.LogMessage;
 import org.slf4j.LoggerFactory;
 
 /** Captures a subsystem's log output for a test, diverting it from all other appenders. Not thread-safe. */
@@ -26,6 +29,20 @@ public final class LogCapture implements AutoCloseable {
     public List<String> take() {
         final List<String> taken = lines.list.stream()
                 .map(event -> event.getLevel() + " " + event.getFormattedMessage())
+                .toList();
+        lines.list.clear();
+        return taken;
+    }
+
+    /** Returns the catalog id and fields of each message logged since the last call that has an id. */
+    public List<String> takeIds() {
+        final List<String> taken = lines.list.stream()
+                .map(event -> LogMessage.of(event.getMessage(), event.getArgumentArray(), event.getKeyValuePairs()))
+                .filter(Objects::nonNull)
+                .map(match -> match.message().id()
+                        + match.fields().entrySet().stream()
+                                .map(field -> " " + field.getKey().name() + "=" + field.getValue())
+                                .collect(Collectors.joining()))
                 .toList();
         lines.list.clear();
         return taken;

@@ -154,6 +154,13 @@ class LoggingSystemTest {
     }
 
     @Test
+    void shouldNameCallerOfFluentApiAndOmitKeyValuePairs() throws ConfigurationException {
+        start("timestamp: off/function_name: on");
+        CPG.atInfo().addKeyValue("id", "members").log("text");
+        assertEquals("info    [CPG   ] shouldNameCallerOfFluentApiAndOmitKeyValuePairs text\n", written());
+    }
+
+    @Test
     void shouldNameBothWhenAsked() throws ConfigurationException {
         start("timestamp: off/function_name: on/fileline: on");
         CPG.info("text");

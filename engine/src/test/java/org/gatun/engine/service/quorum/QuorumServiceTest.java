@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.Value;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.service.TestNode;
@@ -231,5 +232,16 @@ final class QuorumServiceTest {
     @Test
     void shouldRejectUnknownProvider() {
         assertThrows(ServiceStartException.class, () -> node(1, "corosync_magic"));
+    }
+
+    @Test
+    void shouldLogMembersWithIdAndFields() {
+        node(1, "corosync_votequorum");
+        try (LogCapture log = new LogCapture("QUORUM")) {
+            formRing(1);
+            assertEquals(
+                    List.of("members count=1 members=1", "members count=1 joined=1", "members count=1 members=1"),
+                    log.takeIds());
+        }
     }
 }
