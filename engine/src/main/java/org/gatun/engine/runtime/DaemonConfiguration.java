@@ -4,9 +4,9 @@ import org.gatun.engine.config.ConfigFile;
 import org.gatun.engine.config.ConfigSource;
 import org.gatun.engine.config.ConfigurationException;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.LoggingReader;
 import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +49,7 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
             return new DaemonConfiguration(
                     EngineConfiguration.check(source, file, new TotemReader(file, host)), logging);
         } catch (final ConfigurationException e) {
-            LOGGER.error(e.getMessage());
+            LOGGER.error("{}", e.getMessage());
             Gatund.logExit(e.exitStatus());
             logging.close();
             throw e;

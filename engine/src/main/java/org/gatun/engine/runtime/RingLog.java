@@ -3,8 +3,9 @@ package org.gatun.engine.runtime;
 import java.util.Arrays;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.totem.IdConflict;
 import org.gatun.engine.totem.srp.GatherReason;
 import org.gatun.engine.totem.srp.RingState;
@@ -19,10 +20,12 @@ import org.slf4j.LoggerFactory;
  */
 final class RingLog implements RingTrace {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final long BAD_FRAME_LOG_INTERVAL_NS = 10_000_000_000L;
 
     private final RingHistory history;
     private final Supplier<TotemParameters> parameters;
     private final Runnable onRingInstalled;
+    private final RateLimiter badFrameLimit = new RateLimiter(BAD_FRAME_LOG_INTERVAL_NS);
     private long badFrames;
 
     /**
@@ -67,12 +70,17 @@ final class RingLog implements RingTrace {
         onRingInstalled.run();
         history.onRingFormed(ringId, members, joined, left, failedToAnnounce);
         RingJfrEvents.membershipChanged(parameters.get().nodeId(), ringId, members, joined, left);
-        LOG.info(
-                LogMarkers.NOTICE,
-                "A new membership ({}) was formed. Members{}{}",
-                ringId,
-                joined.length == 0 ? "" : " joined: " + text(joined),
-                left.length == 0 ? "" : " left: " + text(left));
+        LOG.atInfo()
+                .addMarker(LogMarkers.NOTICE)
+                .addKeyValue("id", "membership-changed")
+                .addKeyValue("ring", ringId)
+                .addKeyValue("joined", text(joined))
+                .addKeyValue("left", text(left))
+                .log(
+                        "A new membership ({}) was formed. Members{}{}",
+                        ringId,
+                        joined.length == 0 ? "" : " joined: " + text(joined),
+                        left.length == 0 ? "" : " left: " + text(left));
         if (failedToAnnounce.length > 0) {
             LOG.info(LogMarkers.NOTICE, "Failed to receive the leave message. failed: {}", text(failedToAnnounce));
         }
@@ -168,8 +176,7 @@ final class RingLog implements RingTrace {
     @Override
     public void badFrame(final int length) {
         badFrames++;
-        // Log only when the count doubles, so that a flood of invalid frames does not flood the log.
-        if (Long.bitCount(badFrames) == 1) {
+        if (badFrameLimit.permits(System.nanoTime())) {
             LOG.warn(
                     "Message received has bad magic number, version or type... ignoring. length={}, total={}",
                     length,

@@ -4,9 +4,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Objects;
 import org.gatun.engine.config.KnetSettings;
-import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.NodeEntry;
 import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLinks;
@@ -243,7 +243,7 @@ public final class LibknetTransport implements RingTransport {
                 closing.close();
             } catch (final LinuxException e) {
                 // libknet's threads and their resources live on until the process exits.
-                LOG.warn(e.getMessage());
+                LOG.warn("{}", e.getMessage());
                 return;
             }
         }

@@ -25,10 +25,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.gatun.engine.config.ConfigFile;
 import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.LogTarget;
 import org.gatun.engine.config.LoggingReader;
 import org.gatun.engine.config.LoggingSettings;
+import org.gatun.engine.log.LogMarkers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -151,6 +151,13 @@ class LoggingSystemTest {
         start("timestamp: off/function_name: on");
         CPG.info("text");
         assertEquals("info    [CPG   ] shouldNameFunctionWhenAsked text\n", written());
+    }
+
+    @Test
+    void shouldNameCallerOfFluentApiAndOmitKeyValuePairs() throws ConfigurationException {
+        start("timestamp: off/function_name: on");
+        CPG.atInfo().addKeyValue("id", "members").log("text");
+        assertEquals("info    [CPG   ] shouldNameCallerOfFluentApiAndOmitKeyValuePairs text\n", written());
     }
 
     @Test
@@ -334,7 +341,7 @@ class LoggingSystemTest {
         CPG.warn("another kind");
         logging.flush();
         assertEquals(
-                RateLimitedSink.LINES,
+                LogOutput.LINES_PER_TEMPLATE,
                 written().lines().filter(line -> line.contains("flood ")).count());
         assertEquals(
                 1000, written().lines().filter(line -> line.contains("detail ")).count());
@@ -355,7 +362,13 @@ class LoggingSystemTest {
         CPG.debug("hidden");
         CPG.info("a \"quoted\"\nline");
         QUORUM.warn("Token has not been received in {} ms", 2250);
-        QUORUM.info(LogMarkers.NOTICE, "A new membership ({}) was formed. Members{}{}", "1.2c", " joined: 2 3", "");
+        QUORUM.atInfo()
+                .addMarker(LogMarkers.NOTICE)
+                .addKeyValue("id", "membership-changed")
+                .addKeyValue("ring", "1.2c")
+                .addKeyValue("joined", "2 3")
+                .addKeyValue("left", "")
+                .log("A new membership ({}) was formed. Members{}{}", "1.2c", " joined: 2 3", "");
         assertEquals("""
             info    [CPG   ] a "quoted"
             line
