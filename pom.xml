@@ -185,9 +185,13 @@
                     <arg>
                       -Xplugin:ErrorProne -XepExcludedPaths:.*/generated(-sources)?/.*
                       -XepOpt:NullAway:OnlyNullMarked=true
+                      -XepOpt:UnusedMethod:ExemptingMethodAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters
+                      -Xep:AnnotateFormatMethod:OFF <!-- Needs a dependency on Error Prone's annotations. -->
                       -Xep:EnumOrdinal:OFF <!-- Arrays indexed by ordinal avoid allocation and boxing. -->
+                      -Xep:ImmutableEnumChecker:OFF <!-- Accepts only Guava's immutable collections. -->
                       -Xep:InlineFormatString:OFF <!-- Style. -->
                       -Xep:JavaTimeDefaultTimeZone:OFF <!-- Logs and tools print local time, as in C corosync. -->
+                      -Xep:JdkObsolete:OFF <!-- Style: rejects SortedSet. -->
                       -Xep:MissingSummary:OFF <!-- Style. -->
                       -Xep:MustBeClosedChecker:OFF <!-- Most arenas outlive the method that opens them. -->
                       -Xep:NonApiType:OFF <!-- Style. -->
@@ -197,6 +201,8 @@
                       -Xep:ReferenceEquality:OFF <!-- Connections, links and buffers are compared by identity on purpose. -->
                       -Xep:MemorySegmentReferenceEquality:OFF <!-- As above. -->
                       -Xep:StringSplitter:OFF <!-- The suggested replacement is Guava's. -->
+                      -Xep:SystemConsoleNull:OFF <!-- Wrong for JDK 25, where System.console() can return null again. -->
+                      -Xep:ThreadPriorityCheck:OFF <!-- Rejects Thread.yield, which idle strategies and probes need. -->
                     </arg>
                   </compilerArgs>
                 </configuration>

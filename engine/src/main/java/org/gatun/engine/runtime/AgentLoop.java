@@ -77,7 +77,6 @@ final class AgentLoop {
         return waiter.poll(Math.max(0, deadlineNs - nowNs));
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // Yielding is a configured idle strategy.
     private void spinOrYield() {
         if (idle == Idle.YIELD) {
             Thread.yield();

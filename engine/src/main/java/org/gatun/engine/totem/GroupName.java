@@ -9,7 +9,6 @@ public enum GroupName {
     /** The group for service synchronisation. */
     SYNC("sync");
 
-    @SuppressWarnings("ImmutableEnumChecker") // Never modified.
     private final byte[] bytes;
 
     GroupName(final String text) {

@@ -53,12 +53,15 @@ public final class CfgTool extends Tool {
             names = {"-i", "--if"},
             paramLabel = "<link>",
             description = "Ignored.")
+    @SuppressWarnings("UnusedVariable") // Declares the option only.
     private String link;
 
     @Option(names = "-r", hidden = true, description = "Ignored.")
+    @SuppressWarnings("UnusedVariable") // Declares the option only.
     private boolean isReset;
 
     @Option(names = "-h", description = "Show this help, unless there is an action.")
+    @SuppressWarnings("UnusedVariable") // Declares the option only.
     private boolean isHelp;
 
     @Parameters(hidden = true, description = "Ignored.")

@@ -55,6 +55,7 @@ public final class KeygenTool extends ToolWithHelp {
     @Option(
             names = {"-l", "--less-secure"},
             description = "Ignored.")
+    @SuppressWarnings("UnusedVariable") // Declares the option only.
     private boolean isLessSecure;
 
     @Parameters(hidden = true, description = "Ignored.")

@@ -39,7 +39,7 @@ public record TimerAdvice(Timers before, Timers after, String reason, List<Strin
                 p99Ms * (keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "token_retransmits_before_loss_const", 0) + 1);
         // Two nodes may pause during one rotation.
         final double forPauses = 2 * pauseMs;
-        final double needed = Math.max(minTokenMs, Math.max(forRotations, forPauses));
+        final double needed = Math.max((double) minTokenMs, Math.max(forRotations, forPauses));
         final ConfigMap changed = keys.copy();
         changed.put("totem.token", Value.ofU32((long) Math.ceil(needed / STEP_MS) * STEP_MS));
         changed.put("totem.token_coefficient", Value.ofU32(0));

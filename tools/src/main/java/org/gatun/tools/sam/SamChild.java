@@ -44,6 +44,7 @@ final class SamChild {
     }
 
     /** Registers an action to run when the process exits. */
+    @SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for the action.
     void onExit(final Runnable action) {
         process.onExit().thenRun(action);
     }

@@ -9,6 +9,7 @@ import org.gatun.natives.linux.Signals;
  * @param warnSignal the number of the warning signal
  * @param keys the program's cmap keys, or {@code null} if there are none
  */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
 record SamRestartState(byte[] data, int warnSignal, SamKeys keys) {
     /** The state before the first run. */
     static final SamRestartState EMPTY = new SamRestartState(new byte[0], Signals.SIGTERM, null);
