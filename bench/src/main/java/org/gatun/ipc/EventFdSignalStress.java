@@ -25,7 +25,10 @@ public final class EventFdSignalStress {
 
     /** The consumer reads the eventfd. */
     @JCStressTest
-    @Outcome(id = {"true, .*", "false, true"}, expect = ACCEPTABLE, desc = "The consumer sees the message or is woken.")
+    @Outcome(
+            id = {"true, .*", "false, true"},
+            expect = ACCEPTABLE,
+            desc = "The consumer sees the message or is woken.")
     @Outcome(expect = FORBIDDEN, desc = "Lost wake-up.")
     @State
     public static class LevelTriggered {
@@ -55,7 +58,10 @@ public final class EventFdSignalStress {
 
     /** The consumer does not read the eventfd, and is woken only by a new write. */
     @JCStressTest
-    @Outcome(id = {"true, .*", "false, true"}, expect = ACCEPTABLE, desc = "The consumer sees the message or is woken.")
+    @Outcome(
+            id = {"true, .*", "false, true"},
+            expect = ACCEPTABLE,
+            desc = "The consumer sees the message or is woken.")
     @Outcome(expect = FORBIDDEN, desc = "Lost wake-up.")
     @State
     public static class EdgeTriggered {
@@ -86,7 +92,10 @@ public final class EventFdSignalStress {
 
     /** An event loop prepares to sleep. The producer publishes with a release store, as the Disruptor does. */
     @JCStressTest
-    @Outcome(id = {"true, .*", "false, true"}, expect = ACCEPTABLE, desc = "The loop stays awake or is woken.")
+    @Outcome(
+            id = {"true, .*", "false, true"},
+            expect = ACCEPTABLE,
+            desc = "The loop stays awake or is woken.")
     @Outcome(expect = FORBIDDEN, desc = "Lost wake-up.")
     @State
     public static class ArmBeforeSleep {

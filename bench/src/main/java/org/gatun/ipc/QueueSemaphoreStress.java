@@ -20,7 +20,8 @@ import org.openjdk.jcstress.infra.results.II_Result;
 @State
 public class QueueSemaphoreStress {
     private static final int TIMEOUT_MS = 10_000;
-    private static final Pool<MemorySegment> POOL = new Pool<>(() -> Arena.global().allocate(QueueSemaphore.SIZE + 16, Long.BYTES));
+    private static final Pool<MemorySegment> POOL =
+            new Pool<>(() -> Arena.global().allocate(QueueSemaphore.SIZE + 16, Long.BYTES));
 
     private final MemorySegment semaphore = POOL.acquire();
     private final MemorySegment timespec = semaphore.asSlice(QueueSemaphore.SIZE);

@@ -16,7 +16,10 @@ public final class RefCountStress {
 
     /** One thread uses the resource while another closes it. The results are: used after free, freed by each. */
     @JCStressTest
-    @Outcome(id = {"false, true, false", "false, false, true"}, expect = ACCEPTABLE, desc = "Freed once, after use.")
+    @Outcome(
+            id = {"false, true, false", "false, false, true"},
+            expect = ACCEPTABLE,
+            desc = "Freed once, after use.")
     @Outcome(expect = FORBIDDEN, desc = "Use after free, double free or leak.")
     @State
     public static class UseAndClose {

@@ -65,7 +65,8 @@ final class CmapEvents {
         };
     }
 
-    private static @Nullable CmapValue value(final MemorySegment event, final long type, final long at, final int length) {
+    private static @Nullable CmapValue value(
+            final MemorySegment event, final long type, final long at, final int length) {
         final byte[] bytes = new byte[length];
         MemorySegment.copy(event, ValueLayout.JAVA_BYTE, at, bytes, 0, length);
         return CmapValue.of(CmapType.of(Marshal.getU8(event, type)), bytes);

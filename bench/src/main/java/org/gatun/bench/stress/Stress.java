@@ -52,6 +52,10 @@ public final class Stress implements Callable<Integer> {
             command.addAll(List.of("-jvmArgs", "-XX:+UseSerialGC"));
         }
         final Path directory = Files.createDirectories(Path.of(System.getProperty("gatun.root"), "target", "jcstress"));
-        return new ProcessBuilder(command).directory(directory.toFile()).inheritIO().start().waitFor();
+        return new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .inheritIO()
+                .start()
+                .waitFor();
     }
 }

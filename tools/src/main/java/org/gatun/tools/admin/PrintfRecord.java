@@ -99,6 +99,7 @@ final class PrintfRecord {
         while (record.get() != 0) {
             // Skips to the terminating NUL.
         }
-        return new String(record.array(), record.arrayOffset() + start, record.position() - 1 - start, StandardCharsets.UTF_8);
+        return new String(
+                record.array(), record.arrayOffset() + start, record.position() - 1 - start, StandardCharsets.UTF_8);
     }
 }

@@ -59,7 +59,9 @@ class TopViewTest {
                 new TreeSet<>(List.of(1, 2)),
                 1,
                 Map.of(),
-                List.of(new CpgIterationEntry("g\n".getBytes(), 1, 77), new CpgIterationEntry("g\n".getBytes(), 2, 78)));
+                List.of(
+                        new CpgIterationEntry("g\n".getBytes(), 1, 77),
+                        new CpgIterationEntry("g\n".getBytes(), 2, 78)));
     }
 
     @Test
