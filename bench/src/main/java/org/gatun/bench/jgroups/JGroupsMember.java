@@ -82,6 +82,7 @@ public final class JGroupsMember implements Receiver {
     }
 
     @Override
+    @SuppressWarnings("NonAtomicVolatileUpdate") // JGroups delivers one sender's messages on one thread at a time.
     public void receive(final Message message) {
         final ByteBuffer mark = ByteBuffer.wrap(message.getArray(), message.getOffset(), message.getLength());
         final byte kind = mark.get();

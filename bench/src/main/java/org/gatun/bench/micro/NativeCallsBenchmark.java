@@ -61,7 +61,7 @@ public class NativeCallsBenchmark {
         timespec = arena.allocate(Clock.TIMESPEC_SIZE, 8);
         events = Epoll.allocateEvents(arena, 16);
         sink = DatagramChannel.open(StandardProtocolFamily.INET)
-                .bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0));
+                .bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
         address = (InetSocketAddress) sink.getLocalAddress();
         channel = DatagramChannel.open(StandardProtocolFamily.INET);
         channel.configureBlocking(false);
