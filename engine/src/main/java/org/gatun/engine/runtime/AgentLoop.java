@@ -24,11 +24,7 @@ final class AgentLoop {
      *
      * @param cycles records the duration of each duty cycle, excluding sleep
      */
-    AgentLoop(
-            final Waiter waiter,
-            final Idle idle,
-            final DutyCycleTracker cycles,
-            final Agent... agents) {
+    AgentLoop(final Waiter waiter, final Idle idle, final DutyCycleTracker cycles, final Agent... agents) {
         this.waiter = waiter;
         this.idle = idle;
         this.cycles = cycles;

@@ -111,12 +111,17 @@ final class IpcSessions implements ClientSessions {
         @Override
         public void failed(final String service, final int uid, final String reason) {
             logPerUser(
-                    failed, uid, more -> LOG.error("A client could not connect to service {}: {}", service, reason + more));
+                    failed,
+                    uid,
+                    more -> LOG.error("A client could not connect to service {}: {}", service, reason + more));
         }
 
         @Override
         public void queueEmpty(final IpcConnection connection, final int queued, final int sent) {
-            logPerUser(queueEmpty, connection.uid(), more -> LOG.info("Q empty, queued:{} sent:{}.{}", queued, sent, more));
+            logPerUser(
+                    queueEmpty,
+                    connection.uid(),
+                    more -> LOG.info("Q empty, queued:{} sent:{}.{}", queued, sent, more));
         }
     }
 

@@ -33,7 +33,8 @@ record JsonFormat(String node) {
         if (event.getThrowableProxy() != null) {
             append(line.append(','), "exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
         }
-        final LogMessage.Match found = LogMessage.of(event.getMessage(), event.getArgumentArray(), event.getKeyValuePairs());
+        final LogMessage.Match found =
+                LogMessage.of(event.getMessage(), event.getArgumentArray(), event.getKeyValuePairs());
         if (found != null) {
             append(line.append(','), "id", found.message().id());
             line.append(",\"fields\":{");

@@ -133,7 +133,10 @@ public record LogMessage(String part, String id, String help, List<Template> tem
 
     /** Returns the entry with this id, or {@code null} if there is none. */
     public static LogMessage byId(final String id) {
-        return all().stream().filter(message -> message.id.equals(id)).findFirst().orElse(null);
+        return all().stream()
+                .filter(message -> message.id.equals(id))
+                .findFirst()
+                .orElse(null);
     }
 
     /**
@@ -158,7 +161,8 @@ public record LogMessage(String part, String id, String help, List<Template> tem
         final Map<LogField, String> fields = new LinkedHashMap<>();
         for (int i = 0; i < template.fields.size(); i++) {
             if (!template.fields.get(i).name.isEmpty()) {
-                fields.put(template.fields.get(i), String.valueOf(values.apply(i)).strip());
+                fields.put(
+                        template.fields.get(i), String.valueOf(values.apply(i)).strip());
             }
         }
         return new Match(this, fields);

@@ -52,13 +52,21 @@ final class CpgDelivery {
 
     private void logWrongLength(final int nodeId, final int length) {
         if (wrongLength.permits(timers.nowNs())) {
-            LOGGER.warn("Discarded CPG message from node {}: invalid length {} ({} similar messages suppressed)", Integer.toUnsignedString(nodeId), length, wrongLength.takeSuppressed());
+            LOGGER.warn(
+                    "Discarded CPG message from node {}: invalid length {} ({} similar messages suppressed)",
+                    Integer.toUnsignedString(nodeId),
+                    length,
+                    wrongLength.takeSuppressed());
         }
     }
 
     private void logUnknownSender(final int nodeId) {
         if (unknownSender.permits(timers.nowNs())) {
-            LOGGER.warn("Discarded CPG message from node {}: the sender is not a group member according to node {} ({} similar messages suppressed)", Integer.toUnsignedString(nodeId), localNodeId, unknownSender.takeSuppressed());
+            LOGGER.warn(
+                    "Discarded CPG message from node {}: the sender is not a group member according to node {} ({} similar messages suppressed)",
+                    Integer.toUnsignedString(nodeId),
+                    localNodeId,
+                    unknownSender.takeSuppressed());
         }
     }
 

@@ -124,14 +124,26 @@ final class CpgRequestHandler {
         final CpgConnection connection = connection(session);
         final int dataLength = Marshal.getInt(request, offset + CpgMessages.MULTICAST_MESSAGE_LENGTH);
         if (!connection.canSend()) {
-            warn(notJoined, "Dropped a multicast from a client that has not joined the group: pid={}, length={}", session, dataLength);
+            warn(
+                    notJoined,
+                    "Dropped a multicast from a client that has not joined the group: pid={}, length={}",
+                    session,
+                    dataLength);
         } else if (dataLength < 0
                 || dataLength > length - CpgMessages.MULTICAST_DATA
                 || dataLength > CpgExec.MESSAGE_MAX) {
-            warn(wrongLength, "Dropped a client multicast with an invalid length: pid={}, length={}", session, dataLength);
+            warn(
+                    wrongLength,
+                    "Dropped a client multicast with an invalid length: pid={}, length={}",
+                    session,
+                    dataLength);
         } else if (!sender.multicast(
                 connection, isSafe(request, offset), request, offset + CpgMessages.MULTICAST_DATA, dataLength)) {
-            warn(queueFull, "Dropped a client multicast because the send queue is full: pid={}, length={}", session, dataLength);
+            warn(
+                    queueFull,
+                    "Dropped a client multicast because the send queue is full: pid={}, length={}",
+                    session,
+                    dataLength);
         }
     }
 
@@ -245,7 +257,11 @@ final class CpgRequestHandler {
                         session.gid(),
                         result -> {
                             if (result < 0) {
-                                warn(bufferRejected, "Cannot map a client's zero-copy buffer: pid={}, errno={}", session, -result);
+                                warn(
+                                        bufferRejected,
+                                        "Cannot map a client's zero-copy buffer: pid={}, errno={}",
+                                        session,
+                                        -result);
                             }
                             respond(session, 0, result < 0 ? CsError.LIBRARY : CsError.OK);
                         });
@@ -265,7 +281,11 @@ final class CpgRequestHandler {
                 .copyMessage(Marshal.getLong(request, offset + CpgMessages.EXECUTE_SERVER_ADDRESS), message);
         final CsError error;
         if (length == -Errno.EFAULT) {
-            warn(bufferTruncated, "A client truncated the file of its zero-copy buffer: pid={}, uid={}", session, Integer.toUnsignedLong(session.uid()));
+            warn(
+                    bufferTruncated,
+                    "A client truncated the file of its zero-copy buffer: pid={}, uid={}",
+                    session,
+                    Integer.toUnsignedLong(session.uid()));
             error = CsError.LIBRARY;
         } else if (length < 0) {
             error = CsError.INVALID_PARAM;

@@ -81,8 +81,7 @@ final class VoteConfigurator {
         boolean operate = s.device();
         boolean twoNode = s.twoNode();
         if (twoNode && s.device()) {
-            reportConflict(
-                    starting, "two_node and quorum device cannot be configured at the same time!");
+            reportConflict(starting, "two_node and quorum device cannot be configured at the same time!");
             twoNode = !count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED);
             operate &= !twoNode;
         }
@@ -91,15 +90,15 @@ final class VoteConfigurator {
         }
         if (twoNode && count.tieBreaker.isOn()) {
             LOGGER.error(
-                    "configuration error: {}", "two_node and auto_tie_breaker are incompatible but enabled, disabling two_node");
+                    "configuration error: {}",
+                    "two_node and auto_tie_breaker are incompatible but enabled, disabling two_node");
             twoNode = false;
         }
         if (count.tieBreaker.isOn() && s.nodelistVotes() % 2 != 0 && !count.waitForAll) {
             if (count.lastManStanding) {
                 reportConflict(
                         starting,
-                        "auto_tie_breaker with an odd number of votes and last_man_standing"
-                                + " needs wait_for_all!");
+                        "auto_tie_breaker with an odd number of votes and last_man_standing" + " needs wait_for_all!");
             }
             count.tieBreaker = TieBreaker.NONE;
         }

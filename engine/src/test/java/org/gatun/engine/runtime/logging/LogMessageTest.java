@@ -118,7 +118,8 @@ class LogMessageTest {
         if (COMPOSED.contains(message.id())) {
             return constants.stream().anyMatch(constant -> canProduce(template, constant));
         }
-        return constants.contains(template.format()) || constants.contains(template.format().replace(SUPPRESSED, ""));
+        return constants.contains(template.format())
+                || constants.contains(template.format().replace(SUPPRESSED, ""));
     }
 
     @Test
@@ -154,10 +155,14 @@ class LogMessageTest {
 
     @Test
     void shouldTakeFieldsFromArgumentsNotFromText() {
-        final LogMessage.Match found =
-                LogMessage.of("Can't read {}, resetting expected votes tracking: {}", new Object[] {"a, resetting expected votes tracking: b", "c"}, null);
+        final LogMessage.Match found = LogMessage.of(
+                "Can't read {}, resetting expected votes tracking: {}",
+                new Object[] {"a, resetting expected votes tracking: b", "c"},
+                null);
         assertEquals("votes-not-saved", found.message().id());
-        assertEquals(List.of("a, resetting expected votes tracking: b", "c"), List.copyOf(found.fields().values()));
+        assertEquals(
+                List.of("a, resetting expected votes tracking: b", "c"),
+                List.copyOf(found.fields().values()));
         assertNull(LogMessage.of("Token has not been received in 2250 ms", null, null));
     }
 
