@@ -98,7 +98,7 @@ final class VoteConfigurator {
             if (count.lastManStanding) {
                 reportConflict(
                         starting,
-                        "auto_tie_breaker with an odd number of votes and last_man_standing" + " needs wait_for_all!");
+                        "auto_tie_breaker with an odd number of votes and last_man_standing needs wait_for_all!");
             }
             count.tieBreaker = TieBreaker.NONE;
         }

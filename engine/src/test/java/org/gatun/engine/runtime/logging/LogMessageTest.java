@@ -96,7 +96,7 @@ class LogMessageTest {
         final Set<String> texts = new HashSet<>();
         for (final ClassModel type : engine()) {
             for (final PoolEntry entry : type.constantPool()) {
-                if (entry instanceof final StringEntry string && isMessageText(string.stringValue())) {
+                if (entry instanceof final StringEntry string) {
                     texts.add(string.stringValue());
                 }
             }
@@ -116,7 +116,7 @@ class LogMessageTest {
     private static boolean isUsed(
             final LogMessage message, final LogMessage.Template template, final Set<String> constants) {
         if (COMPOSED.contains(message.id())) {
-            return constants.stream().anyMatch(constant -> canProduce(template, constant));
+            return constants.stream().anyMatch(constant -> isMessageText(constant) && canProduce(template, constant));
         }
         return constants.contains(template.format())
                 || constants.contains(template.format().replace(SUPPRESSED, ""));
