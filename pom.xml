@@ -36,26 +36,33 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <aeron.version>1.51.0</aeron.version>
-    <aircompressor.version>3.4</aircompressor.version>
-    <archunit.version>1.4.1</archunit.version>
+    <aircompressor.version>3.16</aircompressor.version>
+    <archunit.version>1.5.1</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <disruptor.version>4.0.0</disruptor.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <jcstress.version>0.16</jcstress.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jmh.version>1.37</jmh.version>
+    <!-- From 1.10, jqwik restricts who may use it, and writes a notice about that to the test output. -->
     <jqwik.version>1.9.3</jqwik.version>
-    <junit.version>5.13.4</junit.version>
-    <logback.version>1.5.21</logback.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <junit.version>5.14.5</junit.version>
+    <logback.version>1.6.10</logback.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <opentest4j.version>1.3.0</opentest4j.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <!-- Tags of the tests that Surefire skips. Override with -DexcludedGroups= to run all tests. -->
     <excludedGroups>full</excludedGroups>
     <!-- Extra options for the JVMs that run tests. -->
     <tests.vm/>
-    <xz.version>1.12</xz.version>
+    <!-- The JVM option for JaCoCo's agent, set by the profile "coverage". -->
+    <jacoco.agent/>
+    <xz.version>1.13</xz.version>
   </properties>
   <dependencyManagement>
     <dependencies>
@@ -71,8 +78,10 @@
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>org.jgroups</groupId><artifactId>jgroups</artifactId><version>${jgroups.version}</version></dependency>
+      <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit.version}</version><scope>test</scope></dependency>
+      <dependency><groupId>org.openjdk.jcstress</groupId><artifactId>jcstress-core</artifactId><version>${jcstress.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
@@ -85,12 +94,13 @@
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
           <configuration><propertiesEncoding>UTF-8</propertiesEncoding></configuration>
         </plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
-        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
+        <!-- 3.8.0 needs Maven 3.9, but Debian 12 has 3.8. -->
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -101,13 +111,13 @@
             <!-- One JVM per CPU, as some tests mostly wait. The engine's slowest tests sort last, so start there. -->
             <forkCount>1C</forkCount>
             <runOrder>reversealphabetical</runOrder>
-            <argLine>-ea -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${tests.vm}</argLine>
+            <argLine>-ea -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${tests.vm} @{jacoco.agent}</argLine>
             <systemPropertyVariables><jazzer.hooks>false</jazzer.hooks></systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <compilerArgs><arg>-Xlint:all,-processing,-requires-automatic</arg><arg>-Werror</arg></compilerArgs>
           </configuration>
@@ -120,7 +130,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <goals><goal>enforce</goal></goals>
@@ -154,18 +164,94 @@
   </build>
   <profiles>
     <profile>
+      <!-- Static analysis of main code: Error Prone, and NullAway and doclint on the public API. bin/verify activates it. -->
+      <id>lint</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <annotationProcessorPaths combine.children="append">
+                    <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                    <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                  </annotationProcessorPaths>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xdoclint:all/protected,-missing</arg>
+                    <arg>-Xdoclint/package:org.gatun,org.gatun.client,org.gatun.embedded</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>
+                      -Xplugin:ErrorProne -XepExcludedPaths:.*/generated(-sources)?/.*
+                      -XepOpt:NullAway:OnlyNullMarked=true
+                      -XepOpt:UnusedMethod:ExemptingMethodAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters
+                      -Xep:AnnotateFormatMethod:OFF <!-- Needs a dependency on Error Prone's annotations. -->
+                      -Xep:EnumOrdinal:OFF <!-- Arrays indexed by ordinal avoid allocation and boxing. -->
+                      -Xep:ImmutableEnumChecker:OFF <!-- Accepts only Guava's immutable collections. -->
+                      -Xep:InlineFormatString:OFF <!-- Style. -->
+                      -Xep:JavaTimeDefaultTimeZone:OFF <!-- Logs and tools print local time, as in C corosync. -->
+                      -Xep:JdkObsolete:OFF <!-- Style: rejects SortedSet. -->
+                      -Xep:MissingSummary:OFF <!-- Style. -->
+                      -Xep:MustBeClosedChecker:OFF <!-- Most arenas outlive the method that opens them. -->
+                      -Xep:NonApiType:OFF <!-- Style. -->
+                      -Xep:OperatorPrecedence:OFF <!-- Style. -->
+                      -Xep:ReachabilityFenceUsage:OFF <!-- A fence after a downcall needs no finally block: nothing uses the memory after a throw. -->
+                      -Xep:RedundantControlFlow:OFF <!-- Style: "continue" marks a block that is empty on purpose. -->
+                      -Xep:ReferenceEquality:OFF <!-- Connections, links and buffers are compared by identity on purpose. -->
+                      -Xep:MemorySegmentReferenceEquality:OFF <!-- As above. -->
+                      -Xep:StringSplitter:OFF <!-- The suggested replacement is Guava's. -->
+                      -Xep:SystemConsoleNull:OFF <!-- Wrong for JDK 25, where System.console() can return null again. -->
+                      -Xep:ThreadPriorityCheck:OFF <!-- Rejects Thread.yield, which idle strategies and probes need. -->
+                    </arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Measures each module's unit test coverage: target/site/jacoco/index.html. Optional, as the agent disturbs allocation tests. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals><goal>prepare-agent</goal></goals>
+                <configuration><propertyName>jacoco.agent</propertyName><includes><include>org.gatun.*</include></includes></configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals><goal>report</goal></goals>
+                <configuration><excludes><exclude>**/generated/**</exclude></excludes></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Builds source and Javadoc jars for application developers. -->
       <id>jars</id>
       <build>
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.4.0</version>
             <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
           </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.2</version>
+            <version>3.12.0</version>
             <configuration><quiet>true</quiet><doclint>none</doclint><detectOfflineLinks>false</detectOfflineLinks></configuration>
             <executions><execution><goals><goal>jar</goal></goals></execution></executions>
           </plugin>

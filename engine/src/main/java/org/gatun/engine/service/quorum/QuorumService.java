@@ -6,7 +6,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import org.gatun.engine.config.LogMarkers;
+import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.RingIdCodec;
 import org.gatun.engine.service.Service;
@@ -119,21 +119,26 @@ public final class QuorumService extends Service implements QuorumCallback {
         joined = Arrays.stream(newMembers)
                 .filter(id -> !contains(oldMembers, id) || contains(left, id))
                 .toArray();
-        log("Sync members", newMembers);
+        log("Sync members", "members", newMembers);
         if (joined.length > 0) {
-            log("Sync joined", joined);
+            log("Sync joined", "joined", joined);
         }
         if (left.length > 0) {
-            log("Sync left", left);
+            log("Sync left", "left", left);
         }
     }
 
-    private static void log(final String label, final int[] nodeIds) {
+    private static void log(final String label, final String field, final int[] nodeIds) {
         final StringBuilder text = new StringBuilder();
         for (final int id : nodeIds) {
             text.append(' ').append(Integer.toUnsignedString(id));
         }
-        LOGGER.info(LogMarkers.NOTICE, "{}[{}]:{}", label, nodeIds.length, text);
+        LOGGER.atInfo()
+                .addMarker(LogMarkers.NOTICE)
+                .addKeyValue("id", "members")
+                .addKeyValue("count", nodeIds.length)
+                .addKeyValue(field, text)
+                .log("{}[{}]:{}", label, nodeIds.length, text);
     }
 
     @Override
@@ -160,7 +165,7 @@ public final class QuorumService extends Service implements QuorumCallback {
         quorate = nowQuorate;
         view = nowMembers;
         viewRingId = ringId;
-        log("Members", view);
+        log("Members", "members", view);
         for (final QuorumTracker tracker : trackers) {
             sendQuorum(tracker);
         }

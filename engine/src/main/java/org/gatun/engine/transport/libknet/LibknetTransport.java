@@ -4,9 +4,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Objects;
 import org.gatun.engine.config.KnetSettings;
-import org.gatun.engine.config.LogMarkers;
 import org.gatun.engine.config.NodeEntry;
 import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLinks;
@@ -114,7 +114,7 @@ public final class LibknetTransport implements RingTransport {
         for (KnetRouting.Notification notification = routing.poll();
                 notification != null;
                 notification = routing.poll()) {
-            onNotification(notification, nowNs);
+            onNotification(notification);
             work++;
         }
         if (!reported && knet != null && reportNs - nowNs <= 0) {
@@ -243,7 +243,7 @@ public final class LibknetTransport implements RingTransport {
                 closing.close();
             } catch (final LinuxException e) {
                 // libknet's threads and their resources live on until the process exits.
-                LOG.warn(e.getMessage());
+                LOG.warn("{}", e.getMessage());
                 return;
             }
         }
@@ -317,7 +317,7 @@ public final class LibknetTransport implements RingTransport {
         }
     }
 
-    private void onNotification(final KnetRouting.Notification notification, final long nowNs) {
+    private void onNotification(final KnetRouting.Notification notification) {
         switch (notification) {
             case KnetRouting.Notification.Host host ->
                 LOG.debug(

@@ -11,7 +11,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.Groups;
@@ -24,8 +23,7 @@ import org.junit.jupiter.api.Test;
 
 final class SpscQueueTest {
     private final Arena arena = Arena.ofShared();
-    private final AtomicInteger wakeUps = new AtomicInteger();
-    private final Doorbell doorbell = new Doorbell(wakeUps::incrementAndGet);
+    private final Runnable wake = () -> {};
 
     @AfterEach
     void close() {
@@ -34,7 +32,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldDeliverEventsInOrder() {
-        final DeliveryQueue queue = new DeliveryQueue(arena, doorbell);
+        final DeliveryQueue queue = new DeliveryQueue(arena, wake);
         final Recorder recorder = new Recorder();
         queue.onConfigurationChange(true, new RingId(1, 5), new int[] {1}, new int[0], new int[0]);
         deliver(queue, 7);
@@ -48,7 +46,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldBacklogEventsInOrderWhenQueueIsFull() {
-        final DeliveryQueue queue = new DeliveryQueue(arena, doorbell);
+        final DeliveryQueue queue = new DeliveryQueue(arena, wake);
         final Recorder recorder = new Recorder();
         final int count = SpscQueue.SLOTS + 100;
         for (int i = 0; i < count; i++) {
@@ -66,32 +64,41 @@ final class SpscQueueTest {
     }
 
     @Test
-    void shouldRingOnlyWhileTheConsumerSleeps() {
-        final DeliveryQueue queue = new DeliveryQueue(arena, doorbell);
-        deliver(queue, 1);
-        assertEquals(0, wakeUps.get());
-        doorbell.arm();
-        deliver(queue, 2);
-        deliver(queue, 3);
-        assertEquals(1, wakeUps.get());
+    void shouldWakeTheConsumerAfterPublishing() {
+        final List<Boolean> wasEmpty = new ArrayList<>();
+        final DeliveryQueue[] queue = new DeliveryQueue[1];
+        queue[0] = new DeliveryQueue(arena, () -> wasEmpty.add(queue[0].isEmpty()));
+        deliver(queue[0], 1);
+        assertEquals(List.of(false), wasEmpty);
     }
 
     @Test
     void shouldNotReuseUnreleasedPayloadBytes() {
-        final PayloadArea area = new PayloadArea(arena, 1024);
-        assertEquals(0, area.claim(600));
-        assertEquals(-1, area.claim(600));
-        assertEquals(600, area.claim(400));
-        area.release(600);
-        assertEquals(1024, area.claim(600));
-        assertEquals(-1, area.claim(1));
-        area.release(1000);
-        assertEquals(1624, area.claim(400));
+        final SpscQueue queue = new SpscQueue(arena, wake);
+        assertEquals(0, claim(queue, 600));
+        assertEquals(-1, claim(queue, 600));
+        assertEquals(600, claim(queue, 400));
+        queue.take(queue.peek());
+        assertEquals(0, claim(queue, 600));
+        assertEquals(-1, claim(queue, 1));
+        queue.take(queue.peek());
+        assertEquals(600, claim(queue, 400));
+    }
+
+    /** Publishes a payload and returns its offset, or -1 if it does not fit. The unit is 1/1024 of the buffer. */
+    private static long claim(final SpscQueue queue, final int units) {
+        final int unit = (int) (SpscQueue.PAYLOAD_BYTES / 1024);
+        final QueueSlot slot = queue.tryClaim(QueueSlot.Kind.MESSAGE, units * unit);
+        if (slot == null) {
+            return -1;
+        }
+        queue.publish();
+        return queue.payloadOffset(slot) / unit;
     }
 
     @Test
     void shouldKeepAMessageAtTheHeadWhileTheSendQueueIsFull() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 1 << 20, 100, () -> {});
         final Target target = new Target();
         final MemorySegment bytes = arena.allocate(8);
         assertTrue(queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0));
@@ -106,7 +113,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldRejectOversizedMessage() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 22, 100, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 1 << 22, 100, () -> {});
         final MemorySegment bytes = arena.allocate(2 << 20);
         assertThrows(
                 IllegalArgumentException.class,
@@ -117,7 +124,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldAcceptCommandsWhenFullOfMessages() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 1 << 20, 100, () -> {});
         final MemorySegment bytes = arena.allocate(8);
         int messages = 0;
         while (queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0)) {
@@ -136,7 +143,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldKeepOlderMessagesOutOfASynchronisation() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 1 << 20, 100, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 1 << 20, 100, () -> {});
         final Target target = new Target();
         final MemorySegment bytes = arena.allocate(16);
         queue.multicast(GroupName.SERVICES, bytes, 0, 1, bytes, 0, 0);
@@ -158,7 +165,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldReserveFromPublishedCapacity() {
-        final CommandQueue queue = new CommandQueue(arena, doorbell, 1, 1386, 4_000_000, 4, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 4_000_000, 4, () -> {});
         assertEquals(0, queue.reserve(10));
         queue.publishCapacity(2);
         assertEquals(2, queue.reserve(1400));
@@ -181,7 +188,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldPassEveryMessageBetweenTwoThreads() throws InterruptedException {
-        final DeliveryQueue queue = new DeliveryQueue(arena, doorbell);
+        final DeliveryQueue queue = new DeliveryQueue(arena, wake);
         final int count = 200_000;
         final AtomicReference<String> wrong = new AtomicReference<>();
         final Thread consumer = new Thread(() -> {
